@@ -315,6 +315,8 @@ pub enum quorate_status {
     QUORATE_ERR_INVALID_REPLICATION_ID = -815,
     /// A write was acknowledged before.
     QUORATE_ERR_DUPLICATE_WRITE = -816,
+    /// FAILOVER is refused; the message has the server's words.
+    QUORATE_ERR_FAILOVER_REFUSED = -817,
     /// A key is empty.
     QUORATE_ERR_EMPTY_KEY = -901,
     /// There is no such key whose value or lease could be kept; or a request of a transaction is none.
@@ -556,6 +558,7 @@ impl quorate_status {
         (QUORATE_ERR_NOT_SENDING, c"not_sending"),
         (QUORATE_ERR_STALE_ATTEMPT, c"stale_attempt"),
         (QUORATE_ERR_NOT_LOADING, c"not_loading"),
+        (QUORATE_ERR_FAILOVER_REFUSED, c"failover_refused"),
         (QUORATE_ERR_WAIT_ON_REPLICA, c"wait_on_replica"),
         (QUORATE_ERR_DUPLICATE_WAIT, c"duplicate_wait"),
         (QUORATE_ERR_UNKNOWN_WAIT, c"unknown_wait"),

@@ -4,14 +4,14 @@ use core::fmt::{self, Debug};
 use core::ops::{Deref, DerefMut};
 
 /// A field that was added to a machine since states of it were stored. While it has its default value the machine hashes as before, and states
-/// without it open. It is not to be the first field of its struct.
+/// without it open. It is not to be the first field of its struct. `SINCE` is the first version of states that has it.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Added<T>(pub(crate) T);
+pub(crate) struct Added<T, const SINCE: usize = 2>(pub(crate) T);
 
 /// What a field writes into a [hash](crate::hash::of_text) if there is nothing to say. No text is written so: it would be escaped.
 pub(crate) const NOTHING: &str = "\0";
 
-impl<T: Debug + Default + PartialEq> Debug for Added<T> {
+impl<T: Debug + Default + PartialEq, const SINCE: usize> Debug for Added<T, SINCE> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // Only hashes ask for text with this flag.
         if f.sign_minus() && self.0 == T::default() {
@@ -21,7 +21,7 @@ impl<T: Debug + Default + PartialEq> Debug for Added<T> {
     }
 }
 
-impl<T> Deref for Added<T> {
+impl<T, const SINCE: usize> Deref for Added<T, SINCE> {
     type Target = T;
 
     fn deref(&self) -> &T {
@@ -29,14 +29,14 @@ impl<T> Deref for Added<T> {
     }
 }
 
-impl<T> DerefMut for Added<T> {
+impl<T, const SINCE: usize> DerefMut for Added<T, SINCE> {
     fn deref_mut(&mut self) -> &mut T {
         &mut self.0
     }
 }
 
 #[cfg(feature = "serde")]
-pub(crate) use as_serde::NAME;
+pub(crate) use as_serde::NAMES;
 
 #[cfg(feature = "serde")]
 mod as_serde {
@@ -48,34 +48,36 @@ mod as_serde {
 
     use super::Added;
 
-    /// By which a reader of earlier states knows that there is nothing to be read.
-    pub(crate) const NAME: &str = "Added";
+    /// By which a reader of earlier states knows that there is nothing to be read: the names of fields since version 2, 3 and so on.
+    pub(crate) const NAMES: [&str; 2] = ["Added", "Added3"];
 
-    impl<T: Serialize> Serialize for Added<T> {
+    impl<T: Serialize, const SINCE: usize> Serialize for Added<T, SINCE> {
         fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-            serializer.serialize_newtype_struct(NAME, &self.0)
+            serializer.serialize_newtype_struct(NAMES[SINCE - 2], &self.0)
         }
     }
 
-    impl<'de, T: Deserialize<'de> + Default> Deserialize<'de> for Added<T> {
+    impl<'de, T: Deserialize<'de> + Default, const SINCE: usize> Deserialize<'de> for Added<T, SINCE> {
         fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
             struct Field<T>(PhantomData<T>);
             impl<'de, T: Deserialize<'de> + Default> Visitor<'de> for Field<T> {
-                type Value = Added<T>;
+                type Value = T;
 
                 fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                     f.write_str("a field")
                 }
 
                 fn visit_unit<E: Error>(self) -> Result<Self::Value, E> {
-                    Ok(Added::default())
+                    Ok(T::default())
                 }
 
                 fn visit_newtype_struct<D: Deserializer<'de>>(self, deserializer: D) -> Result<Self::Value, D::Error> {
-                    T::deserialize(deserializer).map(Added)
+                    T::deserialize(deserializer)
                 }
             }
-            deserializer.deserialize_newtype_struct(NAME, Field(PhantomData))
+            deserializer
+                .deserialize_newtype_struct(NAMES[SINCE - 2], Field(PhantomData))
+                .map(Added)
         }
     }
 }

@@ -13,6 +13,7 @@
 //! | [`replication`] | what a Redis server owes its replicas and its primary, and what is lost |
 //! | [`revision`] | etcd's history of every key |
 //! | [`sentinel`] | the monitor of Redis masters and replicas, its votes and failovers |
+//! | [`text`] | the lines of files and pasted answers, without what editors and terminals add |
 //! | `saved` | machines as bytes, the same in every language (feature `serde`) |
 //!
 //! # Features
@@ -61,3 +62,4 @@ pub mod revision;
 pub mod saved;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;
+pub mod text;

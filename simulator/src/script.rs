@@ -74,12 +74,7 @@ impl Script {
             begun: false,
             judges: false,
         };
-        for (place, line) in text.strip_prefix('\u{feff}').unwrap_or(text).lines().enumerate() {
-            let line_number = place + 1;
-            let line = line.trim();
-            if line.is_empty() || line.starts_with('#') {
-                continue;
-            }
+        for (line_number, line) in quorate::text::lines(text) {
             script.parse_line(line, line_number).map_err(|error| match error {
                 Error::Script { reason, .. } => Error::Script {
                     line: line_number,

@@ -110,7 +110,7 @@ static void states(void) {
     routers[1] = quorate_cluster_router_clone(routers[0]);
     CHECK_STATUS(quorate_cluster_router_state(routers[0], buffer), QUORATE_OK);
     CHECK_STATUS(quorate_buffer_bytes(buffer, &state), QUORATE_OK);
-    CHECK(memcmp(state.data, "quorate-state 2 router ", sizeof "quorate-state 2 router " - 1) == 0);
+    CHECK(memcmp(state.data, "quorate-state 3 router ", sizeof "quorate-state 3 router " - 1) == 0);
     CHECK_STATUS(quorate_cluster_router_from_state(state.data, state.len, &routers[2], NULL, 0), QUORATE_OK);
     CHECK_STATUS(quorate_cluster_router_from_state(state.data, state.len - 1, &refused, error, sizeof error), QUORATE_ERR_INVALID_STATE);
     CHECK_TEXT(error, "expected a whole state");

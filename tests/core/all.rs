@@ -13,6 +13,8 @@ mod cluster_commands;
 mod cluster_node;
 #[path = "cluster_node_rules.rs"]
 mod cluster_node_rules;
+#[path = "cluster_node_today.rs"]
+mod cluster_node_today;
 #[path = "cluster_planning.rs"]
 mod cluster_planning;
 #[path = "cluster_pubsub.rs"]
@@ -59,6 +61,8 @@ mod raft_state;
 mod raft_wire;
 #[path = "recordings.rs"]
 mod recordings;
+#[path = "replication_failover.rs"]
+mod replication_failover;
 #[path = "replication_recordings.rs"]
 mod replication_recordings;
 #[path = "replication_rules.rs"]
@@ -89,6 +93,8 @@ mod sentinel_votes;
 mod slots;
 #[path = "states.rs"]
 mod states;
+#[path = "text.rs"]
+mod text;
 #[path = "traces.rs"]
 mod traces;
 

@@ -14,7 +14,11 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 fn stored(name: &str) -> Vec<u8> {
-    fs::read(format!("{}/saved/1/{name}.state", env!("CARGO_MANIFEST_DIR"))).expect("a sample")
+    of_version(1, name)
+}
+
+fn of_version(version: u8, name: &str) -> Vec<u8> {
+    fs::read(format!("{}/saved/{version}/{name}.state", env!("CARGO_MANIFEST_DIR"))).expect("a sample")
 }
 
 /// The machine of a sample. Written again, it is the same.
@@ -23,6 +27,11 @@ fn open<M: Serialize + DeserializeOwned>(kind: &str, name: &str, hash: fn(&M) ->
     let again = saved::to_bytes(kind, hash(&machine), &machine);
     let read = saved::from_bytes(kind, &again, hash).expect("what was written just now");
     assert_eq!(saved::to_bytes(kind, hash(&read), &read), again, "{name}");
+    for version in 2..=3 {
+        let later =
+            saved::from_bytes(kind, &of_version(version, name), hash).expect("the same machine in a later format");
+        assert_eq!(hash(&later), hash(&machine), "{name} {version}");
+    }
     machine
 }
 

@@ -30,6 +30,8 @@ pub(crate) enum Tool {
     /// What our client for C is measured beside.
     Hiredis,
     Redis,
+    /// The client of conda-forge, which has today's Redis and Valkey.
+    Micromamba,
     /// etcd with its command line client.
     Etcd,
     Chromium,
@@ -62,6 +64,7 @@ impl Tool {
             Self::Libuv => Source::Apt("libuv1-dev"),
             Self::Hiredis => Source::Apt("libhiredis-dev"),
             Self::Redis => Source::Apt("redis-server"),
+            Self::Micromamba => Source::ByHand("install micromamba"),
             Self::Etcd => Source::Apt("etcd-server etcd-client"),
             Self::Chromium => Source::Apt("chromium"),
             Self::ChineseFont => Source::Apt("fonts-wqy-microhei"),
@@ -85,6 +88,7 @@ impl Tool {
             Self::Libuv => runs("pkg-config", &["--exists", "libuv"]),
             Self::Hiredis => runs("pkg-config", &["--exists", "hiredis"]),
             Self::Redis => runs("redis-server", &["--version"]),
+            Self::Micromamba => runs("micromamba", &["--version"]),
             Self::Etcd => runs("etcd", &["--version"]) && runs("etcdctl", &["version"]),
             Self::Chromium => runs("chromium", &["--version"]),
             Self::ChineseFont => runs("sh", &["-c", "fc-list :lang=zh | grep -q ."]),

@@ -161,6 +161,21 @@ pub unsafe extern "C" fn quorate_cluster_node_accept(
     })
 }
 
+/// cluster-announce-human-nodename: what other nodes call this one in their logs and files. QUORATE_ERR_INVALID_CONFIG for what a node's
+/// file cannot hold.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_cluster_node_set_human_name(
+    node: *mut quorate_cluster_node,
+    name: *const c_char,
+    now: u64,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let name = read(name)?;
+        tell(node, |node| node.set_human_name(name, now))
+    })
+}
+
 /// A connection that was asked for stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_connected(

@@ -51,6 +51,13 @@ pub unsafe extern "C" fn quorate_replication_server_is_primary(server: *const qu
     boundary::guard(|| unsafe { ask(server, |server| server.is_primary()) })
 }
 
+/// Whether a FAILOVER is under way. False on misuse.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_replication_server_is_failing_over(server: *const quorate_replication_server) -> bool {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::guard(|| unsafe { ask(server, |server| server.is_failing_over()) })
+}
+
 /// Whether the stream comes in (master_link_status:up). False on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_is_up(server: *const quorate_replication_server) -> bool {

@@ -250,6 +250,22 @@ pub unsafe extern "C" fn quorate_replication_server_request(
     })
 }
 
+/// FAILOVER [TO host port [FORCE]] [TIMEOUT ms] or FAILOVER ABORT, its name included: the primary changes places with a replica that has
+/// everything. Hold writes back while quorate_replication_server_is_failing_over says so. QUORATE_ERR_FAILOVER_REFUSED.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_replication_server_failover(
+    server: *mut quorate_replication_server,
+    args: *const quorate_bytes,
+    count: usize,
+    now: u64,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let args: Vec<&[u8]> = checked(args, count)?.iter().map(AsRef::as_ref).collect();
+        tell(server, |server| server.failover(&args, now))
+    })
+}
+
 /// A replica's connection closed. QUORATE_ERR_UNKNOWN_REPLICA.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_replica_closed(

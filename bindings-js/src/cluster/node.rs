@@ -92,6 +92,14 @@ impl RawNode {
         })
     }
 
+    /// The inbox is the name.
+    pub fn set_human_name(&mut self, len: usize, now: f64) -> bool {
+        status(Arguments::read(len, |name| {
+            self.node.set_human_name(name.text(), now as u64)
+        }))
+        .is_some()
+    }
+
     pub fn connected(&mut self, link: f64, now: f64) -> bool {
         status(self.node.connected(link as u64, now as u64)).is_some()
     }

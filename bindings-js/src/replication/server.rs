@@ -98,6 +98,16 @@ impl RawServer {
         status(result).is_some()
     }
 
+    /// The inbox is the command and its arguments.
+    pub fn failover(&mut self, len: usize, now: f64) -> bool {
+        let result = Arguments::read(len, |argv| self.server.failover(&argv.collect::<Vec<_>>(), now as u64));
+        status(result).is_some()
+    }
+
+    pub fn is_failing_over(&self) -> bool {
+        self.server.is_failing_over()
+    }
+
     pub fn replica_closed(&mut self, replica: f64, now: f64) -> bool {
         status(self.server.replica_closed(replica as u64, now as u64)).is_some()
     }

@@ -257,6 +257,25 @@ export class Server {
     call(() => server.cancel_wait(client), replicationError);
   }
 
+  /**
+   * `FAILOVER [TO host port [FORCE]] [TIMEOUT ms]` or `FAILOVER ABORT`, its name included: the primary changes places with a replica that
+   * has everything. Hold writes back while {@link isFailingOver}.
+   *
+   * @throws {ReplicationError} `failover_refused`
+   */
+  failover(argv: Iterable<Data>, now: number): void {
+    const server = this.#handle.live;
+    checkCount(now, "now");
+    const inbox = packedArguments(argv, "argv");
+    call(() => server.failover(toInbox(inbox), now), replicationError);
+  }
+
+  /** Whether a {@link failover} is under way. */
+  get isFailingOver(): boolean {
+    const server = this.#handle.live;
+    return ask(() => server.is_failing_over());
+  }
+
   // As a replica.
 
   /** `REPLICAOF host port`. Says whether anything changed: it does not if that is the primary already. */

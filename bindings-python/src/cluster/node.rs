@@ -137,6 +137,12 @@ impl Node {
         Ok(self.0.lock(py)?.accept(peer_ip, own_ip, now))
     }
 
+    /// ``cluster-announce-human-nodename``: what other nodes call this one in their logs and files. Raises `NodeError` for what a
+    /// node's file cannot hold.
+    fn set_human_name(&self, py: Python<'_>, name: &str, now: u64) -> PyResult<()> {
+        self.0.lock(py)?.set_human_name(name, now).map_err(refused)
+    }
+
     /// A connection that was asked for stands. Raises `NodeError` (code ``unknown_link``) for one that was closed meanwhile.
     fn connected(&self, py: Python<'_>, link: u64, now: u64) -> PyResult<()> {
         self.0.lock(py)?.connected(link, now).map_err(refused)

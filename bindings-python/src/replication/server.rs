@@ -149,6 +149,22 @@ impl Server {
         self.0.lock(py)?.cancel_wait(client).map_err(error::replication)
     }
 
+    /// ``FAILOVER [TO host port [FORCE]] [TIMEOUT ms]`` or ``FAILOVER ABORT``, its name included: the primary changes places with a replica
+    /// that has everything. Hold writes back while `is_failing_over`. Raises `ReplicationError` (code ``failover_refused``).
+    fn failover(&self, py: Python<'_>, args: Keys<'_>, now_ms: u64) -> PyResult<()> {
+        let args = owned(&args)?;
+        self.0
+            .lock(py)?
+            .failover(&borrowed(&args), now_ms)
+            .map_err(error::replication)
+    }
+
+    /// Whether a `failover` is under way.
+    #[getter]
+    fn is_failing_over(&self, py: Python<'_>) -> PyResult<bool> {
+        Ok(self.0.lock(py)?.is_failing_over())
+    }
+
     // ---- towards its primary
 
     /// ``REPLICAOF host port``. Says whether anything changed.

@@ -55,6 +55,9 @@ pub enum Error {
     /// Something is written to a server that may not be written to.
     #[error("{0}")]
     Refused(Refusal),
+    /// `FAILOVER` is refused, in the words that a server has behind `ERR`.
+    #[error("{0}")]
+    Failover(&'static str),
 }
 
 fn attempt(current: &Option<u64>) -> String {
@@ -73,6 +76,7 @@ impl Error {
     pub fn code(&self) -> &'static str {
         match self {
             Self::Config(_) => "invalid_config",
+            Self::Failover(_) => "failover_refused",
             Self::Stored(_) => "invalid_stored",
             Self::DuplicateReplica(_) => "duplicate_replica",
             Self::UnknownReplica(_) => "unknown_replica",

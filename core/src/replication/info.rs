@@ -122,7 +122,7 @@ impl Server {
         for (index, replica) in self.replicas().enumerate() {
             fields.add(&alloc::format!("slave{index}"), self.describe(replica));
         }
-        fields.add("master_failover_state", "no-failover");
+        fields.add("master_failover_state", self.failover_state());
         fields.add("master_replid", self.history.id);
         match self.history.second {
             Some(second) => fields.add("master_replid2", second.id),

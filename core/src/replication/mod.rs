@@ -58,7 +58,7 @@
 //! # What it does not do
 //!
 //! It does not execute commands, take or load snapshots, know clients, or ask who may replicate; `SYNC` without `PSYNC`, which
-//! servers before 2.8 need, is answered and never asked; `FAILOVER`, filtered and RDB-only replicas are left out.
+//! servers before 2.8 need, is answered and never asked; filtered and RDB-only replicas are left out.
 //!
 //! # Sources
 //!
@@ -67,6 +67,7 @@
 mod backlog;
 mod config;
 mod error;
+mod failover;
 mod id;
 mod info;
 mod ledger;

@@ -364,8 +364,28 @@ impl Server {
         if self.replicas.list[at].is_attached() {
             return;
         }
-        if !self.is_primary() && self.link.state != LinkState::Connected {
-            let reason = "NOMASTERLINK Can't SYNC while not connected with my master";
+        let refusal = match args {
+            [_, name, _, word] if word.eq_ignore_ascii_case(b"FAILOVER") => {
+                if self.is_primary() {
+                    Some("ERR PSYNC FAILOVER can't be sent to a master.")
+                } else if super::ReplicationId::parse(name) != Some(self.history.id) {
+                    Some("ERR PSYNC FAILOVER replid must match my replid.")
+                } else {
+                    // Its primary has stepped down in its favour. Those that were attached go, so places change.
+                    self.promote(self.now_ms);
+                    if let Ok(at) = self.replicas.position(id) {
+                        self.sync(at, &args[..3]);
+                    }
+                    return;
+                }
+            }
+            _ if self.is_failing_over() => Some("NOMASTERLINK Can't SYNC while failing over"),
+            _ if !self.is_primary() && self.link.state != LinkState::Connected => {
+                Some("NOMASTERLINK Can't SYNC while not connected with my master")
+            }
+            _ => None,
+        };
+        if let Some(reason) = refusal {
             self.out.trace(|| Trace::PsyncRefused {
                 replica: id,
                 reason: reason.into(),
@@ -630,7 +650,7 @@ impl Server {
     pub(super) fn cron_replicas(&mut self) {
         let pings = self.replicas.loops.is_multiple_of(self.config.ping_period_s);
         self.replicas.loops += 1;
-        if pings && self.replicas.attached().next().is_some() {
+        if pings && !self.is_failing_over() && self.replicas.attached().next().is_some() {
             self.propagate_command(None, &[b"PING"]);
         }
         self.keep_waiting_replicas_awake();

@@ -426,13 +426,20 @@ impl Server {
             PsyncRequest::ANEW
         };
         let args = request.to_args();
-        let args: Vec<&[u8]> = args.iter().map(Vec::as_slice).collect();
+        let mut args: Vec<&[u8]> = args.iter().map(Vec::as_slice).collect();
+        if self.is_failing_over() {
+            args.push(b"FAILOVER");
+        }
         self.send_to_primary(&[&args]);
         self.set_link_state(LinkState::Psync);
     }
 
     /// `slaveTryPartialResynchronization`, the answer.
     fn psync_answered(&mut self, line: &[u8]) {
+        if self.is_failing_over() && !line.starts_with(b"+") {
+            return self.abort_failover();
+        }
+        *self.failover = None;
         let mut words = line.split(|&byte| byte == b' ');
         match words.next().unwrap_or_default() {
             b"+FULLRESYNC" => {

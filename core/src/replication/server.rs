@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::backlog::Backlog;
 use super::config::Config;
 use super::error::{Error, Refusal};
+use super::failover::Failover;
 use super::id::{self, ReplicationId};
 use super::output::{HistoryCause, Outbox, Output};
 use super::primary::Replicas;
@@ -13,6 +14,7 @@ use super::psync::{History, SecondId};
 use super::replica::{Link, LinkState, PrimaryAddress};
 use super::trace::Trace;
 use super::wait::Waits;
+use crate::added::Added;
 use crate::hash;
 use crate::random::Random;
 
@@ -54,6 +56,8 @@ pub struct Server {
     pub(super) waits: Waits,
     pub(super) out: Outbox,
     cron_at_ms: u64,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) failover: Added<Option<Failover>, 3>,
 }
 
 impl Server {
@@ -79,6 +83,7 @@ impl Server {
             waits: Waits::default(),
             out: Outbox::new(config.trace),
             cron_at_ms: now_ms,
+            failover: Added::default(),
             config,
         })
     }
@@ -194,6 +199,7 @@ impl Server {
         self.link.primary = None;
         self.lose_link();
         self.link.cached = false;
+        *self.failover = None;
         self.history = self.history.fork(id::draw(&mut self.random));
         let history = self.history;
         self.history_changed(HistoryCause::Promoted);
@@ -268,6 +274,7 @@ impl Server {
     /// What every input ends with (`beforeSleep`).
     pub(super) fn finish(&mut self) {
         self.serve_waits();
+        self.advance_failover();
     }
 
     // ---- questions

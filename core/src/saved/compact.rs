@@ -244,8 +244,8 @@ impl ser::SerializeMap for &mut Writer<'_> {
 pub(super) struct Reader<'a> {
     rest: &'a [u8],
     depth: u32,
-    /// Whether fields that were added since the first version are there.
-    added: bool,
+    /// The names of the fields that were added after these bytes were written.
+    absent: &'static [&'static str],
 }
 
 impl<'a> Reader<'a> {
@@ -253,14 +253,14 @@ impl<'a> Reader<'a> {
         Self {
             rest: bytes,
             depth: 0,
-            added: true,
+            absent: &[],
         }
     }
 
-    /// Reads what the first version wrote.
-    pub(super) fn first(bytes: &'a [u8]) -> Self {
+    /// Reads what a version wrote, from 1 on.
+    pub(super) fn of_version(version: usize, bytes: &'a [u8]) -> Self {
         Self {
-            added: false,
+            absent: &added::NAMES[version - 1..],
             ..Self::new(bytes)
         }
     }
@@ -394,7 +394,7 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
     }
 
     fn deserialize_newtype_struct<V: Visitor<'a>>(self, name: &'static str, visitor: V) -> Result<V::Value> {
-        if name == added::NAME && !self.added {
+        if self.absent.contains(&name) {
             return visitor.visit_unit();
         }
         self.inside(|reader| visitor.visit_newtype_struct(reader))

@@ -10,7 +10,7 @@
 //! let discovery = Discovery::new(config)?;
 //!
 //! let bytes = saved::to_bytes("discovery", discovery.state_hash(), &discovery);
-//! assert!(bytes.starts_with(b"quorate-state 2 discovery "));
+//! assert!(bytes.starts_with(b"quorate-state 3 discovery "));
 //! let again: Discovery = saved::from_bytes("discovery", &bytes, Discovery::state_hash)?;
 //! assert_eq!(again.state_hash(), discovery.state_hash());
 //! # Ok::<(), Box<dyn std::error::Error>>(())
@@ -69,16 +69,12 @@ pub fn from_bytes<M: DeserializeOwned>(
     let end = bytes.iter().position(|&byte| byte == b'\n').map_or(0, |end| end + 1);
     let (head, body) = bytes.split_at(end);
     let written = |version: &str| head.starts_with(alloc::format!("{version} {kind} ").as_bytes());
-    let reader = if written(VERSION) {
-        Reader::new(body)
-    } else if written(FIRST) {
-        Reader::first(body)
-    } else {
+    let Some(place) = VERSIONS.into_iter().position(written) else {
         return refuse(alloc::format!(
             "the state of a {kind}, of this release or an earlier one"
         ));
     };
-    let machine = whole(reader)?;
+    let machine = whole(Reader::of_version(place + 1, body))?;
     match head.ends_with(alloc::format!(" {:016x}\n", hash(&machine)).as_bytes()) {
         true => Ok(machine),
         false => refuse("a state that hashes to what it says".into()),
@@ -109,9 +105,9 @@ fn whole<T: DeserializeOwned>(mut reader: Reader<'_>) -> Result<T, InvalidState>
 }
 
 /// What a state begins with.
-const VERSION: &str = "quorate-state 2";
-/// What it began with in the first version, which has no fields that were [`Added`](crate::added::Added).
-const FIRST: &str = "quorate 0.1.0";
+const VERSION: &str = "quorate-state 3";
+/// What those of each version begin with. They differ in the fields that were [`Added`](crate::added::Added).
+const VERSIONS: [&str; 3] = ["quorate 0.1.0", "quorate-state 2", VERSION];
 
 fn header(kind: &str, hash: u64) -> String {
     alloc::format!("{VERSION} {kind} {hash:016x}\n")

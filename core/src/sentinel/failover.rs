@@ -1,16 +1,16 @@
 //! The failover: when it starts, its states, how it ends and how it is given up.
 
 use alloc::format;
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::address::Address;
+use super::coordinated::AFTER_ROLE_CHANGE;
 use super::events::EventKind;
 use super::instance::{FailoverState, Flags};
 use super::link::PendingKind;
 use super::server::{Millis, NEVER, Output, Sentinel};
 use super::trace::Trace;
-use crate::resp::Bytes;
 
 /// The exit code of a simulated failure.
 const SIMULATED_FAILURE: u8 = 99;
@@ -127,13 +127,21 @@ impl Sentinel {
     /// `sentinelFailoverSendSlaveOfNoOne`.
     fn send_slaveof_noone(&mut self, group: usize, now: Millis) {
         let promoted = self.groups[group].promoted;
-        let Some(replica) = promoted.filter(|&index| !self.links[self.instances[index].link].disconnected) else {
+        let reached = |index: usize| !self.links[self.instances[index].link].disconnected;
+        let coordinated = self.is_coordinated(group);
+        let ready = |replica: &usize| reached(*replica) && (!coordinated || reached(self.groups[group].master));
+        let Some(replica) = promoted.filter(ready) else {
             if self.since_change(group, now) > self.groups[group].config.failover_timeout {
                 self.abort(group, EventKind::AbortSlaveTimeout, now);
             }
             return;
         };
-        self.send_slaveof(replica, None);
+        if coordinated {
+            let timeout = self.groups[group].config.failover_timeout;
+            self.send_failover(group, replica, timeout.saturating_sub(self.since_change(group, now)));
+        } else {
+            self.send_slaveof(replica, None);
+        }
         let about = self.describe(replica);
         self.event(EventKind::WaitPromotion, Some(replica), about);
         self.enter(group, FailoverState::WaitPromotion, now);
@@ -156,6 +164,10 @@ impl Sentinel {
         }
         let about = self.describe(master);
         self.event(EventKind::ReconfSlaves, Some(master), about);
+        if self.is_coordinated(group) {
+            self.release_clients(master);
+            self.release_clients(replica);
+        }
         let from = self.instances[master].address.clone();
         let to = self.instances[replica].address.clone();
         self.client_reconfig(group, "leader", &from, &to);
@@ -280,7 +292,7 @@ impl Sentinel {
         let about = self.describe(master);
         self.event(why, Some(master), about);
         let flags = &mut self.instances[master].flags;
-        flags.clear(Flags::FAILOVER_IN_PROGRESS | Flags::FORCE_FAILOVER);
+        flags.clear(Flags::FAILOVER_IN_PROGRESS | Flags::FORCE_FAILOVER | Flags::COORDINATED_FAILOVER);
         self.enter(group, FailoverState::None, now);
         if let Some(promoted) = self.groups[group].promoted.take() {
             self.instances[promoted].flags.clear(Flags::PROMOTED);
@@ -289,22 +301,26 @@ impl Sentinel {
 
     /// Makes an instance a replica of that address, or a master (`sentinelSendSlaveOf`): a transaction that also rewrites its
     /// configuration and cuts its clients off, so that they ask again who is the master. What comes of it is seen in INFO.
-    pub(super) fn send_slaveof(&mut self, index: usize, target: Option<(Bytes, u16)>) {
+    pub(super) fn send_slaveof(&mut self, index: usize, target: Option<(String, u16)>) {
         let (host, port) = match target {
-            Some((host, port)) => (host, port.to_string().into()),
+            Some((host, port)) => (host, port.to_string()),
             None => ("NO".into(), "ONE".into()),
         };
-        let renamed = |command| self.renamed(index, command);
-        let kill = |kind: &'static str| Vec::from([renamed("CLIENT"), "KILL".into(), "TYPE".into(), kind.into()]);
-        let commands = [
-            Vec::from([renamed("MULTI")]),
-            Vec::from([renamed("SLAVEOF"), host, port]),
-            Vec::from([renamed("CONFIG"), "REWRITE".into()]),
-            kill("normal"),
-            kill("pubsub"),
-            Vec::from([renamed("EXEC")]),
-        ];
-        for argv in commands {
+        let slaveof = ["SLAVEOF", &host, &port];
+        let mut commands = Vec::from([&slaveof[..]]);
+        // One that is stuck in a `FAILOVER` refuses to follow anybody else.
+        if self.instances[index].is(Flags::HANDS_OVER) {
+            commands.insert(0, &["FAILOVER", "ABORT"]);
+        }
+        commands.extend(AFTER_ROLE_CHANGE);
+        self.send_transaction(index, &commands);
+    }
+
+    /// Sends commands between `MULTI` and `EXEC`, by the names that they have there. Nobody reads the answers.
+    pub(super) fn send_transaction(&mut self, index: usize, commands: &[&[&str]]) {
+        for words in [&[&["MULTI"][..]], commands, &[&["EXEC"]]].concat() {
+            let name = words.iter().take(1).map(|name| self.renamed(index, name));
+            let argv = name.chain(words.iter().skip(1).map(|word| (*word).into())).collect();
             self.send(index, PendingKind::Ignore, argv);
         }
     }

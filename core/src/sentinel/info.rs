@@ -19,12 +19,14 @@ pub(super) struct Info<'a> {
     pub(super) priority: Option<i64>,
     pub(super) offset: Option<u64>,
     pub(super) announced: Option<bool>,
+    /// `master_failover_state`, of servers that know `FAILOVER`.
+    pub(super) failover_state: Option<&'a str>,
 }
 
 impl<'a> Info<'a> {
     pub(super) fn parse(text: &'a str) -> Self {
         let mut info = Self::default();
-        for line in text.split("\r\n") {
+        for (_, line) in crate::text::lines(text) {
             let Some((field, value)) = line.split_once(':') else {
                 continue;
             };
@@ -37,6 +39,7 @@ impl<'a> Info<'a> {
         match field {
             "run_id" => self.run_id = value.get(..40).or(self.run_id),
             "master_link_down_since_seconds" => self.link_down_seconds = leading_int(value),
+            "master_failover_state" => self.failover_state = Some(value),
             "role" if value.starts_with("master") => self.role = Some(Role::Master),
             "role" if value.starts_with("slave") => self.role = Some(Role::Replica),
             _ if field

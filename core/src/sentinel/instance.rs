@@ -73,8 +73,12 @@ impl Flags {
     pub const SCRIPT_KILL_SENT: Self = Self(1 << 9);
     /// The master restarted and is not able to serve yet.
     pub const MASTER_REBOOT: Self = Self(1 << 10);
+    /// The failover was asked for by a user, and the master itself hands over.
+    pub const COORDINATED_FAILOVER: Self = Self(1 << 11);
+    /// Its INFO tells of a `FAILOVER` that is under way.
+    pub(super) const HANDS_OVER: Self = Self(1 << 12);
 
-    /// Each flag with the word that `SENTINEL MASTER` has for it, in the order of that reply. Kind and `disconnected` stand
+    /// Each flag of Redis with the word that `SENTINEL MASTER` has for it, in the order of that reply. Kind and `disconnected` stand
     /// between the second and the third.
     pub const NAMES: [(Self, &'static str); 11] = [
         (Self::S_DOWN, "s_down"),
@@ -89,6 +93,15 @@ impl Flags {
         (Self::SCRIPT_KILL_SENT, "script_kill_sent"),
         (Self::MASTER_REBOOT, "master_reboot"),
     ];
+
+    /// [`NAMES`](Self::NAMES), with Valkey's flag where Valkey has it.
+    pub(super) fn names() -> impl Iterator<Item = &'static (Self, &'static str)> {
+        let (before, after) = Self::NAMES.split_at(9);
+        before
+            .iter()
+            .chain(&[(Self::COORDINATED_FAILOVER, "coordinated_failover")])
+            .chain(after)
+    }
 
     /// Whether one of these is set.
     pub fn any(self, flags: Self) -> bool {

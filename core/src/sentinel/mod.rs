@@ -44,6 +44,7 @@
 mod address;
 mod command;
 mod config;
+mod coordinated;
 pub mod discovery;
 mod down;
 mod error;

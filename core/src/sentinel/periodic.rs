@@ -145,7 +145,8 @@ impl Sentinel {
         if ping {
             self.send_ping(index, now);
         }
-        if hello {
+        // A master that hands over pauses whoever publishes, and what ends the pause would wait behind that.
+        if hello && !self.is_paused(index) {
             self.send_hello(index);
         }
     }

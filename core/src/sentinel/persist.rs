@@ -112,16 +112,17 @@ impl Sentinel {
     pub(super) fn load(&mut self, lines: &[String], now: Millis) -> Result<(), Error> {
         let mut parsed = Vec::new();
         for (at, text) in lines.iter().enumerate() {
-            // As editors and other systems leave it: a byte-order mark at the front, and CR at the ends of lines.
-            let line = text.trim_start_matches('\u{feff}').trim();
-            if line.starts_with('#') {
+            let Some(line) = crate::text::content(text) else {
                 continue;
-            }
+            };
             let wrong = |reason: &str| Error::Line {
                 line: at + 1,
                 text: text.clone(),
                 reason: reason.to_owned(),
             };
+            if line.contains('\0') {
+                return Err(wrong("it has NUL bytes: a file in UTF-16 was read as UTF-8"));
+            }
             let words = split_inline(line.as_bytes()).map_err(|_| wrong("the quotes do not match"))?;
             let words: Vec<String> = words
                 .iter()

@@ -21,6 +21,7 @@ impl Sentinel {
             self.note_replicas(index, &info, now);
         }
         self.note_replication(index, &info, now);
+        self.note_failover_state(index, &info);
         let instance = &mut self.instances[index];
         instance.info_refresh = now;
         self.due[index] = NEVER;

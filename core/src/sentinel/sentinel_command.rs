@@ -48,7 +48,8 @@ impl Sentinel {
                 self.is_master_down(host, port, epoch, run_id, now)
             }
             ("ckquorum", [name]) => self.check_quorum(name),
-            ("failover", [name]) => self.force_failover(name, now),
+            ("failover", [name]) => self.order_failover(name, None, now),
+            ("failover", [name, option]) => self.order_failover(name, Some(option), now),
             ("reset", [pattern]) => Ok(self.reset(pattern, now)),
             ("monitor", [name, host, port, quorum]) => self.monitor(name, host, port, quorum, now),
             ("remove", [name]) => self.remove(name),
@@ -135,9 +136,17 @@ impl Sentinel {
     }
 
     /// A failover that a user wants: without agreement, election or delay, but not without a replica.
-    fn force_failover(&mut self, name: &[u8], now: Millis) -> Answer {
+    fn order_failover(&mut self, name: &[u8], option: Option<&[u8]>, now: Millis) -> Answer {
         let group = self.known_master(name)?;
         let master = self.groups[group].master;
+        let kind = match option {
+            None => Flags::FORCE_FAILOVER,
+            Some(word) if !word.eq_ignore_ascii_case(b"coordinated") => {
+                return Err(Refusal::new("ERR Unknown failover option specified"));
+            }
+            Some(_) if self.can_hand_over(master) => Flags::COORDINATED_FAILOVER,
+            Some(_) => return Err(Refusal::new("NOGOODPRIMARY Primary does not support FAILOVER command")),
+        };
         if self.instances[master].is(Flags::FAILOVER_IN_PROGRESS) {
             return Err(Refusal::new("INPROG Failover already in progress"));
         }
@@ -145,7 +154,10 @@ impl Sentinel {
             return Err(Refusal::new("NOGOODSLAVE No suitable replica to promote"));
         }
         self.start_failover(group, now);
-        self.instances[master].flags |= Flags::FORCE_FAILOVER;
+        self.instances[master].flags |= kind;
+        if self.is_coordinated(group) {
+            self.ask_others(group, true, now);
+        }
         Ok(ok())
     }
 
@@ -356,7 +368,7 @@ impl Sentinel {
     fn flags_text(&self, index: usize) -> String {
         let instance = &self.instances[index];
         let mut words = Vec::new();
-        for (at, (flag, word)) in Flags::NAMES.iter().enumerate() {
+        for (at, (flag, word)) in Flags::names().enumerate() {
             if at == 2 {
                 words.push(instance.kind.name());
                 if self.links[instance.link].disconnected {

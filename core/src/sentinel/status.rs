@@ -187,7 +187,7 @@ impl Sentinel {
 
     fn instance_status(&self, instance: &Instance) -> InstanceStatus {
         let link = &self.links[instance.link];
-        let flags = Flags::NAMES.iter().filter(|(flag, _)| instance.is(*flag));
+        let flags = Flags::names().filter(|(flag, _)| instance.is(*flag));
         InstanceStatus {
             kind: instance.kind,
             name: instance.name.clone(),

@@ -23,7 +23,9 @@ impl Sentinel {
     pub(super) fn ask_others(&mut self, group: usize, forced: bool, now: Millis) -> bool {
         let mut more = false;
         let master = self.groups[group].master;
-        let down = self.instances[master].is(Flags::S_DOWN);
+        // A coordinated failover needs votes, although the master is well.
+        let stands = self.is_coordinated(group) && self.groups[group].failover_state == FailoverState::WaitStart;
+        let down = stands || self.instances[master].is(Flags::S_DOWN);
         if !down && !self.groups[group].answered {
             return false;
         }

@@ -34,6 +34,17 @@ struct Peer {
     queued: Option<Vec<Vec<Bytes>>>,
     /// It replicates: what it says comes as bytes.
     requests: Option<RequestDecoder>,
+    /// What waits for the end of a pause, and what came behind it.
+    held: VecDeque<payload::Payload>,
+}
+
+impl Peer {
+    /// Whether a command would reach replicas.
+    fn may_replicate(&self, argv: &[Bytes]) -> bool {
+        let is = |argv: &[Bytes], word: &[u8]| argv.first().is_some_and(|name| name.eq_ignore_ascii_case(word));
+        let spreads = |argv: &[Bytes]| is_write(argv) || is(argv, b"PUBLISH");
+        spreads(argv) || (is(argv, b"EXEC") && self.queued.iter().flatten().any(|argv| spreads(argv)))
+    }
 }
 
 /// The connection to the master.
@@ -56,6 +67,16 @@ struct Life {
     loading: Vec<u8>,
     saved_at: Time,
     was_master: bool,
+    /// Until when `CLIENT PAUSE` holds writes back.
+    paused_until: Time,
+    /// Whether anything is held back.
+    holds: bool,
+}
+
+impl Life {
+    fn is_paused(&self, now: Time) -> bool {
+        now < self.paused_until || self.server.is_failing_over()
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -209,6 +230,8 @@ impl Redis {
             frozen: Shared::default(),
             loading: Vec::new(),
             saved_at: now,
+            paused_until: 0,
+            holds: false,
         });
         self.settle(now, effects);
         Ok(())
@@ -358,6 +381,13 @@ impl Redis {
         let Some(life) = &mut self.life else {
             return;
         };
+        let paused = life.is_paused(now);
+        if let (Body::Command(argv), Some(peer)) = (&payload.body, life.peers.get_mut(&connection))
+            && (!peer.held.is_empty() || (paused && peer.may_replicate(argv)))
+        {
+            life.holds = true;
+            return peer.held.push_back(payload);
+        }
         let link = life.link.filter(|link| link.connection == connection);
         match payload.body {
             Body::Connect => {
@@ -366,6 +396,7 @@ impl Redis {
                     subscribed: false,
                     queued: None,
                     requests: None,
+                    held: VecDeque::new(),
                 };
                 life.peers.insert(connection, peer);
                 send(from, connection, Body::Accept, effects);
@@ -515,6 +546,14 @@ impl Redis {
                 }
                 Value::Array(Vec::from([bulk("subscribe"), bulk(channel), Value::Integer(1)]).into())
             }
+            ("FAILOVER", _) => {
+                let args: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
+                let begun = life.server.failover(&args, clock);
+                begun.map_or_else(|refused| error(&format!("ERR {refused}")), |()| ok())
+            }
+            ("SLAVEOF" | "REPLICAOF", _) if life.server.is_failing_over() => {
+                error("ERR REPLICAOF not allowed while failing over.")
+            }
             ("SLAVEOF" | "REPLICAOF", [host, port]) => {
                 let changed = if host.eq_ignore_ascii_case("no") && port.eq_ignore_ascii_case("one") {
                     life.server.promote(clock)
@@ -539,6 +578,17 @@ impl Redis {
             {
                 let subscribers = class.eq_ignore_ascii_case("pubsub");
                 Value::Integer(self.kill(connection, subscribers, effects))
+            }
+            ("CLIENT", [what, span, ..]) if what.eq_ignore_ascii_case("pause") => match span.parse::<u32>() {
+                Ok(span_ms) => {
+                    life.paused_until = life.paused_until.max(now + Time::from(span_ms) * 1_000);
+                    ok()
+                }
+                Err(_) => error("ERR timeout is not an integer or out of range"),
+            },
+            ("CLIENT", [what]) if what.eq_ignore_ascii_case("unpause") => {
+                life.paused_until = 0;
+                ok()
             }
             ("CLIENT", _) => ok(),
             ("SCRIPT", _) => error("NOTBUSY No scripts in execution right now."),
@@ -673,6 +723,24 @@ impl Redis {
         if history != self.told {
             self.told = history;
             effects.redis.extend(history.map(Fact::At));
+        }
+        self.release(now, effects);
+    }
+
+    /// Takes up what was held back, once the pause is over.
+    fn release(&mut self, now: Time, effects: &mut Effects) {
+        let Some(life) = self.life.as_mut().filter(|life| life.holds && !life.is_paused(now)) else {
+            return;
+        };
+        life.holds = false;
+        let held = life
+            .peers
+            .values_mut()
+            .map(|peer| (peer.address, core::mem::take(&mut peer.held)));
+        for (from, payloads) in held.collect::<Vec<_>>() {
+            for payload in payloads {
+                self.deliver(from, payload, now, effects);
+            }
         }
     }
 

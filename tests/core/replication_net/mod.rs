@@ -96,6 +96,13 @@ impl Net {
         self.settle();
     }
 
+    pub(crate) fn failover(&mut self, index: usize, command: &str) -> Result<(), String> {
+        let args: Vec<&[u8]> = command.split(' ').map(str::as_bytes).collect();
+        let begun = self.machines[index].server.failover(&args, self.now_ms);
+        self.settle();
+        begun.map_err(|error| error.to_string())
+    }
+
     pub(crate) fn promote(&mut self, index: usize) {
         let now_ms = self.now_ms;
         self.machines[index].server.promote(now_ms);

@@ -182,9 +182,7 @@ test("a server that comes back is gone on with", { skip }, async () => {
   }
 });
 
-// Servers out of packages are built without it.
-const overTls = process.env.QUORATE_ONLY_REDIS ? () => {} : test;
-overTls("over TLS, who is known is spoken to and nobody else", { skip }, async () => {
+test("over TLS, who is known is spoken to and nobody else", { skip }, async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-tls-"));
   const [key, cert] = ["key.pem", "cert.pem"].map((name) => join(folder, name));
   execFileSync("openssl", ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", key, "-out", cert, "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost"], { stdio: "ignore" });

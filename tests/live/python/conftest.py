@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import contextlib
 import os
+import shutil
+import subprocess
 import socket
 from collections.abc import Callable, Iterator
 
@@ -48,3 +50,14 @@ def free_ports() -> list[int]:
     with contextlib.ExitStack() as stack:
         sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(2)]
         return [one.getsockname()[1] for one in sockets]
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "server(start): is about servers whose `--version` starts so")
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """`cargo xtask test` runs this folder once for each server: what is about one of them runs on that one."""
+    program = shutil.which("redis-server")
+    version = subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout if program else ""
+    items[:] = [item for item in items if all(version.startswith(mark.args[0]) for mark in item.iter_markers("server"))]

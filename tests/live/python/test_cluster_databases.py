@@ -7,8 +7,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from clusters import Group, Member, cluster, valkey_server
+from clusters import Group, Member, cluster
 from quorate.cluster import planning, tag_for_slot
+
+pytestmark = pytest.mark.server("Valkey")
 
 DATABASES = 16
 SLOT = 42
@@ -18,7 +20,7 @@ KEYS = {0: 5, 1: 25, 15: 1}
 
 @pytest.fixture
 def group(tmp_path: Path) -> Iterator[Group]:
-    with cluster(tmp_path, program=valkey_server(), replicas=0, databases=DATABASES) as group:
+    with cluster(tmp_path, replicas=0, databases=DATABASES) as group:
         for database, count in KEYS.items():
             for number in range(count):
                 group.owner(SLOT).tell_in(database, "SET", f"{{{tag_for_slot(SLOT)}}}{number}", database)

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from clusters import Member, cluster, valkey_server
+import pytest
+from clusters import Member, cluster
 from quorate import blocking
 from quorate.cluster import tag_for_slot
 
@@ -19,8 +20,9 @@ def served(member: Member) -> int:
     return 0
 
 
+@pytest.mark.server("Valkey")
 def test_reads_stay_in_their_zone(tmp_path: Path) -> None:
-    with cluster(tmp_path, program=valkey_server()) as group:
+    with cluster(tmp_path) as group:
         near = group.owner(0)  # Of nodes whose zones nobody knows, the replica would be asked.
         for member in group.members:
             member.tell("CONFIG", "SET", "availability-zone", "north" if member is near else "south")

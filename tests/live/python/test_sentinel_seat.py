@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -108,6 +109,24 @@ def test_it_leads_and_real_ones_follow(seats: Group) -> None:
     # it may have chosen another meanwhile.
     servers[0].start()
     eventually("all servers follow whom ours names", lambda: follow(servers, ours.address()))
+
+
+def test_a_coordinated_failover_that_it_leads_loses_no_write(seats: Group) -> None:
+    servers = seats.servers()
+    sentinels = seats.sentinels(real={"down_after": NEVER}, ours={"down_after": NEVER})
+    ours = sentinels[2]
+    eventually("there is a replica to promote", lambda: has_a_good_replica(ours))
+    assert "Unknown failover option specified" in str(ours.call("SENTINEL", "FAILOVER", NAME, "GENTLY"))
+    acknowledged = servers[0].call("INCR", "count")
+    assert ours.call("SENTINEL", "FAILOVER", NAME, "COORDINATED") == b"OK"
+    # A writer that never asks a sentinel: only the master itself can stop it.
+    with contextlib.suppress(OSError):
+        while acknowledged < 20_000 and isinstance(count := servers[0].call("INCR", "count"), int):
+            acknowledged = count
+    new = all_agree(sentinels, servers[0])
+    all_follow(servers, new)
+    assert any(one.said("+vote-for-leader", ours.id) for one in sentinels[:2])
+    assert {int(server.call("GET", "count")) for server in servers} == {acknowledged}
 
 
 def test_whoever_leads_all_follow(seats: Group) -> None:

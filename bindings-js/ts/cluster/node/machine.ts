@@ -187,6 +187,15 @@ export class Node {
     return ask(() => node.accept(toInbox(inbox), now));
   }
 
+  /** `cluster-announce-human-nodename`: what other nodes call this one in their logs and files. */
+  setHumanName(name: string, now: number): void {
+    const node = this.#handle.live;
+    checkText(name, "name");
+    checkCount(now, "now");
+    const inbox = packedArguments([name], "name");
+    call(() => node.set_human_name(toInbox(inbox), now), nodeError);
+  }
+
   /** A connection that was asked for stands. */
   connected(link: number, now: number): void {
     const node = this.#handle.live;

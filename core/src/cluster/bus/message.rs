@@ -274,10 +274,34 @@ impl Extension {
 
     /// The sender's hostname.
     pub fn hostname(name: &str) -> Self {
-        let mut data = Vec::from(name.as_bytes());
+        Self::text(Self::HOSTNAME, name)
+    }
+
+    /// What people call the sender, with a zero behind it. From Redis 7.2 on.
+    pub const HUMAN_NAME: u16 = 1;
+
+    /// What people call the sender.
+    pub fn human_name(name: &str) -> Self {
+        Self::text(Self::HUMAN_NAME, name)
+    }
+
+    /// The id of the sender's shard, which has the form of a node's name. From Redis 7.2 on.
+    pub const SHARD_ID: u16 = 3;
+
+    /// The id of the sender's shard.
+    pub fn shard_id(id: &NodeId) -> Self {
+        Self {
+            kind: Self::SHARD_ID,
+            reserved: 0,
+            data: id.as_bytes().into(),
+        }
+    }
+
+    fn text(kind: u16, text: &str) -> Self {
+        let mut data = Vec::from(text.as_bytes());
         data.resize((data.len() + 8) / 8 * 8, 0);
         Self {
-            kind: Self::HOSTNAME,
+            kind,
             reserved: 0,
             data,
         }
@@ -306,8 +330,22 @@ impl Extension {
 
     /// The sender's hostname, if that is what it says.
     pub fn as_hostname(&self) -> Option<Cow<'_, str>> {
+        self.as_text(Self::HOSTNAME)
+    }
+
+    /// What people call the sender, if that is what it says.
+    pub fn as_human_name(&self) -> Option<Cow<'_, str>> {
+        self.as_text(Self::HUMAN_NAME)
+    }
+
+    /// The id of the sender's shard, if that is what it says.
+    pub fn as_shard_id(&self) -> Option<NodeId> {
+        NodeId::parse_bytes(self.data.get(..40).filter(|_| self.kind == Self::SHARD_ID)?)
+    }
+
+    fn as_text(&self, kind: u16) -> Option<Cow<'_, str>> {
         let end = self.data.iter().position(|byte| *byte == 0)?;
-        (self.kind == Self::HOSTNAME).then(|| String::from_utf8_lossy(&self.data[..end]))
+        (self.kind == kind).then(|| String::from_utf8_lossy(&self.data[..end]))
     }
 }
 
@@ -363,6 +401,8 @@ impl NodeFlags {
     pub const MIGRATE_TO: Self = Self(256);
     /// A replica that does not try to take its primary's place.
     pub const NO_FAILOVER: Self = Self(512);
+    /// A replica that takes its own primary for failed. From Valkey 9.1 on.
+    pub const MY_PRIMARY_FAIL: Self = Self(1 << 13);
 
     /// Whether any of these is set.
     pub fn any(self, flags: Self) -> bool {

@@ -13,7 +13,7 @@ use crate::cluster::{SLOTS, key_slot};
 use crate::resp::Value;
 
 /// The subcommands of 7.0 and how many words they are: at least so many where it is negative.
-const ARITIES: [(&str, i8); 27] = [
+const ARITIES: [(&str, i8); 28] = [
     ("addslots", -3),
     ("addslotsrange", -4),
     ("bumpepoch", 2),
@@ -30,6 +30,7 @@ const ARITIES: [(&str, i8); 27] = [
     ("links", 2),
     ("meet", -4),
     ("myid", 2),
+    ("myshardid", 2),
     ("nodes", 2),
     ("replicas", 3),
     ("replicate", 3),
@@ -112,6 +113,7 @@ impl Node {
             ("links", _) => self.links_value(),
             ("meet", 4 | 5) => self.meet_command(argv),
             ("myid", _) => Value::bulk(self.id().as_bytes().as_slice()),
+            ("myshardid", _) => Value::bulk(self.own_shard().as_bytes().as_slice()),
             ("nodes", _) => text(self.nodes_text()),
             ("replicas" | "slaves", _) => self.replicas_command(third),
             ("replicate", _) => self.replicate_command(third),
@@ -276,6 +278,11 @@ impl Node {
 
     /// `clusterReset`.
     fn reset(&mut self, hard: bool) {
+        // It leaves its shard, which may be called after it.
+        if (hard || self.myself().is_replica()) && self.myself().labels.shard.is_some() {
+            let shard = self.random_id();
+            self.peers[self.me].labels.shard = Some(shard);
+        }
         if self.myself().is_replica() {
             self.set_as_master(self.me);
             self.replicating = false;

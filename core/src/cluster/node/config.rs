@@ -15,8 +15,9 @@ pub enum Profile {
     /// measured by (redis#5376, #7962, #10024).
     #[default]
     Redis,
-    /// Valkey 8. Only masters with slots report and count (valkey#634); a master that suspects counts at once; a replica whose
-    /// election was overtaken by another's begins anew at once (valkey#1009).
+    /// Valkey 9.1. Only masters with slots report and count (valkey#634); a master that suspects counts at once; a replica whose
+    /// election was overtaken by another's begins anew at once (valkey#1009). Delays before an election shrink with the timeout, shards
+    /// take turns, and the replica that is surely the best does not wait.
     Valkey,
 }
 

@@ -2,10 +2,8 @@
 
 use super::machine::{Millis, Node, ReplicationLink};
 use super::trace::{CannotFailOver, Trace};
+use crate::added::Added;
 use crate::cluster::bus::{Body, MessageFlags, NodeFlags};
-
-/// Replicas that are further go first: each rank waits so much longer.
-const RANK_DELAY: Millis = 1_000;
 
 /// The last election of this node, or the next.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -20,6 +18,8 @@ pub(super) struct Election {
     pub(super) epoch: u64,
     /// Why the node does not take over at present, so that it is said once.
     pub(super) reason: Option<CannotFailOver>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) shard_rank: Added<u32, 3>,
 }
 
 impl Node {
@@ -31,25 +31,34 @@ impl Node {
             let wanted = master.is(NodeFlags::FAIL) && !self.config.replica_no_failover;
             (wanted || manual) && master.slot_count > 0
         });
-        if master.is_none() {
+        let Some(master) = master else {
             self.election.reason = None;
             return;
-        }
+        };
         if !manual && self.data_is_too_old() {
             return self.cannot(CannotFailOver::DataAge);
         }
         let timeout = self.config.node_timeout.saturating_mul(2).max(2_000);
         let age = self.now.saturating_sub(self.election.time);
         if age > timeout.saturating_mul(2) {
-            return self.schedule();
+            self.schedule();
+            if self.manual.end != 0 || !self.is_surely_first() {
+                return;
+            }
         }
         if !self.election.sent && self.manual.end == 0 {
             self.follow_rank();
+            if self.now < self.election.time && self.is_surely_first() {
+                self.election.time = self.now;
+                // Nobody votes who has not heard of the failure.
+                let node = self.peers[master].id;
+                self.broadcast(&Body::Fail { node }, MessageFlags::default());
+            }
         }
         if self.now < self.election.time {
             return self.cannot(CannotFailOver::WaitingDelay);
         }
-        if age > timeout {
+        if self.now - self.election.time > timeout {
             return self.cannot(CannotFailOver::Expired);
         }
         if !self.election.sent {
@@ -78,14 +87,15 @@ impl Node {
         factor != 0 && age > timeout.saturating_mul(factor).saturating_add(ping)
     }
 
-    /// Plans an election: half a second for the news to spread, up to another by chance, and one for each rank.
+    /// Plans an election. One that somebody asked for begins at once.
     fn schedule(&mut self) {
-        let spread = self.random.below(500);
-        let rank = if self.manual.end == 0 { self.rank() } else { 0 };
-        let delay_ms = match self.manual.end {
-            0 => 500 + spread + u64::from(rank) * RANK_DELAY,
-            _ => 0,
+        let base = self.base_delay();
+        let (rank, shard_rank, base) = match self.manual.end {
+            0 => (self.rank(), self.shard_rank(), base),
+            _ => (0, 0, 0),
         };
+        let delay_ms = base + self.rank_delay(rank, shard_rank);
+        *self.election.shard_rank = shard_rank;
         self.election.time = self.now.saturating_add(delay_ms);
         self.election.votes = 0;
         self.election.sent = false;
@@ -102,24 +112,14 @@ impl Node {
         self.pong_siblings();
     }
 
-    /// How many replicas of the same master are further (`clusterGetSlaveRank`).
-    fn rank(&self) -> u32 {
-        let Some(master) = self.myself().replica_of else {
-            return 0;
-        };
-        let siblings = self.peers[master].replicas.iter().filter(|at| **at != self.me);
-        let further = siblings.filter(|at| {
-            let sibling = &self.peers[**at];
-            !sibling.is(NodeFlags::NO_FAILOVER) && sibling.offset > self.offset
-        });
-        further.count() as u32
-    }
-
     /// A rank may grow while the election waits. It never shrinks.
     fn follow_rank(&mut self) {
-        let rank = self.rank();
-        if rank > self.election.rank {
-            let added_ms = u64::from(rank - self.election.rank) * RANK_DELAY;
+        let rank = self.rank().max(self.election.rank);
+        let shard_rank = self.shard_rank().max(*self.election.shard_rank);
+        let grown = (rank - self.election.rank, shard_rank - *self.election.shard_rank);
+        if grown != (0, 0) {
+            let added_ms = self.rank_delay(grown.0, grown.1);
+            *self.election.shard_rank = shard_rank;
             self.election.time = self.election.time.saturating_add(added_ms);
             self.election.rank = rank;
             self.trace(|_| Trace::RankGrew { rank, added_ms });

@@ -120,6 +120,8 @@ impl Node {
         peer.clear(NodeFlags::PFAIL);
         peer.set(NodeFlags::FAIL);
         peer.fail_time = now;
+        // Valkey does not wait for the next cron (valkey#2209).
+        self.todo.failover |= self.config.profile == Profile::Valkey && self.myself().replica_of == Some(at);
         self.todo.update_state = true;
         self.todo.save = true;
     }

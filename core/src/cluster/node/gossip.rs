@@ -32,7 +32,7 @@ impl Node {
             reserved: [0; 30],
             other_port: me.other_port,
             bus_port: me.bus_port,
-            flags: me.flags,
+            flags: me.flags.with(self.master_verdict()),
             cluster_down: self.state == super::output::ClusterState::Fail,
             message_flags: flags,
         }
@@ -58,6 +58,7 @@ impl Node {
         let peer = self.links.get(&id).and_then(|link| link.peer);
         if peer.is_some_and(|at| *self.peers[at].reads_extensions) {
             ping.extensions.extend(self.forgotten_by_now());
+            self.tell_labels(&mut ping.extensions);
         }
         let body = match kind {
             MessageKind::Pong => Body::Pong(ping),

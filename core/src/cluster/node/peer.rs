@@ -3,6 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::labels::Labels;
 use super::machine::{LinkId, Millis, Node};
 use super::trace::Trace;
 use crate::added::Added;
@@ -43,7 +44,10 @@ pub(super) struct Peer {
     /// Who cannot reach it, and when that was last said.
     pub(super) reports: Vec<(At, Millis)>,
     /// Whether it said that it takes what does not fit into the header.
+    #[cfg_attr(feature = "serde", serde(default))]
     pub(super) reads_extensions: Added<bool>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) labels: Added<Labels, 3>,
 }
 
 impl Peer {
@@ -73,6 +77,7 @@ impl Peer {
             inbound: None,
             reports: Vec::new(),
             reads_extensions: Added(false),
+            labels: Added::default(),
         }
     }
 

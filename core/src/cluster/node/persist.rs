@@ -14,16 +14,15 @@ use crate::cluster::bus::{NodeFlags, NodeId};
 impl Node {
     pub(super) fn load(&mut self, text: &str) -> Result<(), Error> {
         let mut found = None;
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-        for (index, line) in text.lines().enumerate() {
+        for (number, line) in crate::text::lines(text) {
             let words: Vec<&str> = line.split_ascii_whitespace().collect();
             let read = match words.first() {
                 None => Ok(()),
-                Some(&"vars") => self.load_vars(&words[1..]),
+                Some(word) if word.eq_ignore_ascii_case("vars") => self.load_vars(&words[1..]),
                 Some(_) => self.load_node(&words, &mut found),
             };
             read.map_err(|reason| Error::Line {
-                line: index + 1,
+                line: number,
                 text: line.to_owned(),
                 reason,
             })?;
@@ -113,12 +112,12 @@ impl Node {
         peer.port = port;
         peer.bus_port = bus_port;
         parts.next().unwrap_or("").clone_into(&mut peer.hostname);
-        Ok(())
+        parts.try_for_each(|field| peer.labels.load(field))
     }
 
     fn load_flags(&mut self, at: At, flags: &str, found: &mut Option<At>) -> Result<(), String> {
         let now = self.now;
-        for flag in flags.split(',') {
+        for flag in flags.to_ascii_lowercase().split(',') {
             let flag = match flag {
                 "myself" if found.is_some_and(|known| known != at) => {
                     return Err("a second node with the flag myself".into());

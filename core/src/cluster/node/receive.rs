@@ -51,6 +51,13 @@ impl Node {
         self.current_epoch = self.current_epoch.max(header.current_epoch);
         let peer = &mut self.peers[sender];
         peer.offset = header.offset;
+        if self.config.profile == Profile::Valkey {
+            let agrees = header.flags.any(NodeFlags::MY_PRIMARY_FAIL);
+            // The election may have waited for this word alone.
+            self.todo.failover |= agrees && !peer.is(NodeFlags::MY_PRIMARY_FAIL);
+            peer.clear(NodeFlags::MY_PRIMARY_FAIL);
+            peer.set(NodeFlags(header.flags.0 & NodeFlags::MY_PRIMARY_FAIL.0));
+        }
         if header.config_epoch > peer.config_epoch {
             peer.config_epoch = header.config_epoch;
             self.todo.save = true;
@@ -124,6 +131,7 @@ impl Node {
                 .next_back();
             let hostname = hostname.filter(|name| is_hostname(name));
             self.peers[at].hostname = hostname.map(|name| name.into_owned()).unwrap_or_default();
+            self.take_labels(at, &ping.extensions);
         }
     }
 

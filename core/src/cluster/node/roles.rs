@@ -62,6 +62,9 @@ impl Node {
         }
         self.peers[self.me].replica_of = Some(at);
         self.add_replica(at, self.me);
+        if self.myself().labels.shard.is_some() {
+            self.own_shard();
+        }
         self.replicate(at);
         self.reset_manual_failover();
         self.trace(|node| Trace::ReplicaOf {

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Write;
 
+use super::labels::Labels;
 use super::machine::Node;
 use super::output::ClusterState;
 use super::peer::At;
@@ -27,7 +28,7 @@ impl Node {
         let mut text = String::new();
         for (_, at) in &self.order {
             if !self.peers[*at].is(NodeFlags::HANDSHAKE) {
-                text.push_str(&self.node_line(*at));
+                text.push_str(&self.labelled_line(*at, &self.labels_of(*at)));
                 text.push('\n');
             }
         }
@@ -41,11 +42,15 @@ impl Node {
 
     /// `clusterGenNodeDescription`.
     pub(super) fn node_line(&self, at: At) -> String {
+        self.labelled_line(at, &Labels::default())
+    }
+
+    fn labelled_line(&self, at: At, labels: &Labels) -> String {
         let peer = &self.peers[at];
         let mut line = String::new();
         let _ = write!(line, "{} {}:{}@{}", peer.id, peer.ip, peer.port, peer.bus_port);
-        if !peer.hostname.is_empty() {
-            let _ = write!(line, ",{}", peer.hostname);
+        if !peer.hostname.is_empty() || *labels != Labels::default() {
+            let _ = write!(line, ",{}{labels}", peer.hostname);
         }
         let _ = write!(line, " {} ", peer.flags);
         match peer.replica_of {

@@ -45,18 +45,14 @@ impl SlotMap {
         if let Some(error) = text.strip_prefix(b"-") {
             return Err(TopologyError::Refused(String::from_utf8_lossy(error).trim().to_owned()));
         }
-        let text = core::str::from_utf8(text)
-            .map_err(|error| Place::Line(1).expected("a text in UTF-8", alloc::format!("{error}")))?;
-        // As editors and terminals leave it: with a byte-order mark, or the format that the protocol has before a text.
-        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-        let text = text.strip_prefix("txt:").unwrap_or(text);
+        let text = crate::text::decode(text)
+            .map_err(|error| Place::Line(error.line).expected("a text in UTF-8 or UTF-16", "other bytes"))?;
         let mut lines = Vec::new();
-        for (index, line) in text.lines().enumerate() {
+        for (number, line) in crate::text::lines(&text) {
             let words: Vec<&str> = line.split_ascii_whitespace().collect();
-            if words.is_empty() || words[0] == "vars" {
-                continue;
+            if words.first().is_some_and(|word| !word.eq_ignore_ascii_case("vars")) {
+                lines.extend(parse_line(&words, number, asked)?);
             }
-            lines.extend(parse_line(&words, index + 1, asked)?);
         }
         assemble(lines)
     }
@@ -119,9 +115,12 @@ fn parse_line<'a>(
     let [id, place, flags, primary, _ping, _pong, epoch, link, slots @ ..] = words else {
         return Err(here.expected("at least eight fields", alloc::format!("{} of them", words.len())));
     };
+    if id.contains(['"', '\'']) {
+        return Err(here.expected("the name of a node, without quotes", *id));
+    }
     let mut node = ClusterNode::new(*id, None, NodeRole::Replica);
     let mut noaddr = false;
-    for flag in flags.split(',') {
+    for flag in flags.to_ascii_lowercase().split(',') {
         match flag {
             "handshake" => return Ok(None),
             "myself" => node.myself = true,
@@ -133,7 +132,7 @@ fn parse_line<'a>(
         }
     }
     node.config_epoch = Some(number(epoch.as_bytes()).ok_or_else(|| here.expected("a config epoch", *epoch))?);
-    node.linked = Some(*link == "connected");
+    node.linked = Some(link.eq_ignore_ascii_case("connected"));
     read_place(&mut node, place, noaddr, asked, &here)?;
     let mut line = Line {
         node,

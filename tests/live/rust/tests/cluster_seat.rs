@@ -303,3 +303,24 @@ fn it_has_a_replica_follows_it_and_takes_its_place_by_an_election_of_its_own() {
     );
     assert!(group.view(OURS, FIRST).ends_with("10923-16383"));
 }
+
+#[test]
+fn ours_and_real_ones_agree_on_shard_ids_and_names() {
+    if port("cluster_seat").is_none() {
+        return;
+    }
+    let group = Group::start(15_000, OURS);
+    let shard = |place: usize| group.nodes[place].say("CLUSTER MYSHARDID");
+    let file = || group.nodes[OURS].read("nodes.conf");
+    if shard(FIRST).contains("unknown subcommand") {
+        return assert!(!file().contains("shard-id"), "Redis 7.0 could not read that");
+    }
+    group.tell(FIRST, "CONFIG SET cluster-announce-human-nodename first");
+    let labels = format!(",nodename=first,shard-id={} ", shard(FIRST).trim_matches('"'));
+    until("ours has written down what the real one told", || {
+        file().contains(&labels)
+    });
+    until("the real replica has the shard of ours", || {
+        shard(REPLICA) == shard(OURS)
+    });
+}

@@ -1,0 +1,86 @@
+//! How long a replica waits before it stands for election, so that the best one asks first and alone.
+
+use super::config::Profile;
+use super::machine::{Millis, Node};
+use super::peer::Peer;
+use crate::cluster::bus::NodeFlags;
+
+/// The time that news is given to spread.
+const SPREAD: Millis = 500;
+
+impl Node {
+    /// What delays are measured in. Valkey's shrinks with the timeout (valkey#2449).
+    fn delay_unit(&self) -> Millis {
+        match self.config.profile {
+            Profile::Redis => SPREAD,
+            Profile::Valkey => SPREAD.min(self.config.node_timeout / 30),
+        }
+    }
+
+    /// What every replica waits: one unit, and up to another by chance. In Valkey one without data may not know the others yet, and waits for that.
+    pub(super) fn base_delay(&mut self) -> Millis {
+        let unit = self.delay_unit();
+        let is_new = self.config.profile == Profile::Valkey && self.offset == 0;
+        unit + self.random.below(unit.max(1)) + if is_new { SPREAD } else { 0 }
+    }
+
+    /// Two units for each replica that goes first, and one for each shard.
+    pub(super) fn rank_delay(&self, replicas: u32, shards: u32) -> Millis {
+        (2 * u64::from(replicas) + u64::from(shards)) * self.delay_unit()
+    }
+
+    /// How many replicas of the same master are further (`clusterGetSlaveRank`). Of two that are as far, Valkey lets the lesser name go first.
+    pub(super) fn rank(&self) -> u32 {
+        let by_name = self.config.profile == Profile::Valkey;
+        let goes_first = |other: &&Peer| {
+            other.offset > self.offset || (by_name && other.offset == self.offset && other.id < self.myself().id)
+        };
+        let able = self.siblings().filter(|other| !other.is(NodeFlags::NO_FAILOVER));
+        able.filter(goes_first).count() as u32
+    }
+
+    /// How many shards of a lesser id need an election too: two at once would split the votes of one epoch (valkey#1018).
+    pub(super) fn shard_rank(&self) -> u32 {
+        if self.config.profile != Profile::Valkey {
+            return 0;
+        }
+        let own = self.shard_of(self.me);
+        let patience = u64::from(self.config.replica_validity_factor).saturating_mul(self.config.node_timeout);
+        let before = self.order.iter().filter(|(_, at)| {
+            let master = &self.peers[*at];
+            let given_up = patience != 0 && self.now.saturating_sub(master.fail_time) > patience;
+            let elects = master.is(NodeFlags::FAIL) && master.is_voting() && !master.replicas.is_empty();
+            elects && !given_up && self.shard_of(*at) < own
+        });
+        before.count() as u32
+    }
+
+    /// Whether there is nothing to wait for: it goes first, and each other replica has told its last offset (valkey#2227).
+    pub(super) fn is_surely_first(&self) -> bool {
+        self.config.profile == Profile::Valkey
+            && self.offset != 0
+            && (self.election.rank, *self.election.shard_rank) == (0, 0)
+            && self.siblings().all(|other| other.is(NodeFlags::MY_PRIMARY_FAIL))
+    }
+
+    /// The flag by which other replicas know that this one gets nothing more from its master.
+    pub(super) fn master_verdict(&self) -> NodeFlags {
+        let failed = self
+            .myself()
+            .replica_of
+            .is_some_and(|at| self.peers[at].is(NodeFlags::FAIL));
+        match self.config.profile {
+            Profile::Valkey if failed => NodeFlags::MY_PRIMARY_FAIL,
+            _ => NodeFlags::NONE,
+        }
+    }
+
+    fn siblings(&self) -> impl Iterator<Item = &Peer> {
+        let replicas = self
+            .myself()
+            .replica_of
+            .into_iter()
+            .flat_map(|at| &self.peers[at].replicas);
+        replicas.filter(|at| **at != self.me).map(|at| &self.peers[*at])
+    }
+}

@@ -1,0 +1,65 @@
+//! Text as editors and terminals leave it. Every reader of files and of pasted answers takes its lines from here.
+//!
+//! ```
+//! let text = "\u{feff}# the master's file\r\n\r\n  sentinel monitor m 10.0.0.1 6379 2\r\n";
+//! let lines: Vec<_> = quorate::text::lines(text).collect();
+//! assert_eq!(lines, [(3, "sentinel monitor m 10.0.0.1 6379 2")]);
+//! ```
+
+use alloc::borrow::Cow;
+
+/// The lines that say something, each with its number from 1 on, and as [`content`] leaves it. A line ends with LF, CRLF or CR.
+pub fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    let all = text.lines().flat_map(|line| line.trim_end_matches('\r').split('\r'));
+    (1..)
+        .zip(all)
+        .filter_map(|(number, line)| Some((number, content(line)?)))
+}
+
+/// A line without what surrounds it: blanks, a byte-order mark, and the `txt:` that RESP3 has before a text. `None` for one that is empty or
+/// a comment (`#`).
+pub fn content(line: &str) -> Option<&str> {
+    let line = line.trim_start_matches('\u{feff}');
+    let line = line.strip_prefix("txt:").unwrap_or(line).trim();
+    (!line.is_empty() && !line.starts_with('#')).then_some(line)
+}
+
+/// The text of a file: UTF-8, or UTF-16 behind a byte-order mark, as PowerShell's `>` writes it.
+///
+/// # Errors
+/// [`NotText`].
+pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
+    let unit = match bytes {
+        [0xff, 0xfe, ..] => u16::from_le_bytes,
+        [0xfe, 0xff, ..] => u16::from_be_bytes,
+        _ => {
+            let text = core::str::from_utf8(bytes).map(Cow::Borrowed);
+            return text.map_err(|error| NotText::after(&bytes[..error.valid_up_to()]));
+        }
+    };
+    let (pairs, rest) = bytes.as_chunks();
+    let mut text = alloc::string::String::new();
+    for letter in char::decode_utf16(pairs.iter().copied().map(unit)) {
+        text.push(letter.map_err(|_| NotText::after(text.as_bytes()))?);
+    }
+    match rest {
+        [] => Ok(text.into()),
+        _ => Err(NotText::after(text.as_bytes())),
+    }
+}
+
+/// Bytes are in no encoding that [`decode`] reads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("line {line}: expected text in UTF-8 or UTF-16")]
+#[non_exhaustive]
+pub struct NotText {
+    /// Where that shows, from 1 on.
+    pub line: usize,
+}
+
+impl NotText {
+    fn after(text: &[u8]) -> Self {
+        let line = text.split(|byte| *byte == b'\n').count();
+        Self { line }
+    }
+}

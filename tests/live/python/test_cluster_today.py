@@ -1,0 +1,46 @@
+"""Commands of modules, and slots that move as a whole under a client."""
+
+from __future__ import annotations
+
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Literal
+
+import pytest
+from clusters import cluster
+from quorate import blocking
+from quorate.cluster import key_slot, planning
+
+
+def test_a_modules_command_goes_straight_to_the_node_of_its_key(tmp_path: Path) -> None:
+    module = tmp_path / "second_key.so"
+    subprocess.run(["cc", "-shared", "-fPIC", "-o", module, Path(__file__).with_name("second_key.c")], check=True)
+    with cluster(tmp_path, 15_000, replicas=0) as group:
+        for member in group.members:
+            assert member.call("MODULE", "LOAD", str(module)) == b"OK"
+        with blocking.connect(f"redis-cluster://127.0.0.1:{group.members[0].port}") as redis:
+            assert [redis.call("SECOND.KEY", "word", key) for key in range(30)] == [1] * 30
+        for member in group.members:
+            assert "second.key" in str(member.call("INFO", "commandstats"))
+            assert "MOVED" not in str(member.call("INFO", "errorstats"))
+
+
+@pytest.mark.parametrize(
+    "dialect",
+    [pytest.param("redis", marks=pytest.mark.server("Redis server v=8")), pytest.param("valkey", marks=pytest.mark.server("Valkey"))],
+)
+def test_a_client_counts_on_while_its_slot_moves_as_a_whole(tmp_path: Path, dialect: Literal["redis", "valkey"]) -> None:
+    slot = key_slot("count")
+    with cluster(tmp_path, 15_000, replicas=0) as group, ThreadPoolExecutor() as pool:
+        from_ = group.owner(slot)
+        to = next(member for member in group.members if member is not from_)
+        with blocking.connect(f"redis-cluster://127.0.0.1:{from_.port}") as redis:
+            count = redis.call("INCR", "count")
+            moving = pool.submit(group.run, planning.migrate(from_.view(), [planning.SlotMove(slot, from_.id, to.id)], dialect))
+            while not moving.done():
+                count += 1
+                assert redis.call("INCR", "count") == count
+            moving.result()
+            assert redis.call("INCR", "count") == count + 1
+        assert int(to.call("GET", "count")) == count + 1
