@@ -393,6 +393,30 @@ pub enum quorate_status {
     QUORATE_ERR_NO_LEASE = -937,
     /// A client is no session, or is a part of a lock or a candidate already.
     QUORATE_ERR_NO_SESSION = -938,
+    /// Somebody who held the lock later was here already.
+    QUORATE_ERR_STALE_TOKEN = -939,
+    /// A worker has no number, or cannot get one.
+    QUORATE_ERR_NO_NUMBER = -940,
+    /// The next id belongs to a time that has not come.
+    QUORATE_ERR_ID_NOT_DUE = -941,
+    /// The clock went back further than is tolerated.
+    QUORATE_ERR_CLOCK_WENT_BACK = -942,
+    /// The time is before the epoch of the ids, or more than their bits hold.
+    QUORATE_ERR_TIME_OUT_OF_RANGE = -943,
+    /// There is such a user already.
+    QUORATE_ERR_USER_EXISTS = -944,
+    /// There is no such user.
+    QUORATE_ERR_USER_NOT_FOUND = -945,
+    /// There is such a role already.
+    QUORATE_ERR_ROLE_EXISTS = -946,
+    /// There is no such role.
+    QUORATE_ERR_ROLE_NOT_FOUND = -947,
+    /// The user does not have the role.
+    QUORATE_ERR_ROLE_NOT_GRANTED = -948,
+    /// The role does not have the range.
+    QUORATE_ERR_PERMISSION_NOT_GRANTED = -949,
+    /// A permission's range ends before it begins.
+    QUORATE_ERR_INVALID_AUTH_MGMT = -950,
     /// A URL cannot be used. What is wrong is told in words, without the password.
     QUORATE_ERR_INVALID_URL = -1001,
     /// Very many bytes of commands wait for their replies already: wait for some of them first.
@@ -608,6 +632,18 @@ impl quorate_status {
         (QUORATE_ERR_NOT_SUPPORTED_FOR_LEARNER, c"not_supported_for_learner"),
         (QUORATE_ERR_NO_LEASE, c"no_lease"),
         (QUORATE_ERR_NO_SESSION, c"no_session"),
+        (QUORATE_ERR_STALE_TOKEN, c"stale_token"),
+        (QUORATE_ERR_NO_NUMBER, c"no_number"),
+        (QUORATE_ERR_ID_NOT_DUE, c"id_not_due"),
+        (QUORATE_ERR_CLOCK_WENT_BACK, c"clock_went_back"),
+        (QUORATE_ERR_TIME_OUT_OF_RANGE, c"time_out_of_range"),
+        (QUORATE_ERR_USER_EXISTS, c"user_exists"),
+        (QUORATE_ERR_USER_NOT_FOUND, c"user_not_found"),
+        (QUORATE_ERR_ROLE_EXISTS, c"role_exists"),
+        (QUORATE_ERR_ROLE_NOT_FOUND, c"role_not_found"),
+        (QUORATE_ERR_ROLE_NOT_GRANTED, c"role_not_granted"),
+        (QUORATE_ERR_PERMISSION_NOT_GRANTED, c"permission_not_granted"),
+        (QUORATE_ERR_INVALID_AUTH_MGMT, c"invalid_auth_mgmt"),
         (QUORATE_ERR_INVALID_URL, c"invalid_url"),
         (QUORATE_ERR_FULL, c"full"),
         (QUORATE_ERR_UNREACHABLE, c"unreachable"),

@@ -280,3 +280,16 @@ pub(crate) unsafe fn error<H: Driven>(handle: *const H, buf: *mut c_char, cap: u
         None => 0,
     }
 }
+
+/// Hands out a machine whose making cannot fail.
+pub(crate) unsafe fn give<H: Driven>(
+    handle: *mut *mut H,
+    made: impl Into<H::Inner>,
+) -> Result<quorate_status, quorate_status> {
+    // SAFETY: the caller's contract. Nothing is made for a place that is none.
+    unsafe {
+        put(handle, core::ptr::null_mut())?;
+        put(handle, H::of(made.into()).open())?;
+    }
+    Ok(QUORATE_OK)
+}

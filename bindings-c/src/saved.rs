@@ -33,6 +33,7 @@ saved!(
 #[cfg(feature = "revision")]
 saved!(
     quorate::revision::Store = "store",
+    quorate::revision::Auth = "auth",
     quorate::revision::client::Client = "client"
 );
 

@@ -28,6 +28,7 @@ pub(crate) fn report(report: Report) {
 #[cfg(any(
     feature = "resp",
     feature = "revision",
+    feature = "gateway",
     feature = "sentinel",
     feature = "cluster",
     feature = "node",

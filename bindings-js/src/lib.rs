@@ -14,6 +14,8 @@ pub mod client;
 pub mod cluster;
 pub mod error;
 pub mod exchange;
+#[cfg(feature = "gateway")]
+pub mod gateway;
 #[cfg(any(
     feature = "raft",
     feature = "revision",

@@ -31,3 +31,7 @@ declare module "#sim" {
   const module: () => BufferSource | WebAssembly.Module;
   export default module;
 }
+declare module "#gateway" {
+  const module: () => BufferSource | WebAssembly.Module;
+  export default module;
+}

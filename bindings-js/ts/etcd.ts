@@ -53,7 +53,7 @@ export class Etcd {
       const answer = await this.post(path, JSON.stringify(body));
       if (answer === undefined) continue;
       const told = JSON.parse(answer);
-      if (told.error !== undefined) throw new RevisionError("server", String(told.message ?? told.error));
+      if ((told.error ?? told.code) !== undefined) throw new RevisionError("server", String(told.message ?? told.error));
       return told;
     }
     throw new RevisionError("unreachable", `no member of etcd answers at ${this.#endpoints.join(", ")}`);

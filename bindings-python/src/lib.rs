@@ -62,7 +62,10 @@ mod _quorate {
     };
     #[pymodule_export]
     use super::revision::{
-        client::{Client, Election, Fence, Mutex, Observer, Session, Stm, WatchCache, WatchTracker},
+        client::{Client, Election, Fence, Mutex, Observer, Session, Stm, WatchCache, WatchTracker, Worker},
+        gateway::Gateway,
+        ids::Snowflake,
+        layers::{Auth, Namespace, to_json},
         store::{Store, prefix_end},
     };
     #[pymodule_export]

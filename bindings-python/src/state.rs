@@ -22,7 +22,7 @@ pub(crate) fn read<M: DeserializeOwned>(state: &Bytes<'_>, kind: &str, hash: fn(
         let what = (failed.to_string(), failed.code());
         match kind {
             "server" | "ledger" => ReplicationError::new_err(what),
-            "store" | "client" => error::not_of_etcd(&failed, failed.code()),
+            "store" | "client" | "auth" => error::not_of_etcd(&failed, failed.code()),
             "slot_map" | "router" | "shard_subscriptions" | "node" => ClusterError::new_err(what),
             _ => SentinelError::new_err(what),
         }

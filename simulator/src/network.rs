@@ -61,6 +61,14 @@ impl Numbers {
         Self { last: owner << 32 }
     }
 
+    /// Who opened the connection of that number.
+    pub(crate) fn owner(number: u64) -> Address {
+        let owner = number >> 32;
+        owner
+            .checked_sub(1_000_000)
+            .map_or(Address::Node(owner), Address::Client)
+    }
+
     /// Others of the same end, for another part of it.
     pub(crate) fn others(self) -> Self {
         Self {

@@ -49,6 +49,8 @@ mod properties;
 mod raft_features;
 #[path = "raft_fuzz.rs"]
 mod raft_fuzz;
+#[path = "raft_memory.rs"]
+mod raft_memory;
 #[path = "raft_paper.rs"]
 mod raft_paper;
 #[path = "raft_rules.rs"]
@@ -71,12 +73,20 @@ mod replication_rules;
 mod revision_clients;
 #[path = "revision_gateway.rs"]
 mod revision_gateway;
+#[path = "revision_ids.rs"]
+mod revision_ids;
 #[path = "revision_layers.rs"]
 mod revision_layers;
 #[path = "revision_model.rs"]
 mod revision_model;
+#[path = "revision_pages.rs"]
+mod revision_pages;
+#[path = "revision_proxy.rs"]
+mod revision_proxy;
 #[path = "revision_unkind.rs"]
 mod revision_unkind;
+#[path = "revision_versions.rs"]
+mod revision_versions;
 #[path = "saved.rs"]
 mod saved;
 #[path = "sentinel_commands.rs"]

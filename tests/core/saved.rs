@@ -27,7 +27,8 @@ fn open<M: Serialize + DeserializeOwned>(kind: &str, name: &str, hash: fn(&M) ->
     let again = saved::to_bytes(kind, hash(&machine), &machine);
     let read = saved::from_bytes(kind, &again, hash).expect("what was written just now");
     assert_eq!(saved::to_bytes(kind, hash(&read), &read), again, "{name}");
-    for version in 2..=3 {
+    // These have fields that came with version 3.
+    for version in (2..=3).filter(|_| ["node", "cache", "transaction"].contains(&name)) {
         let later =
             saved::from_bytes(kind, &of_version(version, name), hash).expect("the same machine in a later format");
         assert_eq!(hash(&later), hash(&machine), "{name} {version}");

@@ -27,7 +27,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   demo [--live] [--no-serve]    build and install the packages, run the same client and the same simulated world in Rust, Python,
                                 Node and C, and draw that world; then serve the visualizer on this machine, until Ctrl-C.
                                 --live talks to a redis-server of its own; --no-serve ends instead
-  test [--only WHAT]            run everything, or only rust, python, js, c or live
+  test [--only WHAT | --step NAME...]
+                                run everything; only rust, python, js, c or live; or the steps of these names, and what they need
   dist [--only WHAT | --lab | --check]
                                 build dist/*.whl, dist/*.tgz, dist/c and dist/visualizer as they are shipped, or only python, js, c,
                                 visualizer or wheels, which are those for other machines; or dist/lab: the simulator for browsers, with rules that can be broken, for lessons.

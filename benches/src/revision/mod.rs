@@ -53,6 +53,40 @@ pub(crate) fn run() {
     beside::<MapOfVectors>();
     beside::<SkipList>();
     alone();
+    pages();
+}
+
+/// A page of 1,000 keys from 200,000 beside one from 20,000: now, and when half of the keys were there.
+fn pages() {
+    let stores = [200_000, 20_000].map(|count| {
+        let mut store = Store::new(Config::default());
+        (0..count).for_each(|nth| {
+            _ = store.put(&PutRequest {
+                key: scattered(nth).to_string().into(),
+                ..put(0)
+            })
+        });
+        store
+    });
+    for (workload, part) in [("page from 200,000 keys", 1), ("the same at an old revision", 2)] {
+        let page = |store: &Store| {
+            let revision = store.revision() / part;
+            _ = black_box(store.range(&RangeRequest {
+                key: b"1".into(),
+                range_end: b"9".into(),
+                limit: 1_000,
+                revision,
+                ..RangeRequest::default()
+            }));
+        };
+        line(
+            "revision",
+            workload,
+            "page",
+            "from 20,000 keys",
+            &compare(1, || page(&stores[0]), || page(&stores[1])),
+        );
+    }
 }
 
 fn beside<P: Peer>() {

@@ -41,6 +41,8 @@
  *     quorate_cluster_node_tick - The clock reads `now`.
  *     quorate_cluster_node_accept - Somebody connected to the bus, from the IP address `peer_ip`, to `own_ip` of this
  *         machine.
+ *     quorate_cluster_node_set_human_name - cluster-announce-human-nodename: what other nodes call this one in their
+ *         logs and files.
  *     quorate_cluster_node_connected - A connection that was asked for stands.
  *     quorate_cluster_node_disconnected - A connection is gone, or did not come about.
  *     quorate_cluster_node_received - `len` bytes came over a connection.
@@ -1951,6 +1953,14 @@ enum quorate_status quorate_cluster_node_accept(struct quorate_cluster_node *nod
                                                 const char *own_ip,
                                                 uint64_t now,
                                                 uint64_t *link);
+
+/**
+ * cluster-announce-human-nodename: what other nodes call this one in their logs and files. QUORATE_ERR_INVALID_CONFIG for what a node's
+ * file cannot hold.
+ */
+enum quorate_status quorate_cluster_node_set_human_name(struct quorate_cluster_node *node,
+                                                        const char *name,
+                                                        uint64_t now);
 
 /**
  * A connection that was asked for stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.

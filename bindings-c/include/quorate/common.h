@@ -654,6 +654,10 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_DUPLICATE_WRITE = -816,
     /**
+     * FAILOVER is refused; the message has the server's words.
+     */
+    QUORATE_ERR_FAILOVER_REFUSED = -817,
+    /**
      * A key is empty.
      */
     QUORATE_ERR_EMPTY_KEY = -901,
@@ -805,6 +809,54 @@ typedef enum quorate_status {
      * A client is no session, or is a part of a lock or a candidate already.
      */
     QUORATE_ERR_NO_SESSION = -938,
+    /**
+     * Somebody who held the lock later was here already.
+     */
+    QUORATE_ERR_STALE_TOKEN = -939,
+    /**
+     * A worker has no number, or cannot get one.
+     */
+    QUORATE_ERR_NO_NUMBER = -940,
+    /**
+     * The next id belongs to a time that has not come.
+     */
+    QUORATE_ERR_ID_NOT_DUE = -941,
+    /**
+     * The clock went back further than is tolerated.
+     */
+    QUORATE_ERR_CLOCK_WENT_BACK = -942,
+    /**
+     * The time is before the epoch of the ids, or more than their bits hold.
+     */
+    QUORATE_ERR_TIME_OUT_OF_RANGE = -943,
+    /**
+     * There is such a user already.
+     */
+    QUORATE_ERR_USER_EXISTS = -944,
+    /**
+     * There is no such user.
+     */
+    QUORATE_ERR_USER_NOT_FOUND = -945,
+    /**
+     * There is such a role already.
+     */
+    QUORATE_ERR_ROLE_EXISTS = -946,
+    /**
+     * There is no such role.
+     */
+    QUORATE_ERR_ROLE_NOT_FOUND = -947,
+    /**
+     * The user does not have the role.
+     */
+    QUORATE_ERR_ROLE_NOT_GRANTED = -948,
+    /**
+     * The role does not have the range.
+     */
+    QUORATE_ERR_PERMISSION_NOT_GRANTED = -949,
+    /**
+     * A permission's range ends before it begins.
+     */
+    QUORATE_ERR_INVALID_AUTH_MGMT = -950,
     /**
      * A URL cannot be used. What is wrong is told in words, without the password.
      */

@@ -34,6 +34,7 @@
  *
  * What can be asked of a server.
  *     quorate_replication_server_is_primary - Whether the server is a primary.
+ *     quorate_replication_server_is_failing_over - Whether a FAILOVER is under way.
  *     quorate_replication_server_link_is_up - Whether the stream comes in (master_link_status:up).
  *     quorate_replication_server_next_tick - When quorate_replication_server_tick has something to do next, in
  *         milliseconds.
@@ -82,6 +83,8 @@
  *         replication.
  *     quorate_replication_server_request - A command came on a replica's connection: `count` arguments at `args`, as
  *         quorate_resp_request_decoder_poll gives them.
+ *     quorate_replication_server_failover - FAILOVER [TO host port [FORCE]] [TIMEOUT ms] or FAILOVER ABORT, its name
+ *         included: the primary changes places with a replica that has everything.
  *     quorate_replication_server_replica_closed - A replica's connection closed.
  *     quorate_replication_server_snapshot_taken - The data is frozen as QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT
  *         asked, or could not be, if `ok` is 0.
@@ -894,6 +897,11 @@ uint64_t quorate_replication_ledger_state_hash(const struct quorate_replication_
 bool quorate_replication_server_is_primary(const struct quorate_replication_server *server);
 
 /**
+ * Whether a FAILOVER is under way. False on misuse.
+ */
+bool quorate_replication_server_is_failing_over(const struct quorate_replication_server *server);
+
+/**
  * Whether the stream comes in (master_link_status:up). False on misuse.
  */
 bool quorate_replication_server_link_is_up(const struct quorate_replication_server *server);
@@ -1087,6 +1095,15 @@ enum quorate_status quorate_replication_server_request(struct quorate_replicatio
                                                        const struct quorate_bytes *args,
                                                        size_t count,
                                                        uint64_t now);
+
+/**
+ * FAILOVER [TO host port [FORCE]] [TIMEOUT ms] or FAILOVER ABORT, its name included: the primary changes places with a replica that has
+ * everything. Hold writes back while quorate_replication_server_is_failing_over says so. QUORATE_ERR_FAILOVER_REFUSED.
+ */
+enum quorate_status quorate_replication_server_failover(struct quorate_replication_server *server,
+                                                        const struct quorate_bytes *args,
+                                                        size_t count,
+                                                        uint64_t now);
 
 /**
  * A replica's connection closed. QUORATE_ERR_UNKNOWN_REPLICA.

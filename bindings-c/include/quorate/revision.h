@@ -4,6 +4,15 @@
  *
  * The rules of every function stand in <quorate/common.h>.
  *
+ * A copy of a range of keys that follows etcd.
+ *     quorate_revision_cache_new - A copy of a key or a range, with its last `window` revisions (2048 is usual).
+ *     quorate_revision_cache_refresh - Has it catch up with etcd.
+ *     quorate_revision_cache_range - Reads the copy, as quorate_revision_range does a store.
+ *     quorate_revision_cache_as_of - Up to which revision the copy goes, and when that was heard.
+ *     quorate_revision_cache_watch - Makes a watch on the copy, on a stream that the caller numbers.
+ *     quorate_revision_cache_close_stream - Ends the watches of a stream.
+ *     quorate_revision_cache_poll_watches - What the watches on the copy are told, or QUORATE_NOTHING.
+ *
  * What clients of etcd do: a lease, a lock, an election, a transaction, a watch that misses nothing.
  *     quorate_revision_client_free - Frees the client and with it every view that it handed out.
  *     quorate_revision_client_clone - A client in the same state, which goes its own way from here.
@@ -64,6 +73,62 @@
  *         becomes of its connection.
  *     quorate_revision_tracker_revision - Up to which revision everything was told; -1 before anything was, and for
  *         other clients.
+ *     quorate_revision_election_resume - A leader that goes on where it was, by the `token` and the `lease` that
+ *         QUORATE_REVISION_ELECTED had.
+ *     quorate_revision_fence_admit - Lets a holder's token pass unless a greater one came before:
+ *         QUORATE_ERR_STALE_TOKEN.
+ *     quorate_revision_stm_read_range - Reads a range, as quorate_revision_stm_read does a key: `kvs` has keys and
+ *         values alone, until the next call.
+ *     quorate_revision_stm_delete_range - Deletes a range, once the transaction is committed.
+ *
+ * A server of etcd's JSON gateway, before a store or as a proxy.
+ *     quorate_revision_gateway_of_store - One that answers from a copy of a store, as a cluster of one member that
+ *         clients find at `url`.
+ *     quorate_revision_gateway_of_proxy - One that asks so many members, each of which may take `timeout_ms` (5000 is
+ *         usual).
+ *     quorate_revision_gateway_free - Frees it.
+ *     quorate_revision_gateway_accept - A client has connected.
+ *     quorate_revision_gateway_connected - A connection to a member stands.
+ *     quorate_revision_gateway_received - Bytes came, in whatever pieces.
+ *     quorate_revision_gateway_closed - A connection is gone, or did not come about.
+ *     quorate_revision_gateway_tick - The clock reads `now`: milliseconds of any clock that does not go back.
+ *     quorate_revision_gateway_next_tick - When quorate_revision_gateway_tick has something to do, or
+ *         QUORATE_NOTHING.
+ *     quorate_revision_gateway_poll - The next thing to do, or QUORATE_NOTHING.
+ *
+ * Snowflake ids, and numbers for the workers that make them.
+ *     quorate_revision_snowflake_new - `after_ms` is the quorate_revision_snowflake_last_ms of the worker's last
+ *         life, or 0.
+ *     quorate_revision_snowflake_free - Frees it.
+ *     quorate_revision_snowflake_next_id - The next id, when the wall clock reads `unix_ms`.
+ *     quorate_revision_snowflake_last_ms - The Unix time in the last id.
+ *     quorate_revision_worker_new - A client that holds the least free number under a name, by a lease of its own,
+ *         and makes ids with it: none comes twice, whatever clocks and pauses do.
+ *     quorate_revision_worker_claim - Claims a number.
+ *     quorate_revision_worker_release - Gives the number back, so that the next holder need not wait.
+ *     quorate_revision_worker_number - Its number, or QUORATE_ERR_NO_NUMBER.
+ *     quorate_revision_worker_next_id - As quorate_revision_snowflake_next_id; QUORATE_ERR_NO_NUMBER if it has none,
+ *         or its lease may have ended.
+ *
+ * Namespaces, users and roles, for requests as the gateway's text.
+ *     quorate_revision_namespace_request - Appends to `buffer` what is sent to `path` in place of `body`, so that the
+ *         keys under `prefix` look like all keys.
+ *     quorate_revision_namespace_response - The same for an answer from `path`, or a line of /v3/watch: the prefix is
+ *         taken off.
+ *     quorate_revision_auth_new - Makes one without users.
+ *     quorate_revision_auth_free - Frees it.
+ *     quorate_revision_auth_state - Appends all users and roles to `buffer`.
+ *     quorate_revision_auth_from_state - Makes one of what quorate_revision_auth_state wrote, in any language.
+ *     quorate_revision_auth_add_user - Adds a user without roles.
+ *     quorate_revision_auth_delete_user - Removes a user.
+ *     quorate_revision_auth_add_role - Adds a role that may do nothing.
+ *     quorate_revision_auth_delete_role - Removes a role, from its users too.
+ *     quorate_revision_auth_grant_role - Gives a user a role.
+ *     quorate_revision_auth_revoke_role - Takes a role from a user.
+ *     quorate_revision_auth_grant_permission - Gives a role a quorate_revision_permission for a key or a range.
+ *     quorate_revision_auth_revoke_permission - Takes that back.
+ *     quorate_revision_auth_check - Whether the user may send that JSON to that path: QUORATE_ERR_PERMISSION_DENIED,
+ *         QUORATE_ERR_INVALID_MESSAGE.
  *
  * The store.
  *     quorate_revision_config_init - Fills in the defaults.
@@ -112,12 +177,35 @@
  *         `buffer`.
  *     quorate_revision_store_error_code - The status of the request that was refused last; QUORATE_OK if none was.
  *     quorate_revision_store_error - Writes the same error in etcd's words: at most `cap` bytes, ended by NUL.
+ *     quorate_revision_store_of_version - As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to
+ *         7.
+ *     quorate_revision_next_lease_checkpoint - The next checkpoint for the primary of a group to propose: a lease,
+ *         and the seconds that it has left; or QUORATE_NOTHING.
+ *     quorate_revision_checkpoint_lease - Applies a checkpoint of the group's log.
  */
 
 #ifndef QUORATE_REVISION_H
 #define QUORATE_REVISION_H
 
 #include <quorate/common.h>
+/**
+ * What a store says.
+ */
+typedef enum quorate_revision_store_output_kind {
+    /**
+     * What a newer core says and this header does not know.
+     */
+    QUORATE_REVISION_STORE_UNLISTED = 0,
+    /**
+     * Send this over a stream of watches.
+     */
+    QUORATE_REVISION_NEWS = 1,
+    /**
+     * The time of `lease` is over. Have it revoked: by the group, if the store is one of several. Comes again if it is not.
+     */
+    QUORATE_REVISION_LEASE_ENDED = 2,
+} quorate_revision_store_output_kind;
+
 /**
  * What a client wants done, or says. The first five are for the driver, and alike for all; of the others each client says its own.
  */
@@ -228,22 +316,22 @@ typedef enum quorate_revision_client_output_kind {
 } quorate_revision_client_output_kind;
 
 /**
- * What a store says.
+ * What a gateway can want.
  */
-typedef enum quorate_revision_store_output_kind {
+typedef enum quorate_revision_gateway_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * Connect to `member`, and say quorate_revision_gateway_connected or quorate_revision_gateway_closed.
      */
-    QUORATE_REVISION_STORE_UNLISTED = 0,
+    QUORATE_REVISION_GATEWAY_CONNECT = 1,
     /**
-     * Send this over a stream of watches.
+     * Write `data`.
      */
-    QUORATE_REVISION_NEWS = 1,
+    QUORATE_REVISION_GATEWAY_SEND = 2,
     /**
-     * The time of `lease` is over. Have it revoked: by the group, if the store is one of several. Comes again if it is not.
+     * Close the connection once all is written.
      */
-    QUORATE_REVISION_LEASE_ENDED = 2,
-} quorate_revision_store_output_kind;
+    QUORATE_REVISION_GATEWAY_CLOSE = 3,
+} quorate_revision_gateway_output_kind;
 
 /**
  * What a transaction may see of others.
@@ -268,6 +356,47 @@ typedef enum quorate_revision_isolation {
 } quorate_revision_isolation;
 
 /**
+ * What a role may do with a range of keys.
+ */
+typedef enum quorate_revision_permission {
+    /**
+     * Read.
+     */
+    QUORATE_REVISION_READ = 0,
+    /**
+     * Write.
+     */
+    QUORATE_REVISION_WRITE = 1,
+    /**
+     * Both.
+     */
+    QUORATE_REVISION_READWRITE = 2,
+} quorate_revision_permission;
+
+/**
+ * What is done when the clock is behind the last id.
+ */
+typedef enum quorate_revision_when_behind {
+    /**
+     * QUORATE_ERR_ID_NOT_DUE, until it has caught up.
+     */
+    QUORATE_REVISION_WAIT = 0,
+    /**
+     * Ids go on with times that are yet to come.
+     */
+    QUORATE_REVISION_BORROW = 1,
+    /**
+     * QUORATE_ERR_CLOCK_WENT_BACK.
+     */
+    QUORATE_REVISION_REFUSE = 2,
+} quorate_revision_when_behind;
+
+/**
+ * Users, their roles, and what these may do. The role "root" may do everything. Names are ended by NUL.
+ */
+typedef struct quorate_revision_auth quorate_revision_auth;
+
+/**
  * A client of etcd. All are driven alike, whatever they do; the functions of one kind are QUORATE_ERR_WRONG_KIND for the others.
  *
  *     quorate_revision_client *mutex;
@@ -280,6 +409,17 @@ typedef enum quorate_revision_isolation {
  * any clock that does not go back.
  */
 typedef struct quorate_revision_client quorate_revision_client;
+
+/**
+ * A server of etcd's JSON gateway without its sockets. Tell it of each connection of a client and of what is read, tick it when it wants that, and do
+ * what it says.
+ */
+typedef struct quorate_revision_gateway quorate_revision_gateway;
+
+/**
+ * Makes ids that only grow, for a worker whose number is given.
+ */
+typedef struct quorate_revision_snowflake quorate_revision_snowflake;
 
 /**
  * etcd's history of every key: a store that remembers each version, tells what changes, and forgets when told to. Times are milliseconds of any
@@ -344,6 +484,56 @@ typedef struct quorate_revision_event {
 } quorate_revision_event;
 
 /**
+ * What the caller must do. Its views are valid until the next poll of the store, or until it is freed.
+ */
+typedef struct quorate_revision_store_output {
+    /**
+     * What it is. All that follows but `lease` is of news.
+     */
+    enum quorate_revision_store_output_kind kind;
+    /**
+     * QUORATE_REVISION_LEASE_ENDED: which.
+     */
+    int64_t lease;
+    /**
+     * Over which stream.
+     */
+    uint64_t stream;
+    /**
+     * Of which watch; -1 for all of the stream.
+     */
+    int64_t watch_id;
+    /**
+     * The store's revision. If there are no events, and it is not 0, all up to there were told.
+     */
+    int64_t revision;
+    /**
+     * Not 0 if the watch ended because what it wanted is forgotten: up to there.
+     */
+    int64_t compact_revision;
+    /**
+     * What changed, in order.
+     */
+    const struct quorate_revision_event *events;
+    /**
+     * How many.
+     */
+    size_t event_count;
+    /**
+     * The same as a line of the stream that etcd's gateway has, without an end of line. Ended by NUL.
+     */
+    const char *json;
+    /**
+     * The watch was made.
+     */
+    bool created;
+    /**
+     * The watch has ended.
+     */
+    bool canceled;
+} quorate_revision_store_output;
+
+/**
  * What the caller must do, or may want to know. What its kind does not name is 0 or NULL. Its views are valid until the next poll of the client, or until
  * it is freed. Texts are ended by NUL.
  */
@@ -403,6 +593,58 @@ typedef struct quorate_revision_client_output {
 } quorate_revision_client_output;
 
 /**
+ * What a gateway wants done. It is valid until the next poll.
+ */
+typedef struct quorate_revision_gateway_output {
+    /**
+     * What.
+     */
+    enum quorate_revision_gateway_output_kind kind;
+    /**
+     * With which connection.
+     */
+    uint32_t link;
+    /**
+     * Which member, from 0 on.
+     */
+    uint32_t member;
+    /**
+     * What is written.
+     */
+    struct quorate_bytes data;
+} quorate_revision_gateway_output;
+
+/**
+ * How ids are made; NULL in its place is the defaults. All who make ids of one kind have the same epoch and bits, at most 64 in all.
+ */
+typedef struct quorate_revision_snowflake_config {
+    /**
+     * The Unix time from which milliseconds are counted. Default 1577836800000, the beginning of 2020.
+     */
+    uint64_t epoch_ms;
+    /**
+     * Default 41.
+     */
+    uint32_t time_bits;
+    /**
+     * Default 10; at most 16.
+     */
+    uint32_t worker_bits;
+    /**
+     * Default 12.
+     */
+    uint32_t sequence_bits;
+    /**
+     * A quorate_revision_when_behind. Default QUORATE_REVISION_WAIT.
+     */
+    uint32_t when_behind;
+    /**
+     * How far the clock may go back before that is refused in any case, and how much time is borrowed. Default 10000.
+     */
+    uint64_t tolerance_ms;
+} quorate_revision_snowflake_config;
+
+/**
  * Settings of a store, to be filled by quorate_revision_config_init before single ones are changed.
  */
 typedef struct quorate_revision_config {
@@ -444,59 +686,68 @@ typedef struct quorate_revision_config {
     uint8_t as_v3_4;
 } quorate_revision_config;
 
-/**
- * What the caller must do. Its views are valid until the next poll of the store, or until it is freed.
- */
-typedef struct quorate_revision_store_output {
-    /**
-     * What it is. All that follows but `lease` is of news.
-     */
-    enum quorate_revision_store_output_kind kind;
-    /**
-     * QUORATE_REVISION_LEASE_ENDED: which.
-     */
-    int64_t lease;
-    /**
-     * Over which stream.
-     */
-    uint64_t stream;
-    /**
-     * Of which watch; -1 for all of the stream.
-     */
-    int64_t watch_id;
-    /**
-     * The store's revision. If there are no events, and it is not 0, all up to there were told.
-     */
-    int64_t revision;
-    /**
-     * Not 0 if the watch ended because what it wanted is forgotten: up to there.
-     */
-    int64_t compact_revision;
-    /**
-     * What changed, in order.
-     */
-    const struct quorate_revision_event *events;
-    /**
-     * How many.
-     */
-    size_t event_count;
-    /**
-     * The same as a line of the stream that etcd's gateway has, without an end of line. Ended by NUL.
-     */
-    const char *json;
-    /**
-     * The watch was made.
-     */
-    bool created;
-    /**
-     * The watch has ended.
-     */
-    bool canceled;
-} quorate_revision_store_output;
-
 #ifdef __cplusplus
 extern "C" {
 #endif
+
+/* ---- A copy of a range of keys that follows etcd. ---- */
+
+/**
+ * A copy of a key or a range, with its last `window` revisions (2048 is usual). It is driven as a tracker is, and says the same.
+ */
+enum quorate_status quorate_revision_cache_new(const uint8_t *key,
+                                               size_t key_len,
+                                               const uint8_t *range_end,
+                                               size_t range_end_len,
+                                               int64_t window,
+                                               struct quorate_revision_client **client);
+
+/**
+ * Has it catch up with etcd. After QUORATE_REVISION_ANSWERED, a read sees every write that was done before.
+ */
+enum quorate_status quorate_revision_cache_refresh(struct quorate_revision_client *client);
+
+/**
+ * Reads the copy, as quorate_revision_range does a store.
+ */
+enum quorate_status quorate_revision_cache_range(struct quorate_revision_client *client,
+                                                 const uint8_t *key,
+                                                 size_t key_len,
+                                                 const uint8_t *range_end,
+                                                 size_t range_end_len,
+                                                 int64_t revision,
+                                                 int64_t limit,
+                                                 const struct quorate_revision_key_value **kvs,
+                                                 size_t *count);
+
+/**
+ * Up to which revision the copy goes, and when that was heard.
+ */
+enum quorate_status quorate_revision_cache_as_of(struct quorate_revision_client *client,
+                                                 int64_t *revision,
+                                                 uint64_t *heard_ms);
+
+/**
+ * Makes a watch on the copy, on a stream that the caller numbers. A `start_revision` of 0 is now.
+ */
+enum quorate_status quorate_revision_cache_watch(struct quorate_revision_client *client,
+                                                 uint64_t stream,
+                                                 const uint8_t *key,
+                                                 size_t key_len,
+                                                 const uint8_t *range_end,
+                                                 size_t range_end_len,
+                                                 int64_t start_revision);
+
+/**
+ * Ends the watches of a stream.
+ */
+enum quorate_status quorate_revision_cache_close_stream(struct quorate_revision_client *client, uint64_t stream);
+
+/**
+ * What the watches on the copy are told, or QUORATE_NOTHING. It is valid until the next call of this.
+ */
+enum quorate_status quorate_revision_cache_poll_watches(struct quorate_revision_client *client,
+                                                        struct quorate_revision_store_output *output);
 
 /* ---- What clients of etcd do: a lease, a lock, an election, a transaction, a watch that misses nothing. ---- */
 
@@ -768,6 +1019,286 @@ enum quorate_status quorate_revision_tracker_new(const uint8_t *key,
  */
 int64_t quorate_revision_tracker_revision(const struct quorate_revision_client *client);
 
+/**
+ * A leader that goes on where it was, by the `token` and the `lease` that QUORATE_REVISION_ELECTED had.
+ */
+enum quorate_status quorate_revision_election_resume(const uint8_t *name,
+                                                     size_t name_len,
+                                                     int64_t token,
+                                                     int64_t lease,
+                                                     struct quorate_revision_client **client);
+
+/**
+ * Lets a holder's token pass unless a greater one came before: QUORATE_ERR_STALE_TOKEN. `greatest` is the whole fence: it begins as 0, and is
+ * kept with what is protected.
+ */
+enum quorate_status quorate_revision_fence_admit(int64_t *greatest,
+                                                 int64_t token);
+
+/**
+ * Reads a range, as quorate_revision_stm_read does a key: `kvs` has keys and values alone, until the next call. It is a conflict if a key of it comes,
+ * goes or changes.
+ */
+enum quorate_status quorate_revision_stm_read_range(struct quorate_revision_client *client,
+                                                    const uint8_t *key,
+                                                    size_t key_len,
+                                                    const uint8_t *range_end,
+                                                    size_t range_end_len,
+                                                    const struct quorate_revision_key_value **kvs,
+                                                    size_t *count);
+
+/**
+ * Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+ */
+enum quorate_status quorate_revision_stm_delete_range(struct quorate_revision_client *client,
+                                                      const uint8_t *key,
+                                                      size_t key_len,
+                                                      const uint8_t *range_end,
+                                                      size_t range_end_len);
+
+/* ---- A server of etcd's JSON gateway, before a store or as a proxy. ---- */
+
+/**
+ * One that answers from a copy of a store, as a cluster of one member that clients find at `url`.
+ */
+enum quorate_status quorate_revision_gateway_of_store(const struct quorate_revision_store *store,
+                                                      const char *url,
+                                                      struct quorate_revision_gateway **gateway);
+
+/**
+ * One that asks so many members, each of which may take `timeout_ms` (5000 is usual). Serializable reads are cached for `cache_ms` (1000).
+ */
+enum quorate_status quorate_revision_gateway_of_proxy(uint32_t members,
+                                                      uint64_t timeout_ms,
+                                                      uint64_t cache_ms,
+                                                      struct quorate_revision_gateway **gateway);
+
+/**
+ * Frees it. NULL is allowed.
+ */
+void quorate_revision_gateway_free(struct quorate_revision_gateway *gateway);
+
+/**
+ * A client has connected. `link` becomes what the connection is called.
+ */
+enum quorate_status quorate_revision_gateway_accept(struct quorate_revision_gateway *gateway, uint32_t *link);
+
+/**
+ * A connection to a member stands.
+ */
+enum quorate_status quorate_revision_gateway_connected(struct quorate_revision_gateway *gateway, uint32_t link);
+
+/**
+ * Bytes came, in whatever pieces.
+ */
+enum quorate_status quorate_revision_gateway_received(struct quorate_revision_gateway *gateway,
+                                                      uint32_t link,
+                                                      const uint8_t *data,
+                                                      size_t data_len,
+                                                      uint64_t now);
+
+/**
+ * A connection is gone, or did not come about.
+ */
+enum quorate_status quorate_revision_gateway_closed(struct quorate_revision_gateway *gateway,
+                                                    uint32_t link,
+                                                    uint64_t now);
+
+/**
+ * The clock reads `now`: milliseconds of any clock that does not go back.
+ */
+enum quorate_status quorate_revision_gateway_tick(struct quorate_revision_gateway *gateway, uint64_t now);
+
+/**
+ * When quorate_revision_gateway_tick has something to do, or QUORATE_NOTHING.
+ */
+enum quorate_status quorate_revision_gateway_next_tick(const struct quorate_revision_gateway *gateway, uint64_t *now);
+
+/**
+ * The next thing to do, or QUORATE_NOTHING.
+ */
+enum quorate_status quorate_revision_gateway_poll(struct quorate_revision_gateway *gateway,
+                                                  struct quorate_revision_gateway_output *output);
+
+/* ---- Snowflake ids, and numbers for the workers that make them. ---- */
+
+/**
+ * `after_ms` is the quorate_revision_snowflake_last_ms of the worker's last life, or 0. QUORATE_ERR_INVALID_CONFIG.
+ */
+enum quorate_status quorate_revision_snowflake_new(const struct quorate_revision_snowflake_config *config,
+                                                   uint32_t worker,
+                                                   uint64_t after_ms,
+                                                   struct quorate_revision_snowflake **ids);
+
+/**
+ * Frees it. NULL is allowed.
+ */
+void quorate_revision_snowflake_free(struct quorate_revision_snowflake *ids);
+
+/**
+ * The next id, when the wall clock reads `unix_ms`. With QUORATE_ERR_ID_NOT_DUE, `wait_ms`, unless it is NULL, becomes how long to wait.
+ * QUORATE_ERR_CLOCK_WENT_BACK, QUORATE_ERR_TIME_OUT_OF_RANGE.
+ */
+enum quorate_status quorate_revision_snowflake_next_id(struct quorate_revision_snowflake *ids,
+                                                       uint64_t unix_ms,
+                                                       uint64_t *id,
+                                                       uint64_t *wait_ms);
+
+/**
+ * The Unix time in the last id. 0 on misuse.
+ */
+uint64_t quorate_revision_snowflake_last_ms(const struct quorate_revision_snowflake *ids);
+
+/**
+ * A client that holds the least free number under a name, by a lease of its own, and makes ids with it: none comes twice, whatever clocks and pauses
+ * do. It says QUORATE_REVISION_HELD, QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED.
+ */
+enum quorate_status quorate_revision_worker_new(const uint8_t *name,
+                                                size_t name_len,
+                                                int64_t ttl_s,
+                                                const struct quorate_revision_snowflake_config *config,
+                                                struct quorate_revision_client **client);
+
+/**
+ * Claims a number. `unix_ms` is the wall clock, `now` the clock that does not go back.
+ */
+enum quorate_status quorate_revision_worker_claim(struct quorate_revision_client *client,
+                                                  uint64_t unix_ms,
+                                                  uint64_t now);
+
+/**
+ * Gives the number back, so that the next holder need not wait.
+ */
+enum quorate_status quorate_revision_worker_release(struct quorate_revision_client *client, uint64_t now);
+
+/**
+ * Its number, or QUORATE_ERR_NO_NUMBER.
+ */
+enum quorate_status quorate_revision_worker_number(struct quorate_revision_client *client, uint32_t *number);
+
+/**
+ * As quorate_revision_snowflake_next_id; QUORATE_ERR_NO_NUMBER if it has none, or its lease may have ended. After QUORATE_ERR_ID_NOT_DUE, poll it.
+ */
+enum quorate_status quorate_revision_worker_next_id(struct quorate_revision_client *client,
+                                                    uint64_t unix_ms,
+                                                    uint64_t now,
+                                                    uint64_t *id,
+                                                    uint64_t *wait_ms);
+
+/* ---- Namespaces, users and roles, for requests as the gateway's text. ---- */
+
+/**
+ * Appends to `buffer` what is sent to `path` in place of `body`, so that the keys under `prefix` look like all keys. QUORATE_ERR_INVALID_MESSAGE, also
+ * for a path that is not about keys, leases or watches.
+ */
+enum quorate_status quorate_revision_namespace_request(const uint8_t *prefix,
+                                                       size_t prefix_len,
+                                                       const char *path,
+                                                       const uint8_t *body,
+                                                       size_t body_len,
+                                                       struct quorate_buffer *buffer);
+
+/**
+ * The same for an answer from `path`, or a line of /v3/watch: the prefix is taken off.
+ */
+enum quorate_status quorate_revision_namespace_response(const uint8_t *prefix,
+                                                        size_t prefix_len,
+                                                        const char *path,
+                                                        const uint8_t *body,
+                                                        size_t body_len,
+                                                        struct quorate_buffer *buffer);
+
+/**
+ * Makes one without users.
+ */
+enum quorate_status quorate_revision_auth_new(struct quorate_revision_auth **auth);
+
+/**
+ * Frees it. NULL is allowed.
+ */
+void quorate_revision_auth_free(struct quorate_revision_auth *auth);
+
+/**
+ * Appends all users and roles to `buffer`.
+ */
+enum quorate_status quorate_revision_auth_state(const struct quorate_revision_auth *auth,
+                                                struct quorate_buffer *buffer);
+
+/**
+ * Makes one of what quorate_revision_auth_state wrote, in any language. QUORATE_ERR_INVALID_STATE, with its reason in `error`.
+ */
+enum quorate_status quorate_revision_auth_from_state(const uint8_t *data,
+                                                     size_t data_len,
+                                                     struct quorate_revision_auth **auth,
+                                                     char *error,
+                                                     size_t cap);
+
+/**
+ * Adds a user without roles. QUORATE_ERR_USER_EXISTS.
+ */
+enum quorate_status quorate_revision_auth_add_user(struct quorate_revision_auth *auth, const char *user);
+
+/**
+ * Removes a user. QUORATE_ERR_USER_NOT_FOUND.
+ */
+enum quorate_status quorate_revision_auth_delete_user(struct quorate_revision_auth *auth, const char *user);
+
+/**
+ * Adds a role that may do nothing. QUORATE_ERR_ROLE_EXISTS.
+ */
+enum quorate_status quorate_revision_auth_add_role(struct quorate_revision_auth *auth, const char *role);
+
+/**
+ * Removes a role, from its users too. QUORATE_ERR_ROLE_NOT_FOUND.
+ */
+enum quorate_status quorate_revision_auth_delete_role(struct quorate_revision_auth *auth, const char *role);
+
+/**
+ * Gives a user a role. QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_FOUND.
+ */
+enum quorate_status quorate_revision_auth_grant_role(struct quorate_revision_auth *auth,
+                                                     const char *user,
+                                                     const char *role);
+
+/**
+ * Takes a role from a user. QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_GRANTED.
+ */
+enum quorate_status quorate_revision_auth_revoke_role(struct quorate_revision_auth *auth,
+                                                      const char *user,
+                                                      const char *role);
+
+/**
+ * Gives a role a quorate_revision_permission for a key or a range. QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_INVALID_AUTH_MGMT.
+ */
+enum quorate_status quorate_revision_auth_grant_permission(struct quorate_revision_auth *auth,
+                                                           const char *role,
+                                                           uint32_t permission,
+                                                           const uint8_t *key,
+                                                           size_t key_len,
+                                                           const uint8_t *range_end,
+                                                           size_t range_end_len);
+
+/**
+ * Takes that back. QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_PERMISSION_NOT_GRANTED.
+ */
+enum quorate_status quorate_revision_auth_revoke_permission(struct quorate_revision_auth *auth,
+                                                            const char *role,
+                                                            const uint8_t *key,
+                                                            size_t key_len,
+                                                            const uint8_t *range_end,
+                                                            size_t range_end_len);
+
+/**
+ * Whether the user may send that JSON to that path: QUORATE_ERR_PERMISSION_DENIED, QUORATE_ERR_INVALID_MESSAGE. The store is asked which keys live by a
+ * lease.
+ */
+enum quorate_status quorate_revision_auth_check(const struct quorate_revision_auth *auth,
+                                                const char *user,
+                                                const char *path,
+                                                const uint8_t *body,
+                                                size_t body_len,
+                                                const struct quorate_revision_store *store);
+
 /* ---- The store. ---- */
 
 /**
@@ -1023,6 +1554,29 @@ enum quorate_status quorate_revision_store_error_code(const struct quorate_revis
 size_t quorate_revision_store_error(const struct quorate_revision_store *store,
                                     char *buf,
                                     size_t cap);
+
+/**
+ * As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to 7. QUORATE_ERR_INVALID_ARGUMENT for another.
+ */
+enum quorate_status quorate_revision_store_of_version(const struct quorate_revision_config *config,
+                                                      uint32_t minor,
+                                                      struct quorate_revision_store **store);
+
+/**
+ * The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left; or QUORATE_NOTHING. Ask after each tick, and
+ * after each keep-alive, which is answered when its checkpoint is applied. Without them each new leader gives a lease its whole time again.
+ */
+enum quorate_status quorate_revision_next_lease_checkpoint(struct quorate_revision_store *store,
+                                                           uint64_t now,
+                                                           int64_t *lease,
+                                                           int64_t *remaining_s);
+
+/**
+ * Applies a checkpoint of the group's log.
+ */
+enum quorate_status quorate_revision_checkpoint_lease(struct quorate_revision_store *store,
+                                                      int64_t lease,
+                                                      int64_t remaining_s);
 
 #ifdef __cplusplus
 }

@@ -3,18 +3,20 @@
 use core::ffi::c_char;
 use std::ffi::CString;
 
-use quorate::revision::WatchResponse;
+use super::quorate_revision_key_value;
+use crate::handle::put_list;
 use quorate::revision::client::{
-    CallFailure, Client, Election, Isolation, Mutex, Observer, Read, Session, SessionConfig, Stm, TrackerConfig,
-    WatchTracker,
+    CallFailure, Client, Election, Fence, Isolation, LeaderKey, Mutex, Observer, Read, Session, SessionConfig, Stm,
+    TrackerConfig, WatchCache, WatchTracker, Worker,
 };
+use quorate::revision::{KeyValue, WatchResponse};
 
 use super::output::{PolledClient, quorate_revision_client_output};
 use crate::boundary;
 use crate::bytes::{quorate_buffer, quorate_bytes, slice};
 use crate::error::*;
 use crate::handle::{Handle, put};
-use crate::machine::{self, Driven, Machine, ask, call, change, coded, machine, show};
+use crate::machine::{self, Driven, Machine, ask, call, change, coded, give, machine, show};
 use crate::text::c_text;
 
 /// A client of etcd. All are driven alike, whatever they do; the functions of one kind are QUORATE_ERR_WRONG_KIND for the others.
@@ -36,10 +38,12 @@ pub(crate) struct Views {
     polled: PolledClient,
     value: Vec<u8>,
     guard: CString,
+    pub(super) range: super::Found,
+    pub(super) news: super::output::PolledStore,
 }
 
 /// How each kind is found in the handle.
-trait Kind: Sized + Into<Client> {
+pub(super) trait Kind: Sized + Into<Client> {
     fn of(client: &mut Client) -> Option<&mut Self>;
 }
 
@@ -53,7 +57,7 @@ macro_rules! kinds {
         }
     })* };
 }
-kinds!(Mutex, Election, Observer, Stm, WatchTracker);
+kinds!(Mutex, Election, Observer, Stm, WatchTracker, WatchCache, Worker);
 
 impl Kind for Session {
     fn of(client: &mut Client) -> Option<&mut Self> {
@@ -67,7 +71,7 @@ coded!(quorate::revision::client::Failure);
 ///
 /// # Safety
 /// As [`Handle::get_mut`].
-unsafe fn with<K: Kind>(
+pub(super) unsafe fn with<K: Kind>(
     client: *mut quorate_revision_client,
     act: impl FnOnce(&mut K),
 ) -> Result<quorate_status, quorate_status> {
@@ -77,15 +81,16 @@ unsafe fn with<K: Kind>(
     Ok(QUORATE_OK)
 }
 
-/// # Safety
-/// `client` is NULL or writable.
-unsafe fn give(
-    client: *mut *mut quorate_revision_client,
-    made: impl Into<Client>,
-) -> Result<quorate_status, quorate_status> {
+/// A client of one kind, and what it lends out.
+pub(super) unsafe fn parts<'a, K: Kind>(
+    client: *mut quorate_revision_client,
+) -> Result<(&'a mut K, &'a mut Views), quorate_status> {
     // SAFETY: the caller's contract.
-    unsafe { put(client, quorate_revision_client::of(made.into()).open()) }?;
-    Ok(QUORATE_OK)
+    let machine = unsafe { quorate_revision_client::get_mut(client) }?.machine_mut();
+    Ok((
+        K::of(&mut machine.inner).ok_or(QUORATE_ERR_WRONG_KIND)?,
+        &mut machine.views,
+    ))
 }
 
 // ---- what all clients have
@@ -637,5 +642,80 @@ pub unsafe extern "C" fn quorate_revision_tracker_revision(client: *const quorat
         };
         // SAFETY: the caller's contract, as the header says it.
         unsafe { ask(client, revision) }
+    })
+}
+
+/// A leader that goes on where it was, by the `token` and the `lease` that QUORATE_REVISION_ELECTED had.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_election_resume(
+    name: *const u8,
+    name_len: usize,
+    token: i64,
+    lease: i64,
+    client: *mut *mut quorate_revision_client,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let leader = Election::new(slice(name, name_len)?, leased(lease)?).leader_key();
+        give(client, Election::resume(LeaderKey { rev: token, ..leader }))
+    })
+}
+
+/// Lets a holder's token pass unless a greater one came before: QUORATE_ERR_STALE_TOKEN. `greatest` is the whole fence: it begins as 0, and is
+/// kept with what is protected.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_fence_admit(greatest: *mut i64, token: i64) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let (greatest, mut fence) = (greatest.as_mut().ok_or(QUORATE_ERR_NULL)?, Fence::new());
+        fence
+            .admit(*greatest)
+            .and(fence.admit(token))
+            .map_err(|_| QUORATE_ERR_STALE_TOKEN)?;
+        *greatest = fence.greatest();
+        Ok(QUORATE_OK)
+    })
+}
+
+/// Reads a range, as quorate_revision_stm_read does a key: `kvs` has keys and values alone, until the next call. It is a conflict if a key of it comes,
+/// goes or changes.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_stm_read_range(
+    client: *mut quorate_revision_client,
+    key: *const u8,
+    key_len: usize,
+    range_end: *const u8,
+    range_end_len: usize,
+    kvs: *mut *const quorate_revision_key_value,
+    count: *mut usize,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let (stm, views) = parts::<Stm>(client)?;
+        let found = stm
+            .read_range(slice(key, key_len)?, slice(range_end, range_end_len)?)
+            .ok_or(QUORATE_NEED_MORE)?;
+        let found = found.into_iter().map(|(key, value)| KeyValue {
+            key: key.into(),
+            value: value.into(),
+            ..KeyValue::default()
+        });
+        put_list(kvs, count, views.range.keep(found.collect()))
+    })
+}
+
+/// Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_stm_delete_range(
+    client: *mut quorate_revision_client,
+    key: *const u8,
+    key_len: usize,
+    range_end: *const u8,
+    range_end_len: usize,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let (key, range_end) = (slice(key, key_len)?, slice(range_end, range_end_len)?);
+        with(client, |stm: &mut Stm| stm.delete_range(key, range_end))
     })
 }

@@ -1,6 +1,10 @@
 //! etcd's history of every key, and what its clients do. File by file as the core has them.
 
+pub mod cache;
 pub mod client;
+pub mod gateway;
+pub mod ids;
+pub mod layers;
 pub mod output;
 pub mod store;
 
@@ -27,6 +31,21 @@ pub struct quorate_revision_key_value {
     pub version: i64,
     /// The lease that it lives by; 0 for none.
     pub lease: i64,
+}
+
+/// Keys that were found, and what C sees of them.
+#[derive(Default)]
+struct Found {
+    kvs: Vec<KeyValue>,
+    views: Vec<quorate_revision_key_value>,
+}
+
+impl Found {
+    fn keep(&mut self, kvs: Vec<KeyValue>) -> &[quorate_revision_key_value] {
+        self.kvs = kvs;
+        self.views = self.kvs.iter().map(quorate_revision_key_value::of).collect();
+        &self.views
+    }
 }
 
 impl quorate_revision_key_value {

@@ -102,8 +102,7 @@ machine!(quorate_revision_store(Store, Views), b"Qrevstr\x01");
 pub(crate) struct Views {
     polled: PolledStore,
     found: KeyValue,
-    kvs: Vec<KeyValue>,
-    range: Vec<quorate_revision_key_value>,
+    range: super::Found,
     served: CString,
 }
 
@@ -111,7 +110,10 @@ pub(crate) struct Views {
 ///
 /// # Safety
 /// As [`slice`], for both.
-unsafe fn range_of(key: (*const u8, usize), range_end: (*const u8, usize)) -> Result<RangeRequest, quorate_status> {
+pub(super) unsafe fn range_of(
+    key: (*const u8, usize),
+    range_end: (*const u8, usize),
+) -> Result<RangeRequest, quorate_status> {
     // SAFETY: the caller's contract, for both.
     let (key, range_end) = unsafe { (slice(key.0, key.1)?, slice(range_end.0, range_end.1)?) };
     Ok(RangeRequest {
@@ -306,10 +308,8 @@ pub unsafe extern "C" fn quorate_revision_range(
         let found = unsafe { call(store, |store| store.range(&request)) }?;
         // SAFETY: the caller's contract.
         let views = &mut unsafe { quorate_revision_store::get_mut(store) }?.machine_mut().views;
-        views.kvs = found.kvs;
-        views.range = views.kvs.iter().map(quorate_revision_key_value::of).collect();
         // SAFETY: the caller's contract.
-        unsafe { put_list(kvs, count, &views.range) }
+        unsafe { put_list(kvs, count, views.range.keep(found.kvs)) }
     })
 }
 
@@ -630,4 +630,52 @@ pub unsafe extern "C" fn quorate_revision_store_error(
 ) -> usize {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { machine::error(store, buf, cap) })
+}
+
+/// As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to 7. QUORATE_ERR_INVALID_ARGUMENT for another.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_store_of_version(
+    config: *const quorate_revision_config,
+    minor: u32,
+    store: *mut *mut quorate_revision_store,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let profiles = [Profile::V3_4, Profile::V3_5, Profile::V3_6, Profile::V3_7];
+        let profile = *profiles
+            .get(minor.wrapping_sub(4) as usize)
+            .ok_or(QUORATE_ERR_INVALID_ARGUMENT)?;
+        let config = config.as_ref().map_or_else(Config::default, |config| config.to_core());
+        machine::give(store, Store::new(Config { profile, ..config }))
+    })
+}
+
+/// The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left; or QUORATE_NOTHING. Ask after each tick, and
+/// after each keep-alive, which is answered when its checkpoint is applied. Without them each new leader gives a lease its whole time again.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_next_lease_checkpoint(
+    store: *mut quorate_revision_store,
+    now: u64,
+    lease: *mut i64,
+    remaining_s: *mut i64,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        put(remaining_s, 0)?;
+        machine::show(store, lease, |store, _| {
+            let (lease, left) = store.next_lease_checkpoint(now)?;
+            put(remaining_s, left).ok().map(|()| lease)
+        })
+    })
+}
+
+/// Applies a checkpoint of the group's log.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_checkpoint_lease(
+    store: *mut quorate_revision_store,
+    lease: i64,
+    remaining_s: i64,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { machine::change(store, |store| store.checkpoint_lease(lease, remaining_s)) })
 }

@@ -19,7 +19,7 @@ const KIND: &str = "client";
 /// A client.
 #[wasm_bindgen]
 pub struct RawClient {
-    client: Client,
+    pub(super) client: Client,
 }
 
 fn raw(client: impl Into<Client>) -> RawClient {
@@ -141,6 +141,7 @@ impl RawClient {
             Client::Observer(_) => 3,
             Client::Stm(_) => 4,
             Client::WatchTracker(_) => 5,
+            Client::Worker(_) => 7,
             _ => 6,
         }
     }
@@ -348,6 +349,22 @@ impl RawClient {
         exchange::read(len, |key| each!(self, Stm(stm) => stm.delete(key)));
     }
 
+    /// The inbox is the key and the range end. Leaves the pairs, if they are known.
+    pub fn read_range(&mut self, len: usize) {
+        let found = Arguments::read(
+            len,
+            |range| each!(self, Stm(stm) => stm.read_range(range.next().unwrap_or_default(), range.next().unwrap_or_default())),
+        );
+        leave(&found.flatten());
+    }
+
+    pub fn delete_range(&mut self, len: usize) {
+        Arguments::read(
+            len,
+            |range| each!(self, Stm(stm) => stm.delete_range(range.next().unwrap_or_default(), range.next().unwrap_or_default())),
+        );
+    }
+
     pub fn commit(&mut self) {
         each!(self, Stm(stm) => stm.commit());
     }
@@ -394,6 +411,26 @@ impl RawClient {
         each!(self, WatchCache(cache) => cache.watch(stream as u64, &request)).is_some()
     }
 
+    pub fn refresh(&mut self) {
+        each!(self, WatchCache(cache) => cache.refresh());
+    }
+
+    pub fn claim(&mut self, unix_ms: f64, now: f64) {
+        each!(self, Worker(worker) => worker.claim(unix_ms as u64, now as u64));
+    }
+
+    pub fn release(&mut self, now: f64) {
+        each!(self, Worker(worker) => worker.release(now as u64));
+    }
+
+    pub fn next_id(&mut self, unix_ms: f64, now: f64) -> Option<u64> {
+        super::ids::made(each!(self, Worker(worker) => worker.next_id(unix_ms as u64, now as u64))?)
+    }
+
+    pub fn number(&mut self) -> Option<u32> {
+        each!(self, Worker(worker) => worker.number())?
+    }
+
     pub fn close_stream(&mut self, stream: f64) {
         each!(self, WatchCache(cache) => cache.close_stream(stream as u64));
     }
@@ -419,6 +456,10 @@ pub fn fence_of() -> RawFence {
 
 #[wasm_bindgen]
 impl RawFence {
+    pub fn greatest(&self) -> f64 {
+        self.fence.greatest() as f64
+    }
+
     pub fn admit(&mut self, token: i64) -> bool {
         let report = |stale: quorate::revision::client::StaleToken| {
             error::report(error::Report {

@@ -1,6 +1,8 @@
 //! etcd's history of every key, and what its clients do.
 
 pub mod client;
+pub mod ids;
+pub mod layers;
 pub mod store;
 
 use quorate::saved;

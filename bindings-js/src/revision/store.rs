@@ -15,7 +15,7 @@ const KIND: &str = "store";
 /// A store.
 #[wasm_bindgen]
 pub struct RawStore {
-    store: Store,
+    pub(super) store: Store,
 }
 
 /// Makes a store of the settings in the inbox.
@@ -65,6 +65,14 @@ fn answered(answer: Result<impl Serialize, Error>) -> bool {
 /// Calls say whether they were refused; why is reported. Streams and times are exact up to 2^53.
 #[wasm_bindgen]
 impl RawStore {
+    pub fn next_lease_checkpoint(&mut self, now: f64) {
+        leave(&self.store.next_lease_checkpoint(now as u64));
+    }
+
+    pub fn checkpoint_lease(&mut self, id: i64, remaining_s: f64) {
+        self.store.checkpoint_lease(id, remaining_s as i64);
+    }
+
     /// The inbox is a request; leaves its answer.
     pub fn apply(&mut self, len: usize, now: f64) -> bool {
         let request = given::<Request>(len);

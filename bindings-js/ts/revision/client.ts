@@ -4,7 +4,8 @@ import { checkWord } from "../check.js";
 import { isBytes } from "../error.js";
 import { checkCount, checkData } from "../instance.js";
 import { ALL, ask, call, checkState, left, made, packedArguments, put } from "./call.js";
-import { type Codec, checkInt } from "./codec.js";
+import { type Codec, checkInt, intOr, list, octets, optional, struct } from "./codec.js";
+import { type SnowflakeConfig, layout } from "./snowflake.js";
 import { type ClientOutput, type StoreOutput, clientOutputs, storeOutputs } from "./output.js";
 import * as types from "./types.js";
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
@@ -396,6 +397,19 @@ export class Stm extends Client {
     ask(() => client.delete(toInbox(key)));
   }
 
+  /** The keys of a range with their values, in order; `undefined` if it has to be asked for first. It is a conflict if one comes, goes or changes. */
+  readRange(key: types.Data, rangeEnd: types.Data): { key: Uint8Array; value: Uint8Array }[] | undefined {
+    const [client, inbox] = [this.handle.live, packedArguments([key, rangeEnd], "range")];
+    const pairs = list(struct<{ key: Uint8Array; value: Uint8Array }>({ key: octets, value: octets }));
+    return question(() => client.read_range(toInbox(inbox)), optional(pairs)) ?? undefined;
+  }
+
+  /** Deletes a range, once the transaction is committed. What is written into it afterwards stays. */
+  deleteRange(key: types.Data, rangeEnd: types.Data): void {
+    const [client, inbox] = [this.handle.live, packedArguments([key, rangeEnd], "range")];
+    ask(() => client.delete_range(toInbox(inbox)));
+  }
+
   /** Does it, if what it read still holds. */
   commit(): void {
     const client = this.handle.live;
@@ -474,13 +488,58 @@ export class WatchCache extends Client {
     const client = this.handle.live;
     return question(() => client.drain_watches(), storeOutputs);
   }
+
+  /** Has it catch up with etcd. After `answered`, a read sees every write that was done before. The driver has to carry out `request_progress`. */
+  refresh(): void {
+    const client = this.handle.live;
+    ask(() => client.refresh());
+  }
+}
+
+/**
+ * The least free number under a name, for as long as its own lease lives, and ids that are made with it. It says `held`, `released` and `failed`.
+ * No id comes twice, whatever clocks and pauses do.
+ */
+export class Worker extends Client {
+  /** Its lease lasts `ttlS` seconds, 60 by default. */
+  constructor(config: SnowflakeConfig & { readonly name: types.Data; readonly ttlS?: number }) {
+    super("Worker", config instanceof Handle ? config : of(struct({ name: octets, ttlS: intOr(60), ...layout }, ["name"]), config, raw.worker_of));
+  }
+
+  /** Claims a number. `unixMs` is the wall clock, `now` the clock that does not go back. */
+  claim(unixMs: number, now: number): void {
+    const client = this.handle.live;
+    checkCount(unixMs, "unixMs");
+    checkCount(now, "now");
+    ask(() => client.claim(unixMs, now));
+  }
+
+  /** Gives the number back, so that the next holder need not wait. */
+  release(now: number): void {
+    const client = this.handle.live;
+    checkCount(now, "now");
+    ask(() => client.release(now));
+  }
+
+  /** As `Snowflake.nextId`; throws `no_number` if it has none, or its lease may have ended. After `id_not_due`, drain it. */
+  nextId(unixMs: number, now: number): bigint {
+    const client = this.handle.live;
+    checkCount(unixMs, "unixMs");
+    checkCount(now, "now");
+    return made(ask(() => client.next_id(unixMs, now)));
+  }
+
+  /** Its number, while it holds one. */
+  get number(): number | undefined {
+    return this.handle.live.number();
+  }
 }
 
 /** Any client. */
 export type AnyClient = Session | Mutex | Election | Observer | Stm | WatchTracker | WatchCache;
 
 /** In the order in which the module numbers them. */
-const CLASSES = [Session, Mutex, Election, Observer, Stm, WatchTracker, WatchCache] as const;
+const CLASSES = [Session, Mutex, Election, Observer, Stm, WatchTracker, WatchCache, Worker] as const;
 
 function clientOf(handle: Handle<raw.RawClient>): AnyClient {
   const Class = CLASSES[handle.live.kind()]! as unknown as new (handle: Handle<raw.RawClient>) => AnyClient;
@@ -490,6 +549,11 @@ function clientOf(handle: Handle<raw.RawClient>): AnyClient {
 /** What a resource that a lock protects has to do, if it is not etcd itself: remember the greatest token, and refuse lesser ones. */
 export class Fence {
   readonly #handle = new Handle("Fence", () => raw.fence_of());
+
+  /** The greatest token so far. Keep it with what is protected; after a restart, {@link admit} it to a new fence. */
+  get greatest(): number {
+    return this.#handle.live.greatest();
+  }
 
   /**
    * Lets a holder in, and keeps out all who held the lock before it.

@@ -17,6 +17,8 @@ import type { Refusal } from "../call.js";
 export class RevisionError extends QuorateError {
   /** The number that gRPC has for it, if etcd would say it. */
   declare readonly grpcCode: number | undefined;
+  /** With the code `id_not_due`: after how many milliseconds to ask again. */
+  declare readonly waitMs?: number;
 }
 
 /** Somebody who held the lock later was here already. `code` is `stale_token`. */

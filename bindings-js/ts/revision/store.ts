@@ -3,6 +3,7 @@
 import { checkFlag, checkText } from "../check.js";
 import { checkCount, checkData } from "../instance.js";
 import { ALL, ask, call, checkState, left, leftText, made, packedArguments, put } from "./call.js";
+import { checkInt, int, optional, struct } from "./codec.js";
 import { type StoreOutput, storeOutputs } from "./output.js";
 import * as types from "./types.js";
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
@@ -154,6 +155,29 @@ export class Store {
   /** Keeps a lease alive. Its `TTL` is 0 if there is no such lease any more, or its time is over. */
   leaseKeepAlive(request: types.LeaseRequest, now: number): types.LeaseResponse {
     return this.apply({ lease_keep_alive: request }, now).lease_keep_alive!;
+  }
+
+  /**
+   * The next checkpoint for the primary of a group to propose. Ask after each tick, and after each keep-alive, which is answered when its
+   * checkpoint is applied. Without them each new leader gives a lease its whole time again.
+   */
+  nextLeaseCheckpoint(now: number): { id: types.Int; remainingS: number } | null {
+    const store = this.#handle.live;
+    checkCount(now, "now");
+    ask(() => store.next_lease_checkpoint(now));
+    return left(optional(struct({ id: int, remainingS: int })));
+  }
+
+  /** Applies a checkpoint of the group's log. */
+  checkpointLease(id: types.Int, remainingS: number): void {
+    const [store, lease] = [this.#handle.live, BigInt(checkInt(id, "id"))];
+    checkCount(remainingS, "remainingS");
+    ask(() => store.checkpoint_lease(lease, remainingS));
+  }
+
+  /** @internal */
+  static raw(store: Store): raw.RawStore {
+    return store.#handle.live;
   }
 
   /** Says how a lease stands. */

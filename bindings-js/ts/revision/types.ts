@@ -308,8 +308,8 @@ export interface LeaderKey {
 
 /** Settings of a store. What is left out is as it is by default. */
 export interface Config {
-  /** Whose rules hold where versions of etcd differ: those of the latest, or of 3.4. */
-  readonly profile?: "latest" | "v3_4";
+  /** Whose rules hold where versions of etcd differ: those of the latest, or of one from 3.4 to 3.7. */
+  readonly profile?: "latest" | "v3_4" | "v3_5" | "v3_6" | "v3_7";
   /** What answers say which cluster it is. */
   readonly clusterId?: Int;
   /** What answers say which member it is. */
@@ -478,7 +478,7 @@ export const leaderKey = struct<LeaderKey>({ name: bytes, key: bytes, rev: int, 
 export const leader = struct<{ kv: KeyValue | null }>({ kv: optional(keyValue) });
 
 export const config = struct<Config>({
-  profile: variant(["latest", "v3_4"]),
+  profile: variant(["latest", "v3_4", "v3_5", "v3_6", "v3_7"]),
   clusterId: count(),
   memberId: count(),
   maxTxnOps: count(128),

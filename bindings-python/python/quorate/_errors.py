@@ -545,6 +545,18 @@ class RevisionError(_CodedError, ValueError):
         return type(self), (self.args[0], self._code, self.grpc_code)
 
 
+class IdNotDue(RevisionError):
+    """The next id belongs to a time that has not come (code ``id_not_due``)."""
+
+    def __init__(self, message: str, code: str, wait_ms: int) -> None:
+        super().__init__(message, code)
+        self.wait_ms = wait_ms
+        """After how many milliseconds to ask again."""
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.args[0], self._code, self.wait_ms)
+
+
 class StaleToken(RevisionError):
     """Somebody who held the lock later was here already (code ``stale_token``)."""
 

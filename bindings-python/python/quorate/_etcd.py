@@ -20,7 +20,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ._errors import RevisionError
-from ._quorate import Client, Election, Mutex, Session, WatchTracker, prefix_end
+from ._quorate import Client, Election, Mutex, Session, WatchTracker, prefix_end, to_json
 from ._revision import (
     Call,
     Changed,
@@ -36,6 +36,7 @@ from ._revision import (
     RequestProgress,
     Resigned,
     Restarted,
+    TxnRequest,
     Watch,
 )
 
@@ -74,7 +75,7 @@ class Etcd:
             if answer is None:
                 continue
             told: dict[str, Any] = json.loads(answer)
-            if "error" in told:
+            if "error" in told or "code" in told:
                 raise RevisionError(str(told.get("message") or told["error"]), "server")
             return told
         raise ConnectionError(f"no member of etcd answers at {', '.join(one.geturl() for one in self._endpoints)}")
@@ -189,6 +190,12 @@ class Lock:
     def key(self) -> bytes:
         """The key that stands for this holder. Writes to etcd can have its presence as their condition."""
         return self._mutex.key
+
+    @property
+    def guard(self) -> dict[str, Any]:
+        """The condition that this lock is still held, for ``compare`` of a `Etcd.call` to ``/v3/kv/txn``."""
+        _, body = to_json(TxnRequest([self._mutex.guard()], []))
+        return dict(json.loads(body)["compare"][0])
 
 
 class Leader:

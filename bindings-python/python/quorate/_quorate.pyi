@@ -8,19 +8,20 @@ from quorate._client import ClientOutput
 from quorate._cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
 from quorate._discovery import Config, HandedOut, Output
 from quorate._errors import ProtocolError, ReplyError, RequestError
+from quorate._gateway import GatewayOutput
 from quorate._node import Body, Config as Config2, Linked, Output as Output2, Unlinked
 from quorate._planning import Creation, NodeSlots, SlotMove, Step
 from quorate._quorate import Session as Session2
 from quorate._raft import ConfChange, ConfChangeV1, ConfState, Config as Config3, EntryId, EntryKind, HardState, MessageKind, Output as Output3, ProposalResult, Ready, Role, Snapshot, Status, Stored, Trace, VoteResult
 from quorate._replication import Config as Config4, Counts, History, Loss, Output as Output4, Replica, Stored as Stored2, WriteStatus
-from quorate._revision import Asked as Asked2, ClientOutput as ClientOutput2, CompactionResponse, Compare, Config as Config5, DeleteRangeResponse, HashKvResponse, LeaderKey, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, PutResponse, RangeResponse, Request, RequestOp, Response, StoreOutput, TxnResponse, WatchResponse
+from quorate._revision import Asked as Asked2, ClientOutput as ClientOutput2, CompactionResponse, Compare, Config as Config5, DeleteRangeResponse, HashKvResponse, LeaderKey, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, PutResponse, RangeResponse, Request, RequestOp, Response, SnowflakeConfig, StoreOutput, TxnResponse, WatchResponse
 from quorate._sentinel import Address, Config as Config6, Output as Output5, Status as Status2
 from quorate._sim import Event, Moment, Operation, Report, View, Violation
 from quorate._values import Limits, Request as Request2, RequestLimits, Token
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "BusDecoder", "BusMessage", "BusNode", "Client", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Ledger", "Members", "Message", "Mutex", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Stm", "Store", "WatchCache", "WatchTracker", "World", "command_info", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "split_inline", "tag_for_slot"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "command_info", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "split_inline", "tag_for_slot", "to_json"]
 
 SLOTS: Final[int]
 """
@@ -28,6 +29,59 @@ How many slots a cluster has.
 """
 
 __version__: Final[str]
+
+@final
+class Auth:
+    """
+    Users, their roles, and what these may do. The role ``root`` may do everything. What is refused raises `RevisionError`: ``permission_denied``,
+    ``user_exists``, ``user_not_found``, ``role_exists``, ``role_not_found``, ``role_not_granted``, ``permission_not_granted``, ``invalid_auth_mgmt``.
+    """
+    def __new__(cls, /) -> Auth: ...
+    def add_role(self, /, role: str) -> None:
+        """
+        Adds a role that may do nothing.
+        """
+    def add_user(self, /, user: str) -> None:
+        """
+        Adds a user without roles.
+        """
+    def check(self, /, user: str, path: str, body: Buffer | str, store: Store) -> None:
+        """
+        Raises unless the user may send that JSON to that path. The store is asked which keys live by a lease.
+        """
+    def delete_role(self, /, role: str) -> None:
+        """
+        Removes a role, from its users too.
+        """
+    def delete_user(self, /, user: str) -> None:
+        """
+        Removes a user.
+        """
+    @staticmethod
+    def from_state(state: Buffer) -> Auth:
+        """
+        What `state` wrote.
+        """
+    def grant_permission(self, /, role: str, permission: str, key: Buffer | str, range_end: Buffer | str | None = None) -> None:
+        """
+        Lets a role ``"READ"``, ``"WRITE"`` or ``"READWRITE"`` a key or a range.
+        """
+    def grant_role(self, /, user: str, role: str) -> None:
+        """
+        Gives a user a role.
+        """
+    def revoke_permission(self, /, role: str, key: Buffer | str, range_end: Buffer | str | None = None) -> None:
+        """
+        Takes that back.
+        """
+    def revoke_role(self, /, user: str, role: str) -> None:
+        """
+        Takes a role from a user.
+        """
+    def state(self, /) -> bytes:
+        """
+        All users and roles as bytes, which `from_state` takes in any language.
+        """
 
 @final
 class BusDecoder:
@@ -282,6 +336,11 @@ class BusNode:
         """
         Makes a node of its file, the text of the last `Persist`. The name in it holds, whatever the settings say. Raises `NodeError` (codes
         ``invalid_config``, ``invalid_line``).
+        """
+    def set_human_name(self, /, name: str, now: SupportsIndex) -> None:
+        """
+        ``cluster-announce-human-nodename``: what other nodes call this one in their logs and files. Raises `NodeError` for what a
+        node's file cannot hold.
         """
     def set_keys(self, /, slot: int, keys: SupportsIndex) -> None:
         """
@@ -903,6 +962,57 @@ class Fence:
         """
         Lets a holder in, and keeps out all who held the lock before it. Raises `StaleToken`.
         """
+    @property
+    def greatest(self, /) -> int:
+        """
+        The greatest token so far. Keep it with what is protected; after a restart, `admit` it to a new fence.
+        """
+
+@final
+class Gateway:
+    """
+    A server of etcd's JSON gateway without its sockets. Say `accept` for each connection of a client, hand over what is read, `tick` at
+    `next_tick_ms`, and do what `drain` says.
+    """
+    def accept(self, /) -> int:
+        """
+        A client has connected. Says what the connection is called.
+        """
+    def closed(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
+        """
+        A connection is gone, or did not come about.
+        """
+    def connected(self, /, link: SupportsIndex) -> None:
+        """
+        A connection to a member stands.
+        """
+    def drain(self, /) -> list[GatewayOutput]:
+        """
+        All that is to be done, in order.
+        """
+    @property
+    def next_tick_ms(self, /) -> int | None:
+        """
+        When `tick` has something to do.
+        """
+    @staticmethod
+    def of_proxy(members: SupportsIndex, *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000) -> Gateway:
+        """
+        Answers by asking so many members, each of which may take `timeout_ms`. Serializable reads are cached for `cache_ms`.
+        """
+    @staticmethod
+    def of_store(store: Store, url: str) -> Gateway:
+        """
+        Answers from a copy of a store, as a cluster of one member that clients find at `url`.
+        """
+    def received(self, /, link: SupportsIndex, data: Buffer, now: SupportsIndex) -> None:
+        """
+        Bytes came, in whatever pieces.
+        """
+    def tick(self, /, now: SupportsIndex) -> None:
+        """
+        The clock reads `now`: milliseconds of any clock that does not go back.
+        """
 
 @final
 class Ledger:
@@ -1239,6 +1349,22 @@ class Mutex(Client):
     def unlock(self, /) -> None:
         """
         Gives the lock back, or stops to wait for it. It is not held from now on; `Released` says that others can have it.
+        """
+
+@final
+class Namespace:
+    """
+    The keys under a prefix, as if they were all keys. It rewrites the gateway's JSON, so it fits between any client and etcd or `Store.serve`.
+    """
+    def __new__(cls, /, prefix: Buffer | str) -> Namespace: ...
+    def request(self, /, path: str, body: Buffer | str) -> str:
+        """
+        What is sent to `path` in place of `body`. Raises `RevisionError` (code ``invalid_message``), also for a path that is not about keys,
+        leases or watches.
+        """
+    def response(self, /, path: str, body: Buffer | str) -> str:
+        """
+        An answer from `path`, or a line of ``/v3/watch``, without the prefix.
         """
 
 @final
@@ -2319,6 +2445,11 @@ class Server:
         """
         All that there is to do, in order: one call for a loop of them.
         """
+    def failover(self, /, args: Iterable[Buffer | str], now_ms: SupportsIndex) -> None:
+        """
+        ``FAILOVER [TO host port [FORCE]] [TIMEOUT ms]`` or ``FAILOVER ABORT``, its name included: the primary changes places with a replica
+        that has everything. Hold writes back while `is_failing_over`. Raises `ReplicationError` (code ``failover_refused``).
+        """
     @staticmethod
     def from_state(state: Buffer) -> Server:
         """
@@ -2337,6 +2468,11 @@ class Server:
     def info(self, /) -> str:
         """
         The section ``Replication`` of ``INFO``, as Redis 7.0 writes it.
+        """
+    @property
+    def is_failing_over(self, /) -> bool:
+        """
+        Whether a `failover` is under way.
         """
     @property
     def is_primary(self, /) -> bool:
@@ -2714,6 +2850,26 @@ class SlotMap:
         """
 
 @final
+class Snowflake:
+    """
+    Makes ids that only grow, for a worker whose number is given. `after_ms` is the `last_ms` of its last life.
+    """
+    def __new__(cls, /, worker: SupportsIndex, config: SnowflakeConfig | None = None, *, after_ms: SupportsIndex = 0) -> Snowflake: ...
+    @property
+    def last_ms(self, /) -> int:
+        """
+        The Unix time in the last id.
+        """
+    def next_id(self, /, unix_ms: SupportsIndex) -> int:
+        """
+        The next id, when the wall clock reads `unix_ms`. Raises `IdNotDue`, and `RevisionError` (``clock_went_back``, ``time_out_of_range``).
+        """
+    def parts(self, /, id: SupportsIndex) -> tuple[int, int, int]:
+        """
+        The Unix time, the worker and the sequence of an id.
+        """
+
+@final
 class Stm(Client):
     """
     A transaction that reads first and writes later. Read, write and commit; at `Conflict`, do the same again. It says `Answered`, `Committed`,
@@ -2730,10 +2886,18 @@ class Stm(Client):
         """
         Deletes a key, once the transaction is committed.
         """
+    def delete_range(self, /, key: Buffer | str, range_end: Buffer | str) -> None:
+        """
+        Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+        """
     def read(self, /, key: Buffer | str) -> bytes | Asked2 | None:
         """
         Reads a key: as this transaction wrote it, or as it is in the store; `None` if there is none. `ASKED`, which is false, says that it has to be
         asked for first: read again when `Answered` has come.
+        """
+    def read_range(self, /, key: Buffer | str, range_end: Buffer | str) -> dict[bytes, bytes] | None:
+        """
+        The keys of a range with their values, in order; `None` if it has to be asked for first. It is a conflict if one comes, goes or changes.
         """
     def write(self, /, key: Buffer | str, value: Buffer | str, *, lease: SupportsIndex = 0) -> None:
         """
@@ -2763,6 +2927,10 @@ class Store:
     def cancel_watch(self, /, stream: SupportsIndex, watch_id: SupportsIndex) -> bool:
         """
         Ends a watch. Says whether there was one; then an answer comes.
+        """
+    def checkpoint_lease(self, /, id: SupportsIndex, remaining_s: SupportsIndex) -> None:
+        """
+        Applies a checkpoint of the group's log.
         """
     def close_stream(self, /, stream: SupportsIndex) -> None:
         """
@@ -2823,6 +2991,11 @@ class Store:
     def lease_time_to_live(self, /, id: SupportsIndex, *, keys: bool = False, now: SupportsIndex) -> LeaseTimeToLiveResponse:
         """
         Says how a lease stands, and if wanted which keys live by it. Its ``TTL`` is -1 if there is no such lease.
+        """
+    def next_lease_checkpoint(self, /, *, now: SupportsIndex) -> tuple[int, int] | None:
+        """
+        The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left. Ask after each tick, and after each
+        keep-alive, which is answered when its checkpoint is applied. Without them each new leader gives a lease its whole time again.
         """
     @property
     def next_tick_ms(self, /) -> int | None:
@@ -2952,6 +3125,10 @@ class WatchCache(Client):
         """
         Reads the copy, as `Store.range`.
         """
+    def refresh(self, /) -> None:
+        """
+        Has it catch up with etcd. After `Answered`, a read sees every write that was done before. The driver has to carry out `RequestProgress`.
+        """
     def watch(self, /, stream: SupportsIndex, key: Buffer | str, range_end: Buffer | str | None = None, *, start_revision: SupportsIndex = 0) -> None:
         """
         Makes a watch on the copy, as `Store.watch`. What it is told comes from `drain_watches`.
@@ -2976,6 +3153,31 @@ class WatchTracker(Client):
     def revision(self, /) -> int:
         """
         Up to which revision everything was told; -1 before anything was.
+        """
+
+@final
+class Worker(Client):
+    """
+    The least free number under a name, for as long as its own lease lives, and ids that are made with it. It says `Held`, `Released` and
+    `Failed`. No id comes twice, whatever clocks and pauses do.
+    """
+    def __new__(cls, /, name: Buffer | str, config: SnowflakeConfig | None = None, *, ttl_s: SupportsIndex = 60) -> Worker: ...
+    def claim(self, /, unix_ms: SupportsIndex, *, now: SupportsIndex) -> None:
+        """
+        Claims a number. `unix_ms` is the wall clock, `now` the clock that does not go back.
+        """
+    def next_id(self, /, unix_ms: SupportsIndex, *, now: SupportsIndex) -> int:
+        """
+        As `Snowflake.next_id`; raises with the code ``no_number`` if it has none, or its lease may have ended. After `IdNotDue`, drain it.
+        """
+    @property
+    def number(self, /) -> int | None:
+        """
+        Its number, while it holds one.
+        """
+    def release(self, /, *, now: SupportsIndex) -> None:
+        """
+        Gives the number back, so that the next holder need not wait.
         """
 
 @final
@@ -3422,4 +3624,9 @@ def tag_for_slot(slot: int) -> str:
     >>> from quorate.cluster import key_slot, tag_for_slot
     >>> key_slot("{%s}:config" % tag_for_slot(9000))
     9000
+    """
+
+def to_json(request: Request) -> tuple[str, str]:
+    """
+    The path and the body with which a request is sent to etcd's gateway: ``to_json(TxnRequest([mutex.guard()], [PutRequest("k", "v")]))``.
     """

@@ -17,8 +17,8 @@ Data: TypeAlias = bytes | bytearray | memoryview | str
 class Config:
     """Settings of a `Store`."""
 
-    profile: Literal["latest", "v3_4"] = field(default="latest", kw_only=True)
-    """Whose rules hold where versions of etcd differ: those of the latest, or of 3.4. Default ``"latest"``."""
+    profile: Literal["latest", "v3_4", "v3_5", "v3_6", "v3_7"] = field(default="latest", kw_only=True)
+    """Whose rules hold where versions of etcd differ: those of the latest, or of one from 3.4 to 3.7. Default ``"latest"``."""
     cluster_id: int = field(default=0, kw_only=True)
     """What answers say which cluster it is. Default 0."""
     member_id: int = field(default=0, kw_only=True)
@@ -147,6 +147,21 @@ class Compare:
     lease: int = field(default=0, kw_only=True)
     range_end: Data = field(default=b"", kw_only=True)
     """All keys of a range must fulfil it."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SnowflakeConfig:
+    """How ids are made. All who make ids of one kind have the same epoch and bits, at most 64 in all."""
+
+    epoch_ms: int = 1_577_836_800_000
+    """The Unix time from which milliseconds are counted. Default the beginning of 2020."""
+    time_bits: int = 41
+    worker_bits: int = 10
+    sequence_bits: int = 12
+    when_behind: Literal["wait", "borrow", "refuse"] = "wait"
+    """When the clock is behind the last id: raise `IdNotDue`, go on with times that are yet to come, or refuse."""
+    tolerance_ms: int = 10_000
+    """How far the clock may go back before that is refused in any case, and how much time is borrowed."""
 
 
 @dataclass(frozen=True, slots=True)

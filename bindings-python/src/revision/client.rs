@@ -1,5 +1,6 @@
 //! `quorate.revision.client`: what clients of etcd do.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use pyo3::inspect::PyStaticExpr;
@@ -205,7 +206,7 @@ macro_rules! clients {
 }
 
 /// How a class finds its own in the client that it is.
-trait Of: PyClass<BaseType = Client, Frozen = pyo3::pyclass::boolean_struct::True> {
+pub(super) trait Of: PyClass<BaseType = Client, Frozen = pyo3::pyclass::boolean_struct::True> {
     type Core;
 
     fn of(client: &mut client::Client) -> Option<&mut Self::Core>;
@@ -228,6 +229,7 @@ impl Part for client::Mutex {}
 impl Part for client::Election {}
 impl Part for client::Observer {}
 impl Part for client::Stm {}
+impl Part for client::Worker {}
 impl Part for client::WatchTracker {}
 impl Part for client::WatchCache {}
 
@@ -276,16 +278,19 @@ clients! {
     ///
     /// ``window`` is how many revisions are kept, for reads of the past and for watches that are behind.
     WatchCache;
+    /// The least free number under a name, for as long as its own lease lives, and ids that are made with it. It says `Held`, `Released` and
+    /// `Failed`. No id comes twice, whatever clocks and pauses do.
+    Worker;
 }
 
 /// The core's client below an object of a class.
-fn with<T: Of, R>(object: &Bound<'_, T>, act: impl FnOnce(&mut T::Core) -> R) -> PyResult<R> {
+pub(super) fn with<T: Of, R>(object: &Bound<'_, T>, act: impl FnOnce(&mut T::Core) -> R) -> PyResult<R> {
     let mut client: Locked<'_, client::Client> = object.as_super().get().0.lock(object.py())?;
     let core = T::of(&mut client).ok_or_else(|| pyo3::exceptions::PyTypeError::new_err("another client"))?;
     Ok(act(core))
 }
 
-fn new<T: PyClass<BaseType = Client>>(class: T, client: impl Into<client::Client>) -> PyClassInitializer<T> {
+pub(super) fn new<T: PyClass<BaseType = Client>>(class: T, client: impl Into<client::Client>) -> PyClassInitializer<T> {
     PyClassInitializer::from(Client(Arc::new(Lock::new(client.into())))).add_subclass(class)
 }
 
@@ -566,6 +571,23 @@ impl Stm {
         with(slf, |stm| stm.delete(key.as_slice()))
     }
 
+    /// The keys of a range with their values, in order; `None` if it has to be asked for first. It is a conflict if one comes, goes or changes.
+    fn read_range(
+        slf: &Bound<'_, Self>,
+        key: Data<'_>,
+        range_end: Data<'_>,
+    ) -> PyResult<Option<BTreeMap<Vec<u8>, Vec<u8>>>> {
+        with(slf, |stm| {
+            stm.read_range(key.as_slice(), range_end.as_slice())
+                .map(BTreeMap::from_iter)
+        })
+    }
+
+    /// Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+    fn delete_range(slf: &Bound<'_, Self>, key: Data<'_>, range_end: Data<'_>) -> PyResult<()> {
+        with(slf, |stm| stm.delete_range(key.as_slice(), range_end.as_slice()))
+    }
+
     /// Does it, if what it read still holds.
     fn commit(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::Stm::commit)
@@ -658,6 +680,11 @@ impl WatchCache {
         with(slf, |cache| cache.as_of())
     }
 
+    /// Has it catch up with etcd. After `Answered`, a read sees every write that was done before. The driver has to carry out `RequestProgress`.
+    fn refresh(slf: &Bound<'_, Self>) -> PyResult<()> {
+        with(slf, client::WatchCache::refresh)
+    }
+
     /// Makes a watch on the copy, as `Store.watch`. What it is told comes from `drain_watches`.
     #[pyo3(signature = (stream, key, range_end=None, *, start_revision=0))]
     fn watch(
@@ -709,6 +736,12 @@ impl Fence {
     #[new]
     fn new() -> Self {
         Self(Lock::new(client::Fence::new()))
+    }
+
+    /// The greatest token so far. Keep it with what is protected; after a restart, `admit` it to a new fence.
+    #[getter]
+    fn greatest(&self, py: Python<'_>) -> PyResult<i64> {
+        Ok(self.0.lock(py)?.greatest())
     }
 
     /// Lets a holder in, and keeps out all who held the lock before it. Raises `StaleToken`.

@@ -53,7 +53,7 @@ pub(crate) fn prefix_end<'py>(py: Python<'py>, prefix: Data<'_>) -> Bound<'py, P
 ///
 /// Times are milliseconds of any clock that does not go back. They matter to leases and to progress alone.
 #[pyclass(frozen, module = "quorate.revision")]
-pub(crate) struct Store(Lock<revision::Store>);
+pub(crate) struct Store(pub(super) Lock<revision::Store>);
 
 /// What is read of an argument, of which the stub says the class.
 macro_rules! arguments {
@@ -109,6 +109,19 @@ impl Store {
     fn new(config: Option<Config>) -> Self {
         let config = config.map_or_else(revision::Config::default, |config| config.0);
         Self(Lock::new(revision::Store::new(config)))
+    }
+
+    /// The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left. Ask after each tick, and after each
+    /// keep-alive, which is answered when its checkpoint is applied. Without them each new leader gives a lease its whole time again.
+    #[pyo3(signature = (*, now))]
+    fn next_lease_checkpoint(&self, py: Python<'_>, now: u64) -> PyResult<Option<(i64, i64)>> {
+        Ok(self.0.lock(py)?.next_lease_checkpoint(now))
+    }
+
+    /// Applies a checkpoint of the group's log.
+    fn checkpoint_lease(&self, py: Python<'_>, id: i64, remaining_s: i64) -> PyResult<()> {
+        self.0.lock(py)?.checkpoint_lease(id, remaining_s);
+        Ok(())
     }
 
     /// Reads a key, or a range of them, as they are or as they were. Raises `RevisionError` (``empty_key``, ``future_revision``,
@@ -503,6 +516,6 @@ impl Store {
     }
 }
 
-fn bytes(data: Option<Data<'_>>) -> Vec<u8> {
+pub(super) fn bytes(data: Option<Data<'_>>) -> Vec<u8> {
     data.map_or_else(Vec::new, |data| data.as_slice().into())
 }

@@ -10,7 +10,7 @@ use super::request::Request;
 use super::store::Store;
 
 /// The role that may do everything.
-const ROOT: &str = "root";
+pub(super) const ROOT: &str = "root";
 
 /// What a role may do with a range of keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -106,8 +106,8 @@ fn span(key: &[u8], range_end: &[u8]) -> Span {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Auth {
-    users: BTreeMap<String, BTreeSet<String>>,
-    roles: BTreeMap<String, BTreeMap<Span, PermissionType>>,
+    pub(super) users: BTreeMap<String, BTreeSet<String>>,
+    pub(super) roles: BTreeMap<String, BTreeMap<Span, PermissionType>>,
 }
 
 impl Auth {
@@ -171,7 +171,7 @@ impl Auth {
     /// [`AuthError::UserNotFound`], [`AuthError::RoleNotFound`].
     pub fn grant_role(&mut self, user: &str, role: &str) -> Result<(), AuthError> {
         let roles = self.users.get_mut(user).ok_or(AuthError::UserNotFound)?;
-        if !self.roles.contains_key(role) {
+        if role != ROOT && !self.roles.contains_key(role) {
             return Err(AuthError::RoleNotFound);
         }
         roles.insert(role.into());
@@ -246,6 +246,11 @@ impl Auth {
                 Request::Compact(_) | Request::HashKv(_) => false,
             };
         fine.then_some(()).ok_or(AuthError::PermissionDenied)
+    }
+
+    /// A hash of all users and roles, the same on every platform and in every language.
+    pub fn state_hash(&self) -> u64 {
+        crate::hash::of_text(self)
     }
 
     /// Whether a user may make a watch.

@@ -6,7 +6,8 @@
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Profile {
-    /// Those of the latest versions.
+    /// Those of the latest versions, for stores that need not pass for one of them: forgetting stores no hash, so nobody waits for it, and the
+    /// gateway's errors have the fields of all versions.
     #[default]
     Latest,
     /// Those of 3.4. Forgetting drops a deletion at the very revision up to which it goes, so that a watch from there misses it
@@ -14,6 +15,36 @@ pub enum Profile {
     /// read, and a key whose value is kept is looked for before the lease; keys without values tell their leases; a watch may begin before all
     /// revisions; and a stream without watches hears how far it is.
     V3_4,
+    /// Those of 3.5.33. Transactions and keys without values as in 3.4. Forgetting stores the hash of its revision, which takes as long as
+    /// [`hash_kv`](super::Store::hash_kv).
+    V3_5,
+    /// Those of 3.6.14. A transaction's requests are checked in their order; an unknown sort order is refused; the gateway tells `hash_revision`, and
+    /// its errors have no field `error`.
+    V3_6,
+    /// Those of 3.7.1. A put's lease is checked before its key, and keys without values tell no leases.
+    V3_7,
+}
+
+impl Profile {
+    /// The number behind `3.`.
+    pub(super) fn minor(self) -> u8 {
+        match self {
+            Self::V3_4 => 4,
+            Self::V3_5 => 5,
+            Self::V3_6 => 6,
+            Self::V3_7 | Self::Latest => 7,
+        }
+    }
+
+    /// The release whose rules these are.
+    pub fn version(self) -> &'static str {
+        match self {
+            Self::V3_4 => "3.4.23",
+            Self::V3_5 => "3.5.33",
+            Self::V3_6 => "3.6.14",
+            Self::V3_7 | Self::Latest => "3.7.1",
+        }
+    }
 }
 
 /// Settings of a [`Store`](super::Store).

@@ -6,8 +6,12 @@ use super::config::Profile;
 use super::error::Error;
 use super::history::Version;
 use super::message::{HashKvRequest, HashKvResponse};
+use super::range::End;
 use super::slab::Slot;
 use super::store::Store;
+
+/// How many hashes are stored (`hashStorageMaxSize`).
+const STORED: usize = 10;
 
 impl Store {
     /// The hash of all that is stored up to a revision. Cost: linear in what is stored.
@@ -15,6 +19,10 @@ impl Store {
     /// # Errors
     /// [`Error::FutureRevision`], [`Error::Compacted`].
     pub fn hash_kv(&self, request: &HashKvRequest) -> Result<HashKvResponse, Error> {
+        if let Some((_, stored)) = self.hashes.iter().find(|(revision, _)| *revision == request.revision) {
+            let header = self.header();
+            return Ok(HashKvResponse { header, ..*stored });
+        }
         let revision = match request.revision {
             0 => self.revision,
             revision => revision,
@@ -27,6 +35,19 @@ impl Store {
         if revision < first {
             return Err(Error::Compacted);
         }
+        let nothing_holds = self.count(&[], End::Open, revision) == 0;
+        Ok(self.hash_up_to(revision, nothing_holds))
+    }
+
+    /// Since 3.5.5 forgetting works out the hash of its revision on the way, and that is told from then on (`scheduleCompaction`).
+    pub(super) fn store_hash(&mut self, revision: i64) {
+        if revision > 0 && !matches!(self.config.profile, Profile::V3_4 | Profile::Latest) {
+            self.hashes.push_front((revision, self.hash_up_to(revision, false)));
+            self.hashes.truncate(STORED);
+        }
+    }
+
+    fn hash_up_to(&self, revision: i64, nothing_holds: bool) -> HashKvResponse {
         let rows = self.rows().into_iter();
         let rows = rows.take_while(|version| self.history.get(*version).main <= revision);
         // Of what is from before the compacted revision, only what still holds counts; all of it if nothing holds.
@@ -34,10 +55,7 @@ impl Store {
             let of = self.history.get(version);
             self.history.at(&self.keys, of.key, revision) == Some(version)
         };
-        let nothing_holds = !self
-            .keys
-            .all()
-            .any(|key| self.history.at(&self.keys, key, revision).is_some());
+
         let mut crc = Crc32c::new();
         crc.update(b"key");
         let mut row = Vec::new();
@@ -53,11 +71,11 @@ impl Store {
                 crc.update(&row);
             }
         }
-        Ok(HashKvResponse {
+        HashKvResponse {
             header: self.header(),
             hash: crc.finish(),
             compact_revision: self.compacted,
-        })
+        }
     }
 }
 

@@ -94,10 +94,10 @@ impl History {
 
     /// The same, for a version that is older than all that the log holds.
     pub(super) fn link(&mut self, keys: &mut Keys, mut version: Version, compacted: i64) -> Slot {
-        let key = version.key;
+        let (key, revision, exists) = (version.key, version.main, !version.is_deletion());
         version.way = self.way(keys.get(key).latest, compacted);
         let slot = self.versions.insert(version);
-        keys.set_latest(key, slot);
+        keys.set_latest(key, slot, revision, exists);
         slot
     }
 
@@ -256,6 +256,9 @@ impl History {
     fn settle(&mut self, keys: &mut Keys, slot: Slot) {
         let version = &mut self.versions[slot];
         let (key, previous) = (version.key, core::mem::replace(&mut version.way.previous, NONE));
+        if version.is_deletion() {
+            keys.in_order.forget(keys.get(key).leaf, version.main);
+        }
         let gone = version.is_deletion() && keys.get(key).latest == slot;
         if previous != NONE {
             self.versions.remove(previous);
@@ -306,7 +309,7 @@ impl History {
         let place = |slot: Slot| (self.versions[slot].main, self.versions[slot].sub);
         // The log may begin within a revision.
         let first = logged.clone().next().map_or((i64::MAX, 0), place);
-        let older = keys.all().filter_map(|key| self.at(keys, key, compacted));
+        let older = keys.all(compacted).filter_map(|key| self.at(keys, key, compacted));
         let mut rows: Vec<Slot> = older.filter(|&slot| place(slot) < first).collect();
         rows.sort_unstable_by_key(|&slot| place(slot));
         rows.extend(logged.filter(|&slot| kept(slot)));

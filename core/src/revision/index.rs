@@ -1,14 +1,13 @@
-//! The keys: found one by one by their hash, and in order by a map.
+//! The keys: found one by one by their hash, and in order by a tree.
 
-use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use core::hash::BuildHasher;
-use core::ops::Bound;
 
 use foldhash::fast::FixedState;
 use hashbrown::HashTable;
 use hashbrown::hash_table::Entry;
 
+use super::order::Order;
 use super::range::End;
 use super::slab::{NONE, Slab, Slot};
 
@@ -20,6 +19,10 @@ pub(super) struct Key {
     hash: u64,
     /// Its latest version.
     pub(super) latest: Slot,
+    /// Whether that is no deletion.
+    pub(super) exists: bool,
+    /// Where it stands in the [`Order`].
+    pub(super) leaf: Slot,
     /// How many watches had come when it was found that none looks at it. More may have gone since, but none has come.
     pub(super) unwatched: u64,
 }
@@ -30,6 +33,8 @@ impl Default for Key {
             bytes: Arc::default(),
             hash: 0,
             latest: NONE,
+            exists: false,
+            leaf: NONE,
             unwatched: 0,
         }
     }
@@ -42,7 +47,7 @@ pub(super) struct Keys {
     /// Never gone through, so its order is no matter.
     by_hash: HashTable<Slot>,
     hasher: FixedState,
-    in_order: BTreeMap<Arc<[u8]>, Slot>,
+    pub(super) in_order: Order,
 }
 
 impl Keys {
@@ -55,8 +60,13 @@ impl Keys {
         &self.keys[key]
     }
 
-    pub(super) fn set_latest(&mut self, key: Slot, version: Slot) {
-        self.keys[key].latest = version;
+    pub(super) fn set_latest(&mut self, key: Slot, version: Slot, revision: i64, exists: bool) {
+        let known = &mut self.keys[key];
+        known.latest = version;
+        if core::mem::replace(&mut known.exists, exists) != exists {
+            self.in_order
+                .note(key, known.leaf, revision, if exists { 1 } else { -1 });
+        }
     }
 
     pub(super) fn set_unwatched(&mut self, key: Slot, watches: u64) {
@@ -75,14 +85,13 @@ impl Keys {
         match self.by_hash.entry(hash, is_it, |key| keys[*key].hash) {
             Entry::Occupied(found) => *found.get(),
             Entry::Vacant(place) => {
-                let bytes: Arc<[u8]> = bytes.into();
                 let key = keys.insert(Key {
-                    bytes: bytes.clone(),
+                    bytes: bytes.into(),
                     hash,
                     ..Key::default()
                 });
                 place.insert(key);
-                self.in_order.insert(bytes, key);
+                self.in_order.insert(key, keys);
                 key
             }
         }
@@ -90,27 +99,25 @@ impl Keys {
 
     /// Forgets a key.
     pub(super) fn remove(&mut self, key: Slot) {
-        let Key { bytes, hash, .. } = self.keys.remove(key);
+        let Key { leaf, hash, .. } = self.keys.remove(key);
         if let Ok(found) = self.by_hash.find_entry(hash, |&found| found == key) {
             found.remove();
         }
-        self.in_order.remove(&bytes);
+        self.in_order.remove(key, leaf);
     }
 
-    /// The keys of a range, in order.
-    pub(super) fn range(&self, key: &[u8], end: End<'_>) -> impl Iterator<Item = Slot> + '_ {
-        let until = |end| self.in_order.range::<[u8], _>((Bound::Included(key), end));
+    /// The keys of a range, in order: all that were there at a revision, and some that were not.
+    pub(super) fn range(&self, key: &[u8], end: End<'_>, revision: i64) -> impl Iterator<Item = Slot> {
         let (single, range) = match end {
             End::Single => (self.find(key), None),
-            End::Open => (None, Some(until(Bound::Unbounded))),
-            End::Before(end) => (None, (key < end).then(|| until(Bound::Excluded(end)))),
+            End::Open => (None, Some(self.in_order.range(key, None, revision))),
+            End::Before(end) => (None, Some(self.in_order.range(key, Some(end), revision))),
         };
-        let range = range.into_iter().flatten().map(|(_, key)| *key);
-        single.into_iter().chain(range)
+        single.into_iter().chain(range.into_iter().flatten())
     }
 
-    /// All keys, in order.
-    pub(super) fn all(&self) -> impl Iterator<Item = Slot> + '_ {
-        self.in_order.values().copied()
+    /// The same of all keys.
+    pub(super) fn all(&self, revision: i64) -> impl Iterator<Item = Slot> {
+        self.in_order.range(&[], None, revision)
     }
 }

@@ -17,6 +17,8 @@ const CHECK_EVERY: u64 = 500;
 const MOST_ENDS: usize = 500;
 /// When an end is proposed again, in milliseconds: a proposal may be lost with a leader.
 const AGAIN_AFTER: u64 = 3_000;
+/// How often what is left of long leases is written down (`defaultLeaseCheckpointInterval`).
+const CHECKPOINT_EVERY: u64 = 300_000;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lease {
@@ -25,6 +27,10 @@ pub(super) struct Lease {
     /// When it ends by the primary's clock, or when its end is proposed again.
     due: u64,
     proposed: bool,
+    /// The seconds that its last checkpoint left it; 0 if there is none.
+    pub(super) remaining: i64,
+    /// Whether a checkpoint may be on its way into the log.
+    checkpointed: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -39,6 +45,9 @@ pub(super) struct Leases {
     next_check: u64,
     /// The last number that was chosen.
     pub(super) chosen: i64,
+    /// Checkpoints that are yet to be proposed, and when the next ones are made.
+    checkpoints: BTreeMap<i64, i64>,
+    checkpoints_at: u64,
 }
 
 impl Leases {
@@ -95,6 +104,7 @@ impl Leases {
 
     pub(super) fn remove(&mut self, id: i64) -> Option<Lease> {
         let lease = self.all.remove(&id)?;
+        self.checkpoints.remove(&id);
         self.due.remove(&(lease.due, id));
         Some(lease)
     }
@@ -103,13 +113,37 @@ impl Leases {
     pub(super) fn keep_alive(&mut self, id: i64) -> Option<i64> {
         let is_over = |lease: &Lease| lease.proposed || self.primary && lease.due <= self.now;
         let ttl = self.all.get(&id).filter(|lease| !is_over(lease))?.ttl;
-        self.renew(id, 0);
+        self.set_due(
+            id,
+            self.now.saturating_add(ttl.unsigned_abs().saturating_mul(1_000)),
+            false,
+        );
+        let lease = self.all.get_mut(&id)?;
+        if core::mem::take(&mut lease.checkpointed) || lease.remaining != 0 {
+            self.checkpoints.insert(id, 0);
+        }
         Some(ttl)
+    }
+
+    pub(super) fn next_checkpoint(&mut self) -> Option<(i64, i64)> {
+        if self.primary && self.now >= self.checkpoints_at {
+            self.checkpoints_at = self.now.saturating_add(CHECKPOINT_EVERY);
+            for &(due, id) in self.due.range((self.checkpoints_at, i64::MAX)..) {
+                self.all.entry(id).and_modify(|lease| lease.checkpointed = true);
+                self.checkpoints.insert(id, (due - self.now).div_ceil(1_000) as i64);
+            }
+        }
+        self.checkpoints.pop_first()
     }
 
     fn renew(&mut self, id: i64, extra: u64) {
         let Some(lease) = self.all.get(&id) else { return };
-        let lasts = lease.ttl.unsigned_abs().saturating_mul(1_000).saturating_add(extra);
+        let seconds = if lease.remaining == 0 {
+            lease.ttl
+        } else {
+            lease.remaining
+        };
+        let lasts = seconds.unsigned_abs().saturating_mul(1_000).saturating_add(extra);
         self.set_due(id, self.now.saturating_add(lasts), false);
     }
 
@@ -138,6 +172,8 @@ impl Leases {
 
     fn look_at_clock(&mut self, primary: bool, extra: u64) {
         self.primary = primary;
+        self.checkpoints.clear();
+        self.checkpoints_at = self.now.saturating_add(CHECKPOINT_EVERY);
         let ids: Vec<i64> = self.all.keys().copied().collect();
         ids.into_iter().for_each(|id| self.renew(id, extra));
     }

@@ -1,8 +1,8 @@
 //! Reading ranges (`etcdserver/txn/range.go`).
 
+use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use super::config::Profile;
 use super::error::Error;
 use super::history::{TOGETHER, Version};
 use super::message::{KeyValue, RangeRequest, RangeResponse, SortOrder, SortTarget};
@@ -12,7 +12,8 @@ use super::store::Store;
 use super::txn;
 
 impl Store {
-    /// Reads a key, or a range of them, as they are or as they were.
+    /// Reads a key, or a range of them, as they are or as they were. A page (a `limit`, in the order of keys, without filters) costs what it holds, however
+    /// many keys there are to be counted.
     ///
     /// # Errors
     /// [`Error::EmptyKey`], [`Error::FutureRevision`], [`Error::Compacted`].
@@ -33,22 +34,26 @@ impl Store {
             revision => revision,
         };
         let end = End::new(&request.range_end);
-        let keys = self.keys.range(&request.key, end);
-        let mut versions = self.history.all_at(&self.keys, keys, revision);
-        let mut response = RangeResponse {
-            header: self.header(),
-            count: versions.len() as i64,
-            ..RangeResponse::default()
-        };
-        if request.count_only {
-            return response;
-        }
         let limit = usize::try_from(request.limit).ok().filter(|limit| *limit > 0);
         // As etcd does it: a limit takes the first keys before they are sorted, unless an order or a filter is asked for.
-        let unsorted = matches!(request.sort_order, SortOrder::None | SortOrder::Unrecognized);
-        if let Some(limit) = limit.filter(|_| unsorted && !filters(request)) {
-            versions.truncate(limit.saturating_add(1));
-        }
+        let by_key = matches!(
+            (request.sort_order, request.sort_target),
+            (SortOrder::None | SortOrder::Unrecognized, _) | (SortOrder::Ascend, SortTarget::Key)
+        );
+        let wanted = match limit {
+            _ if request.count_only => 0,
+            Some(limit) if by_key && !filters(request) => limit.saturating_add(1),
+            _ => usize::MAX,
+        };
+        let mut versions = self.first(&request.key, end, revision, wanted);
+        let mut response = RangeResponse {
+            header: self.header(),
+            count: match versions.len() < wanted {
+                true => versions.len() as i64,
+                false => self.count(&request.key, end, revision),
+            },
+            ..RangeResponse::default()
+        };
         if filters(request) {
             versions.retain(|version| passes(request, self.history.get(*version)));
         }
@@ -67,6 +72,29 @@ impl Store {
             response.kvs.extend(some.iter().map(answer));
         }
         response
+    }
+
+    /// The first so many keys of a range, as they were at a revision.
+    fn first(&self, key: &[u8], end: End<'_>, revision: i64, wanted: usize) -> Vec<Slot> {
+        let mut keys = self.keys.range(key, end, revision).peekable();
+        let mut versions = self.history.all_at(&self.keys, keys.by_ref().take(wanted), revision);
+        while versions.len() < wanted && keys.peek().is_some() {
+            let more = keys.by_ref().take((wanted - versions.len()).max(TOGETHER));
+            versions.extend(self.history.all_at(&self.keys, more, revision));
+        }
+        versions.truncate(wanted);
+        versions
+    }
+
+    /// How many keys a range had at a revision.
+    pub(super) fn count(&self, key: &[u8], end: End<'_>, revision: i64) -> i64 {
+        let was_there = |key| self.history.at(&self.keys, key, revision).is_some();
+        let before = |bytes| self.keys.in_order.rank(bytes, revision, was_there);
+        match end {
+            End::Single => self.keys.find(key).is_some_and(was_there).into(),
+            End::Open => before(None) - before(Some(key)),
+            End::Before(end) => before(Some(end.max(key))) - before(Some(key)),
+        }
     }
 
     /// Looks at keys and values that will be shared. Counting who shares them waits for the memory of each alone; this does not.
@@ -89,8 +117,8 @@ impl Store {
             mod_revision: version.main,
             version: version.version,
             // The latest versions answer from their index, which knows no leases, unless values are wanted to sort by (`FastKeysOnly`).
-            lease: match self.config.profile {
-                Profile::Latest if sorted_by != SortTarget::Value => 0,
+            lease: match self.config.profile.minor() {
+                7.. if sorted_by != SortTarget::Value => 0,
                 _ => version.lease,
             },
             ..KeyValue::default()

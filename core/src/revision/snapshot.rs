@@ -13,6 +13,8 @@ use crate::hash::StateHasher;
 
 /// What a snapshot begins with: its kind and version.
 const HEAD: &[u8] = b"quorate revision 1\n";
+/// Version 2 has each lease's checkpoint behind its time. It is written only where there is one, so that other stores keep their bytes and hashes.
+const HEAD_2: &[u8] = b"quorate revision 2\n";
 /// How many bytes of hash are at its end.
 const HASH: usize = 8;
 
@@ -37,7 +39,8 @@ impl Store {
     /// Everything that members of a group have in common: keys with their history, revisions, leases. Not what is this store's own: its
     /// clock, watches and outputs. Stores that applied the same commands give the same bytes, and the last eight are their hash.
     pub fn snapshot(&self) -> Vec<u8> {
-        let mut bytes = HEAD.to_vec();
+        let checkpoints = self.leases.iter().any(|(_, lease)| lease.remaining != 0);
+        let mut bytes = Vec::from(if checkpoints { HEAD_2 } else { HEAD });
         for number in [self.revision, self.compacted, self.leases.chosen] {
             write(number, &mut bytes);
         }
@@ -45,6 +48,9 @@ impl Store {
         for (id, lease) in self.leases.iter() {
             write(id, &mut bytes);
             write(lease.ttl, &mut bytes);
+            if checkpoints {
+                write(lease.remaining, &mut bytes);
+            }
         }
         for row in self.rows() {
             let version = self.history.get(row);
@@ -104,13 +110,16 @@ impl Store {
             granted
                 .then_some(())
                 .ok_or_else(|| reader.expected("a lease of its own number"))?;
+            if snapshot.starts_with(HEAD_2) {
+                store.checkpoint_lease(id, reader.number()?);
+            }
         }
         store.leases.chosen = chosen;
         let mut last = (0, -1);
         while !reader.rest.is_empty() {
             last = store.take_row(&mut reader, last)?;
         }
-        for key in store.keys.all().collect::<Vec<_>>() {
+        for key in store.keys.all(i64::MAX).collect::<Vec<_>>() {
             let lease = store
                 .history
                 .at(&store.keys, key, i64::MAX)
@@ -232,6 +241,7 @@ impl<'a> Reader<'a> {
         let expected = |expected| InvalidSnapshot { offset: 0, expected };
         let rest = snapshot
             .strip_prefix(HEAD)
+            .or(snapshot.strip_prefix(HEAD_2))
             .ok_or(expected("a snapshot of this version"))?;
         let (rest, _) = rest.split_last_chunk::<HASH>().ok_or(expected("a whole snapshot"))?;
         let (body, written) = snapshot.split_at(len - HASH);

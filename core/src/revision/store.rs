@@ -10,10 +10,10 @@ use super::history::{AtCompaction, History, Version, Way};
 use super::index::Keys;
 use super::lease::Leases;
 use super::message::{
-    CompactionRequest, CompactionResponse, DeleteRangeRequest, DeleteRangeResponse, KeyValue, LeaseGrantRequest,
-    LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeRequest, LeaseRevokeResponse,
-    LeaseStatus, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, PutRequest, PutResponse, RequestOp, ResponseHeader,
-    ResponseOp, TxnRequest, TxnResponse,
+    CompactionRequest, CompactionResponse, DeleteRangeRequest, DeleteRangeResponse, HashKvResponse, KeyValue,
+    LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeRequest,
+    LeaseRevokeResponse, LeaseStatus, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, PutRequest, PutResponse,
+    RequestOp, ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
 };
 use super::output::Output;
 use super::range::End;
@@ -46,6 +46,8 @@ pub struct Store {
     pub(super) progress: BTreeSet<StreamId>,
     pub(super) outputs: VecDeque<Output>,
     pub(super) now: u64,
+    /// The hashes that forgetting has stored, by their revisions. As in etcd, a restart loses them.
+    pub(super) hashes: VecDeque<(i64, HashKvResponse)>,
 }
 
 impl Store {
@@ -66,6 +68,7 @@ impl Store {
             progress: BTreeSet::new(),
             outputs: VecDeque::new(),
             now: 0,
+            hashes: VecDeque::new(),
         }
     }
 
@@ -140,8 +143,8 @@ impl Store {
         let mut path = Vec::new();
         txn::path(self, request, &mut path);
         let checks: &[Check] = match self.config.profile {
-            Profile::V3_4 => &[Check::Puts, Check::Ranges],
-            Profile::Latest => &[Check::All],
+            Profile::V3_4 | Profile::V3_5 => &[Check::Puts, Check::Ranges],
+            _ => &[Check::All],
         };
         for check in checks {
             txn::check_path(self, request, &mut path.iter().copied(), *check)?;
@@ -284,6 +287,7 @@ impl Store {
         if request.revision > self.revision {
             return Err(Error::FutureRevision);
         }
+        self.store_hash(request.revision);
         self.compacted = request.revision;
         if request.physical {
             self.sweep(usize::MAX);
@@ -305,7 +309,7 @@ impl Store {
     fn at_compaction(&self) -> AtCompaction {
         match self.config.profile {
             Profile::V3_4 => AtCompaction::Drop,
-            Profile::Latest => AtCompaction::Keep,
+            _ => AtCompaction::Keep,
         }
     }
 
@@ -428,6 +432,23 @@ impl Store {
         self.leases.set_primary(primary, extra_ms);
     }
 
+    /// The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left. Without checkpoints each new leader gives
+    /// a lease its whole time again, so a long one may never end.
+    ///
+    /// Ask after each tick: every five minutes there is one for each lease that has more than that left. Ask after each keep-alive too, and have the
+    /// checkpoint applied before you answer: it has 0 seconds, and takes the last one back (`lessor.Renew`).
+    pub fn next_lease_checkpoint(&mut self, now: u64) -> Option<(i64, i64)> {
+        self.set_clock(now);
+        self.leases.next_checkpoint()
+    }
+
+    /// Applies a checkpoint of the group's log. One of a lease that has ended is passed over.
+    pub fn checkpoint_lease(&mut self, id: i64, remaining_s: i64) {
+        if let Some(lease) = self.leases.get_mut(id) {
+            lease.remaining = remaining_s.min(lease.ttl).max(0);
+        }
+    }
+
     fn set_clock(&mut self, now: u64) {
         self.now = self.now.max(now);
         self.leases.set_clock(now);
@@ -472,8 +493,8 @@ impl Store {
     }
 
     /// The keys of a range that are there now, in order.
-    pub(super) fn live(&self, key: &[u8], range_end: &[u8]) -> impl Iterator<Item = Slot> + '_ {
-        let keys = self.keys.range(key, End::new(range_end));
+    pub(super) fn live(&self, key: &[u8], range_end: &[u8]) -> impl Iterator<Item = Slot> {
+        let keys = self.keys.range(key, End::new(range_end), i64::MAX);
         keys.filter_map(|key| self.history.at(&self.keys, key, i64::MAX))
     }
 

@@ -45,7 +45,7 @@ pub(super) fn not_empty(key: &[u8]) -> Result<(), Error> {
 
 pub(super) fn check_range(request: &RangeRequest, profile: Profile) -> Result<(), Error> {
     not_empty(&request.key)?;
-    let refused = request.sort_order == SortOrder::Unrecognized && profile != Profile::V3_4;
+    let refused = request.sort_order == SortOrder::Unrecognized && profile.minor() >= 6;
     match refused || request.sort_target == SortTarget::Unrecognized {
         true => Err(Error::InvalidSortOption),
         false => Ok(()),
@@ -186,7 +186,7 @@ pub(super) fn check_path(
     for op in branch(txn, path.next().unwrap_or(false)) {
         match op {
             RequestOp::Put(request) if what != Check::Ranges => {
-                store.check_put(request, what == Check::Puts)?;
+                store.check_put(request, store.config.profile.minor() < 7)?;
             }
             RequestOp::Range(request) if what != Check::Puts && request.revision != 0 => {
                 store.check_revision(request.revision)?;
@@ -201,9 +201,9 @@ pub(super) fn check_path(
 /// What is checked. Of several errors the first one is told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Check {
-    /// All requests in their order; of a put its lease first, then the key whose value or lease is kept (`checkTxn`).
+    /// All requests in their order (`checkTxn`).
     All,
-    /// What is put, the other way round. 3.4 begins with it.
+    /// What is put. Before 3.6 etcd begins with it.
     Puts,
     /// Revisions that are read.
     Ranges,

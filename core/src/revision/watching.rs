@@ -22,7 +22,7 @@ impl Store {
             request.key.push(0);
         }
         let refused = match End::new(&request.range_end) {
-            _ if request.start_revision < 0 && self.config.profile == Profile::Latest => {
+            _ if request.start_revision < 0 && self.config.profile != Profile::V3_4 => {
                 Some(Error::Compacted.to_string())
             }
             End::Before(end) if *request.key >= *end => Some("mvcc: watcher range is empty".to_string()),
@@ -124,7 +124,7 @@ impl Store {
             } else {
                 let stream = self.progress.pop_first()?;
                 let watches = self.watches.of_stream(stream);
-                let nobody = watches.is_empty() && self.config.profile == Profile::Latest;
+                let nobody = watches.is_empty() && self.config.profile != Profile::V3_4;
                 if !nobody
                     && watches
                         .iter()

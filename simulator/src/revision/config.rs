@@ -136,6 +136,10 @@ settings! {
         /// holds a lock or leads gives it back, and ends its session. `0s` is never; else it is also looked at whether who holds has a key, and whether
         /// sessions last as long as their leases.
         "served-within" served_within: Time, time = 0;
+        /// How many clients, behind the candidates, claim a worker's number and make an id every `work-every`. Default 0.
+        "workers" workers: u64, number = 0;
+        /// Whether all clients speak to a proxy, which stands behind them as one more client. Default no.
+        "proxy" proxy: bool, switch = false;
     }
     and {
         /// All others.
@@ -229,11 +233,11 @@ impl RevisionExtras {
     }
 
     pub(crate) fn validate(&self) -> Result<(), Error> {
-        let reason = if [self.consumers, self.watchers, self.candidates]
+        let reason = if [self.consumers, self.watchers, self.candidates, self.workers]
             .iter()
             .any(|clients| *clients > 16)
         {
-            "consumers, watchers and candidates must be at most 16"
+            "consumers, watchers, candidates and workers must be at most 16"
         } else if !(2 * SECOND..=3_600 * SECOND).contains(&self.ttl) || !self.ttl.is_multiple_of(SECOND) {
             "ttl must be whole seconds, at least 2s and at most an hour"
         } else if self.progress_every < MILLISECOND {
@@ -258,7 +262,7 @@ impl RevisionExtras {
 
     /// How many clients do something of themselves, beside those that write and read.
     pub(crate) fn companions(&self) -> u64 {
-        self.consumers + self.watchers + self.candidates
+        self.consumers + self.watchers + self.candidates + self.workers + u64::from(self.proxy)
     }
 
     pub(crate) fn break_rule(&mut self, name: &str) -> Result<(), Error> {

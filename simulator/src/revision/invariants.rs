@@ -56,6 +56,8 @@ pub(super) struct Checker {
     overtaking: bool,
     /// Who had which token.
     tokens: BTreeMap<i64, u64>,
+    /// Who made the last id of each worker's number, and the time in it.
+    ids: BTreeMap<u32, (u64, u64)>,
 }
 
 impl Checker {
@@ -66,6 +68,7 @@ impl Checker {
             promises: Promises::new(config, settings),
             overtaking: settings.overtaking > 0,
             tokens: BTreeMap::new(),
+            ids: BTreeMap::new(),
         }
     }
 
@@ -147,6 +150,17 @@ impl Checker {
                 (Fact::Held { token }, Address::Client(client)) => self.check_holder(client, *token, clients, now),
                 (Fact::GaveUp { lease, left }, Address::Client(client)) if self.promises.are_asked() => {
                     Promises::check_session(client, *lease, *left, &self.truth)
+                }
+                (&Fact::Id { number, unix_ms }, Address::Client(client)) => {
+                    let before = self.ids.insert(number, (client, unix_ms));
+                    before
+                        .filter(|(other, until)| *other != client && unix_ms <= *until)
+                        .map(|(other, _)| {
+                            (
+                                Invariant::OneHolder,
+                                format!("c{other} and c{client} made ids of worker {number} for one time"),
+                            )
+                        })
                 }
                 (Fact::Broken(text), _) => Some((Invariant::Fence, text.clone())),
                 _ => None,

@@ -48,6 +48,8 @@ pub(super) struct Member {
     /// Reads that wait for a quorum, by their numbers, and whether they ask the leader's clock.
     reads: Vec<(u64, bool)>,
     late: Late,
+    /// How many requests it was sent.
+    pub(super) calls: u64,
     /// For how many ticks nobody leads.
     leaderless: u64,
     /// When it forgets history next, if it leads.
@@ -68,6 +70,7 @@ impl Member {
             reads: Vec::new(),
             late: Late::new(node, config),
             leaderless: 0,
+            calls: 0,
             compacts: 0,
             #[cfg(feature = "broken-rules")]
             news: 0,
@@ -139,6 +142,7 @@ impl Member {
         let store = &mut raft.state_mut().store;
         match body {
             Body::Call(request) => {
+                self.calls += 1;
                 let delay = self.late.delay(self.config.late);
                 let call = Call {
                     client: from,

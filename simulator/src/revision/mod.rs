@@ -46,6 +46,8 @@ pub(crate) enum Fact {
     Lost,
     /// A client was told that it has the lock, by that token.
     Held { token: i64 },
+    /// A worker made an id, with that number and time in it.
+    Id { number: u32, unix_ms: u64 },
     /// A client's session failed, and might have lasted for so much longer.
     GaveUp { lease: i64, left: Time },
     /// A member took what a snapshot cannot hold.

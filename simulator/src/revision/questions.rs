@@ -13,7 +13,11 @@ use crate::predicate::{list, or_none};
 use crate::raft::questions as raft;
 
 /// What can be asked, and how many arguments it takes.
-pub(crate) const QUESTIONS: [(&str, usize); 14] = [
+pub(crate) const QUESTIONS: [(&str, usize); 18] = [
+    ("watches", 1),
+    ("calls", 1),
+    ("number", 1),
+    ("ids", 1),
     ("revision", 1),
     ("compacted", 1),
     ("key", 2),
@@ -64,6 +68,10 @@ pub(super) fn answer(site: &Site, words: &[&str]) -> Option<String> {
             let leases = keys(node)?.store.lease_leases().leases;
             list(leases.iter().map(|LeaseStatus { id }| format!("c{}", owner(*id))))
         }
+        ["watches", node] => site.member_at(node.parse().ok()?)?.watches().to_string(),
+        ["calls", node] => site.member_at(node.parse().ok()?)?.calls.to_string(),
+        ["number", who] => or_none(client(who)?.number()),
+        ["ids", who] => client(who)?.ids().to_string(),
         ["queue"] => queue(site, LOCK),
         ["candidates"] => queue(site, ELECTION),
         ["holder"] => or_none(holder(site).map(|client| format!("c{}", client.id))),

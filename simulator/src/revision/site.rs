@@ -67,6 +67,10 @@ impl Site {
         self.machines.get(usize::try_from(node).ok()?.checked_sub(1)?)
     }
 
+    pub(super) fn member_at(&self, node: u64) -> Option<&Member> {
+        self.members.get(usize::try_from(node).ok()?.checked_sub(1)?)
+    }
+
     pub(super) fn clients(&self) -> &[Client] {
         &self.clients
     }

@@ -58,7 +58,11 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
     };
     let settings = match draw.one_in(4) {
         true => settings.into(),
-        false => unkind(draw, settings),
+        false => RevisionExtras {
+            proxy: seed % 4 == 3,
+            workers: if seed % 5 == 4 { 2 } else { 0 },
+            ..unkind(draw, settings)
+        },
     };
     Config {
         seed,

@@ -3,19 +3,15 @@
 from __future__ import annotations
 
 import contextlib
-
-import os
 import signal
-import socket
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
-import pytest
 from client import Client
 from quorate.cluster import Address, SlotMap, planning
 from quorate.resp import ReplyError
-from sentinels import Process, eventually, redis_server
+from sentinels import Process, eventually, free_port, redis_server
 
 
 class Member(Process):
@@ -77,14 +73,7 @@ class Group:
     def __init__(self, folder: Path, node_timeout: int, program: str, replicas: int, databases: int) -> None:
         self.members: list[Member] = []
         self.replicas = replicas
-        with contextlib.ExitStack() as stack:
-            # The bus is 10,000 above, and has to be a port too.
-            sockets = []
-            while len(sockets) < 3 * (1 + replicas):
-                one = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
-                if one.getsockname()[1] < 55_000:
-                    sockets.append(one)
-            ports = [one.getsockname()[1] for one in sockets]
+        ports = [free_port() for _ in range(3 * (1 + replicas))]
         try:
             for port in ports:
                 self.members.append(Member(folder, port, node_timeout, program, databases))
@@ -182,9 +171,7 @@ def epochs(views: list[SlotMap]) -> bool:
 
 
 @contextlib.contextmanager
-def cluster(
-    folder: Path, node_timeout: int = 1_000, *, replicas: int = 1, databases: int = 1
-) -> Iterator[Group]:
+def cluster(folder: Path, node_timeout: int = 1_000, *, replicas: int = 1, databases: int = 1) -> Iterator[Group]:
     made = Group(folder, node_timeout, redis_server(), replicas, databases)
     try:
         yield made

@@ -5,8 +5,8 @@ from __future__ import annotations
 import contextlib
 import os
 import shutil
-import subprocess
 import socket
+import subprocess
 from collections.abc import Callable, Iterator
 
 import pytest

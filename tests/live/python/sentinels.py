@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import contextlib
 import os
 import shutil
@@ -31,6 +32,23 @@ def redis_server() -> str:
             pytest.fail(reason)
         pytest.skip(reason)
     return program
+
+
+_RESERVED: list[socket.socket] = []
+
+
+def free_port() -> int:
+    """A port that stays free, as does that of its cluster bus: no outgoing connection gets one so low, and other runs of these
+    tests find it taken for UDP."""
+    for port in range(19_400, 22_700):
+        with contextlib.suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as mark:
+            mark.bind(("127.0.0.1", port))
+            for one in (port, port + 10_000):
+                socket.create_server(("127.0.0.1", one)).close()
+            _RESERVED.append(mark.dup())
+            atexit.register(_RESERVED[-1].close)
+            return port
+    raise OSError("no port is free")
 
 
 def eventually(what: str, holds: Callable[[], object], patience: float = PATIENCE) -> Any:
@@ -182,9 +200,7 @@ class Group:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        with contextlib.ExitStack() as stack:
-            sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(6)]
-            self.ports = [one.getsockname()[1] for one in sockets]
+        self.ports = [free_port() for _ in range(6)]
         self.started: list[Process] = []
 
     def servers(self) -> list[Server]:

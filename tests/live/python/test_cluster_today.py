@@ -28,7 +28,10 @@ def test_a_modules_command_goes_straight_to_the_node_of_its_key(tmp_path: Path) 
 
 @pytest.mark.parametrize(
     "dialect",
-    [pytest.param("redis", marks=pytest.mark.server("Redis server v=8")), pytest.param("valkey", marks=pytest.mark.server("Valkey"))],
+    [
+        pytest.param("redis", marks=pytest.mark.server("Redis server v=8")),
+        pytest.param("valkey", marks=pytest.mark.server("Valkey")),
+    ],
 )
 def test_a_client_counts_on_while_its_slot_moves_as_a_whole(tmp_path: Path, dialect: Literal["redis", "valkey"]) -> None:
     slot = key_slot("count")

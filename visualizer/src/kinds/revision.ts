@@ -32,6 +32,7 @@ const say = texts(
       loses: (who: string, token: string) => `${who} finds its lease ended${token ? ", and with it the lock" : ""}`,
       watched: (who: string, revision: string) => `${who} is told of revision ${revision}`,
       relists: (who: string) => `${who} cannot go on from where it was, and reads all anew`,
+      numbered: (who: string, number: string) => `${who} is worker ${number}`,
       "lease ended": (who: string, node: string) => `S${node} finds that the lease of ${who} ran out, and has it revoked`,
     } as { readonly [channel: string]: (who: string, text: string) => string },
     doing: (text: string) => text,
@@ -77,9 +78,10 @@ const say = texts(
       loses: (who, token) => `${who} 发现自己的租约已结束${token ? "，锁也随之失去" : ""}`,
       watched: (who, revision) => `${who} 得知修订 ${revision}`,
       relists: (who) => `${who} 无法从上次的位置继续，重新读取全部`,
+      numbered: (who, number) => `${who} 取得编号 ${number}`,
       "lease ended": (who, node) => `S${node} 发现 ${who} 的租约到期，提议撤销它`,
     },
-    doing: (text) => text.replace("asleep, holds", "停顿中，持有令牌").replace("asleep", "停顿中").replace("dead", "已死").replace("holds", "持有令牌").replace("waits for the lock", "等待锁").replace("stands for election", "参选中").replace("told up to", "已得知到修订").replace("watches", "监听中"),
+    doing: (text) => text.replace(/proxy for (\d+) watches/, "代理，承载 $1 个监听").replace("worker", "编号").replace("claims a number", "申请编号中").replace("asleep, holds", "停顿中，持有令牌").replace("asleep", "停顿中").replace("dead", "已死").replace("holds", "持有令牌").replace("waits for the lock", "等待锁").replace("stands for election", "参选中").replace("told up to", "已得知到修订").replace("watches", "监听中"),
     revoke: "撤销它的租约",
     lockIt: "排队等锁",
     unlock: "释放锁",
@@ -120,7 +122,7 @@ export const revision: KindOfWorld = {
       ...raftFigures(view, language).map((figure) => ({ ...figure, x: figure.x * 0.72, y: figure.y * 0.72 })),
       ...clients.map((client, place): Figure => {
         const angle = ((place + 0.5) / clients.length) * 2 * Math.PI - Math.PI / 2;
-        const token = /holds (\d+)/.exec(client.doing)?.[1];
+        const token = /(?:holds|worker) (\d+)/.exec(client.doing)?.[1];
         const isDead = client.doing === "dead";
         return {
           id: `c${client.client}`,
@@ -129,7 +131,7 @@ export const revision: KindOfWorld = {
           y: 0.9 * Math.sin(angle),
           shape: "square",
           tone: token ? Number(token) : null,
-          text: token ?? (isDead ? "×" : client.doing.startsWith("told") ? "◉" : "…"),
+          text: token ?? (isDead ? "×" : client.doing.startsWith("told") ? "◉" : client.doing.startsWith("proxy") ? "⇄" : "…"),
           role: "",
           edge: token ? "double" : "plain",
           state: isDead ? "down" : client.doing.startsWith("asleep") ? "paused" : "up",

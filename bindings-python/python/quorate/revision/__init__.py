@@ -25,7 +25,7 @@ etcd's JSON gateway does, so that an HTTP server of a few lines stands in for a 
 """
 
 from .._errors import RevisionError
-from .._quorate import Store, prefix_end
+from .._quorate import Auth, Namespace, Store, prefix_end, to_json
 from .._revision import (
     CompactionRequest,
     CompactionResponse,
@@ -66,6 +66,7 @@ from .._revision import (
 )
 
 __all__ = [
+    "Auth",
     "CompactionRequest",
     "CompactionResponse",
     "Compare",
@@ -88,6 +89,7 @@ __all__ = [
     "LeaseStatus",
     "LeaseTimeToLiveRequest",
     "LeaseTimeToLiveResponse",
+    "Namespace",
     "News",
     "PutRequest",
     "PutResponse",
@@ -106,6 +108,7 @@ __all__ = [
     "WatchResponse",
     "client",
     "prefix_end",
+    "to_json",
 ]
 
 # They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.

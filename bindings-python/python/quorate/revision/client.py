@@ -12,8 +12,8 @@ A lock alone excludes nobody, for who held it may not know yet that it lost it. 
 `Fence`.
 """
 
-from .._errors import RevisionError, StaleToken
-from .._quorate import Client, Election, Fence, Mutex, Observer, Session, Stm, WatchCache, WatchTracker
+from .._errors import IdNotDue, RevisionError, StaleToken
+from .._quorate import Client, Election, Fence, Mutex, Observer, Session, Snowflake, Stm, WatchCache, WatchTracker, Worker
 from .._revision import (
     ASKED,
     Answered,
@@ -38,6 +38,7 @@ from .._revision import (
     RequestProgress,
     Resigned,
     Restarted,
+    SnowflakeConfig,
     Started,
     Unknown,
     Watch,
@@ -60,6 +61,7 @@ __all__ = [
     "Failed",
     "Fence",
     "Held",
+    "IdNotDue",
     "Leader",
     "LeaderKey",
     "Mutex",
@@ -74,6 +76,8 @@ __all__ = [
     "Restarted",
     "RevisionError",
     "Session",
+    "Snowflake",
+    "SnowflakeConfig",
     "StaleToken",
     "Started",
     "Stm",
@@ -81,6 +85,7 @@ __all__ = [
     "Watch",
     "WatchCache",
     "WatchTracker",
+    "Worker",
 ]
 
 # They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.

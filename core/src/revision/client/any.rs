@@ -8,6 +8,7 @@ use super::output::{Failure, Output};
 use super::session::{Session, SessionConfig};
 use super::stm::Stm;
 use super::tracker::WatchTracker;
+use super::worker::Worker;
 use crate::revision::message::WatchResponse;
 use crate::revision::request::{Request, Response};
 
@@ -24,6 +25,7 @@ pub enum Client {
     Stm(Stm),
     WatchTracker(WatchTracker),
     WatchCache(alloc::boxed::Box<WatchCache>),
+    Worker(Worker),
 }
 
 macro_rules! each {
@@ -36,6 +38,7 @@ macro_rules! each {
             Client::Stm($each) => $value,
             Client::WatchTracker($each) => $value,
             Client::WatchCache($each) => $value,
+            Client::Worker($each) => $value,
         }
     };
 }
@@ -54,7 +57,7 @@ impl Client {
     /// News of the watch that was asked for last. It is nothing to a client that has none.
     pub fn watched(&mut self, response: &WatchResponse, now: u64) {
         match self {
-            Self::Session(_) | Self::Stm(_) => {}
+            Self::Session(_) | Self::Stm(_) | Self::Worker(_) => {}
             Self::Mutex(client) => {
                 client.place.expire(now);
                 client.watched(response);
@@ -72,7 +75,7 @@ impl Client {
     /// The stream of the watch is lost, or could not be made.
     pub fn watch_lost(&mut self, now: u64) {
         match self {
-            Self::Session(_) | Self::Stm(_) => {}
+            Self::Session(_) | Self::Stm(_) | Self::Worker(_) => {}
             Self::Mutex(client) => {
                 client.place.expire(now);
                 client.watch_lost();
@@ -186,7 +189,7 @@ macro_rules! from {
     })+ };
 }
 
-from!(Session, Mutex, Election, Observer, Stm, WatchTracker);
+from!(Session, Mutex, Election, Observer, Stm, WatchTracker, Worker);
 
 impl From<WatchCache> for Client {
     fn from(client: WatchCache) -> Self {

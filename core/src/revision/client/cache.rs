@@ -1,8 +1,9 @@
 //! A copy of a range of keys that follows etcd: reads and watches of one's own, without asking.
 
-use super::call::CallFailure;
+use super::call::{CallFailure, Caller};
 use super::output::Output;
 use super::tracker::{TrackerConfig, WatchTracker};
+use crate::added::Added;
 use crate::hash::StateHasher;
 use crate::revision::config::Config;
 use crate::revision::message::{WatchCreateRequest, WatchResponse};
@@ -44,6 +45,21 @@ pub struct WatchCache {
     window: i64,
     tracker: WatchTracker,
     store: Store,
+    #[cfg_attr(feature = "serde", serde(default))]
+    refresh: Added<Option<Refresh>, 3>,
+}
+
+/// How often the watch is asked how far it is while somebody waits: etcd does not answer while it is catching up.
+const HURRY_MS: u64 = 100;
+
+/// The wish to be as far as etcd is.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+struct Refresh {
+    caller: Caller,
+    /// The revision that is waited for, and when the watch is asked next.
+    wanted: Option<(i64, u64)>,
+    output: Option<Output>,
 }
 
 impl WatchCache {
@@ -57,12 +73,45 @@ impl WatchCache {
             window: config.window.max(1),
             tracker: WatchTracker::new(tracker),
             store: Store::mirror(Config::default()),
+            refresh: Added::default(),
+        }
+    }
+
+    /// Has it catch up with etcd, also if nothing happens to its keys. After [`Output::Answered`], a read sees every write that was done before
+    /// the last call of this. The driver has to carry out [`Output::RequestProgress`].
+    pub fn refresh(&mut self) {
+        let refresh = self.refresh.get_or_insert_with(|| Refresh {
+            caller: Caller::with_odd_ids(),
+            ..Refresh::default()
+        });
+        refresh.wanted = None;
+        refresh.output = Some(Output::Call(refresh.caller.call(self.tracker.probe())));
+    }
+
+    fn hurry(&mut self, now: u64) {
+        if let Some(Refresh {
+            wanted: Some((revision, at)),
+            ..
+        }) = &mut *self.refresh
+            && *at <= now
+            && self.tracker.revision() < *revision
+        {
+            *at = now.saturating_add(HURRY_MS);
+            self.tracker.hurry(now);
         }
     }
 
     /// As [`WatchTracker::answer`].
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
-        self.tracker.answer(id, answer, now);
+        let Some(refresh) = self.refresh.as_mut().filter(|_| Caller::is_odd(id)) else {
+            return self.tracker.answer(id, answer, now);
+        };
+        match refresh.caller.answered(id, answer, now) {
+            Some(Ok(response)) => refresh.wanted = Some((response.header().revision, now)),
+            Some(Err(error)) => refresh.output = Some(Output::Failed(error.into())),
+            None => {}
+        }
+        self.hurry(now);
     }
 
     /// As [`WatchTracker::watched`].
@@ -79,6 +128,12 @@ impl WatchCache {
     pub fn tick(&mut self, now: u64) {
         self.tracker.tick(now);
         self.store.tick(now);
+        if let Some(refresh) = self.refresh.as_mut()
+            && let Some(call) = refresh.caller.due(now)
+        {
+            refresh.output = Some(Output::Call(call));
+        }
+        self.hurry(now);
     }
 
     /// As [`WatchTracker::next_tick_ms`].
@@ -87,24 +142,47 @@ impl WatchCache {
             .next_tick_ms()
             .into_iter()
             .chain(self.store.next_tick_ms())
+            .chain(
+                self.refresh
+                    .as_ref()
+                    .and_then(|it| it.wanted.map(|(_, at)| at).or(it.caller.next_tick_ms())),
+            )
             .min()
     }
 
     /// As [`Mutex::needs_token`](super::Mutex::needs_token).
     pub fn needs_token(&self) -> bool {
         self.tracker.needs_token()
+            || self
+                .refresh
+                .as_ref()
+                .is_some_and(|refresh| refresh.caller.needs_token())
     }
 
     /// As [`WatchTracker::asked`].
     pub fn asked(&self, id: u64) -> Option<&Request> {
-        self.tracker.asked(id)
+        self.tracker
+            .asked(id)
+            .or_else(|| self.refresh.as_ref()?.caller.asked(id))
     }
 
     /// The next thing to do, or `None` when there is nothing. What changed is in the copy when it is given out.
     pub fn poll(&mut self) -> Option<Output> {
-        let output = self.tracker.poll()?;
+        let Some(output) = self.tracker.poll() else {
+            let refresh = self.refresh.as_mut()?;
+            let reached = refresh
+                .wanted
+                .take_if(|(revision, _)| *revision <= self.store.revision());
+            return reached.map(|_| Output::Answered).or_else(|| refresh.output.take());
+        };
         match &output {
-            Output::Restarted { .. } => self.store.restart_mirror(),
+            Output::Restarted { .. } => {
+                self.store.restart_mirror();
+                // What is waited for is of another history.
+                if self.refresh.as_ref().is_some_and(|refresh| refresh.wanted.is_some()) {
+                    self.refresh();
+                }
+            }
             Output::Changed {
                 revision,
                 events,
@@ -126,7 +204,7 @@ impl WatchCache {
         (self.store.revision(), self.tracker.heard_ms())
     }
 
-    /// Whether a read sees everything up to a revision. To read what is true now, ask etcd for its revision, and wait until this holds.
+    /// Whether a read sees everything up to a revision. To read what is true now, [`refresh`](Self::refresh) first.
     pub fn has(&self, revision: i64) -> bool {
         self.store.revision() >= revision
     }
@@ -161,6 +239,9 @@ impl WatchCache {
         let mut hash = StateHasher::new();
         hash.u64(self.tracker.state_hash());
         hash.u64(self.store.state_hash());
+        if let Some(refresh) = &*self.refresh {
+            hash.u64(crate::hash::of_text(refresh));
+        }
         hash.finish()
     }
 }

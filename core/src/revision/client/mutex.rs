@@ -182,6 +182,11 @@ impl Fence {
         Self::default()
     }
 
+    /// The greatest token so far. Keep it with what is protected; after a restart, [`admit`](Self::admit) it to a new fence.
+    pub fn greatest(&self) -> i64 {
+        self.greatest
+    }
+
     /// Lets a holder in, and keeps out all who held the lock before it.
     ///
     /// # Errors

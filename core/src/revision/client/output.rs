@@ -31,7 +31,7 @@ pub enum Output {
         /// Why.
         reason: EndReason,
     },
-    /// A [`Mutex`](super::Mutex) is held.
+    /// A [`Mutex`](super::Mutex) is held, or the number of a [`Worker`](super::Worker).
     Held {
         /// Greater than that of everybody who held it before: what the lock protects must refuse a lesser one ([`Fence`](super::Fence),
         /// [`Mutex::guard`](super::Mutex::guard)). Without that a lock excludes nobody, for who held it may not know yet that it lost it.
@@ -62,7 +62,7 @@ pub enum Output {
         /// The leader's key.
         kv: Option<KeyValue>,
     },
-    /// What an [`Stm`](super::Stm) read last is known now: read it again.
+    /// What an [`Stm`](super::Stm) read last is known now: read it again. Or a [`WatchCache`](super::WatchCache) is as fresh as it was asked to be.
     Answered,
     /// An [`Stm`](super::Stm) is done.
     Committed {
@@ -156,6 +156,9 @@ pub enum Failure {
     /// What was to be a part of a lock or a candidate is no session, or is a part of one already.
     #[error("expected a session that belongs to no lock and no candidate")]
     NoSession,
+    /// A [`Worker`](super::Worker) cannot get a number.
+    #[error("every worker's number is taken, or what stands under NAME/until/ is no time")]
+    NoNumber,
 }
 
 /// What a stream of watches is opened with, as gRPC metadata: its name and its value. The server then ends the stream when it has lost its leader
@@ -172,6 +175,7 @@ impl Failure {
             Self::Refused(error) => error.code(),
             Self::NoLease => "no_lease",
             Self::NoSession => "no_session",
+            Self::NoNumber => "no_number",
         }
     }
 }

@@ -5,12 +5,15 @@ use alloc::vec::Vec;
 
 use super::call::{CallFailure, Caller};
 use super::output::Output;
+use super::stm_ranges::{Ranges, unchanged, within};
+use crate::added::Added;
 use crate::hash;
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::message::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest, RequestOp,
     ResponseOp, TxnRequest,
 };
+use crate::revision::range::contains;
 use crate::revision::request::{Request, Response};
 
 /// What a transaction may see of others.
@@ -83,6 +86,8 @@ pub struct Stm {
     committing: bool,
     caller: Caller,
     outputs: VecDeque<Output>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    ranges: Added<Ranges, 3>,
 }
 
 impl Stm {
@@ -99,6 +104,7 @@ impl Stm {
             committing: false,
             caller: Caller::default(),
             outputs: VecDeque::new(),
+            ranges: Added::default(),
         }
     }
 
@@ -106,6 +112,9 @@ impl Stm {
     pub fn read(&mut self, key: &[u8]) -> Read {
         if let Some(written) = self.writes.get(key) {
             return Read::Value(written.as_ref().map(|(value, _)| value.clone()));
+        }
+        if self.ranges.is_deleted(key) || (self.ranges.is_read(key) && !self.reads.contains_key(key)) {
+            return Read::Value(None);
         }
         if self.revision == 0 && !self.fetched.is_empty() {
             self.revision = self.fetched_at;
@@ -117,17 +126,48 @@ impl Stm {
             return Read::Value(read.as_ref().map(|kv| kv.value.to_vec()));
         }
         if self.asked.as_deref() != Some(key) {
-            self.asked = Some(key.into());
-            let request = RangeRequest {
-                key: key.into(),
-                // All reads are of the first one's revision.
-                revision: if self.is_serializable() { self.revision } else { 0 },
-                ..RangeRequest::default()
-            };
-            let call = self.caller.call(Request::Range(request));
-            self.outputs.push_back(Output::Call(call));
+            (self.asked, self.ranges.asked) = (Some(key.into()), None);
+            self.ask(key, &[]);
         }
         Read::Asked
+    }
+
+    /// Reads the keys of a range with their values, in order, as [`read`](Self::read) does; `None` if it has to be asked for first. It is a conflict
+    /// if one comes, goes or changes before the commit. Each key is a condition, of which etcd takes 128 by default.
+    pub fn read_range(&mut self, key: &[u8], range_end: &[u8]) -> Option<Vec<(Vec<u8>, Vec<u8>)>> {
+        let range = (key.to_vec(), range_end.to_vec());
+        if !self.ranges.read.iter().any(|(known, _)| *known == range) {
+            if self.ranges.asked.as_ref() != Some(&range) {
+                // What a failed commit brought along may be of another revision.
+                self.fetched.clear();
+                (self.asked, self.ranges.asked) = (None, Some(range));
+                self.ask(key, range_end);
+            }
+            return None;
+        }
+        let read = within(&self.reads, key, range_end).filter(|(key, _)| !self.ranges.is_deleted(key));
+        let mut found: BTreeMap<_, _> = read.map(|(key, kv)| (key, kv.as_ref().map(|kv| &*kv.value))).collect();
+        found.extend(
+            within(&self.writes, key, range_end).map(|(key, put)| (key, put.as_ref().map(|(value, _)| &**value))),
+        );
+        Some(
+            found
+                .into_iter()
+                .filter_map(|(key, value)| Some((key.clone(), value?.into())))
+                .collect(),
+        )
+    }
+
+    fn ask(&mut self, key: &[u8], range_end: &[u8]) {
+        let request = RangeRequest {
+            key: key.into(),
+            range_end: range_end.into(),
+            // All reads are of the first one's revision.
+            revision: if self.is_serializable() { self.revision } else { 0 },
+            ..RangeRequest::default()
+        };
+        let call = self.caller.call(Request::Range(request));
+        self.outputs.push_back(Output::Call(call));
     }
 
     fn is_serializable(&self) -> bool {
@@ -147,6 +187,15 @@ impl Stm {
         self.writes.insert(key.into(), None);
     }
 
+    /// Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+    pub fn delete_range(&mut self, key: &[u8], range_end: &[u8]) {
+        if range_end.is_empty() {
+            return self.delete(key);
+        }
+        self.writes.retain(|written, _| !contains(key, range_end, written));
+        self.ranges.deleted.push((key.into(), range_end.into()));
+    }
+
     /// Does it, if what it read still holds.
     pub fn commit(&mut self) {
         let condition = |key: &Vec<u8>, result, mod_revision| Compare {
@@ -162,10 +211,17 @@ impl Stm {
                 condition(key, CompareResult::Equal, kv.as_ref().map_or(0, |kv| kv.mod_revision))
             };
             compare.extend(self.reads.iter().map(seen));
+            compare.extend(
+                self.ranges
+                    .read
+                    .iter()
+                    .map(|(range, revision)| unchanged(range, *revision)),
+            );
         }
         if self.isolation == Isolation::SerializableSnapshot && self.revision != 0 {
             let unseen = self.writes.keys().filter(|key| !self.reads.contains_key(*key));
             compare.extend(unseen.map(|key| condition(key, CompareResult::Less, self.revision.saturating_add(1))));
+            compare.extend(self.ranges.deleted.iter().map(|range| unchanged(range, self.revision)));
         }
         let write = |(key, write): (&Vec<u8>, &Option<(Vec<u8>, i64)>)| match write {
             Some((value, lease)) => RequestOp::Put(PutRequest {
@@ -188,7 +244,11 @@ impl Stm {
         };
         let txn = TxnRequest {
             compare,
-            success: self.writes.iter().map(write).collect(),
+            success: self
+                .ranges
+                .deletions(&self.writes)
+                .chain(self.writes.iter().map(write))
+                .collect(),
             failure: self.reads.keys().map(again).collect(),
         };
         self.committing = true;
@@ -215,6 +275,16 @@ impl Stm {
                 }
                 if let Some(key) = self.asked.take() {
                     self.reads.insert(key, response.kvs.into_iter().next());
+                } else if let Some(range) = self.ranges.asked.take() {
+                    let revision = if self.is_serializable() {
+                        self.revision
+                    } else {
+                        response.header.revision
+                    };
+                    self.ranges.read.push((range, revision));
+                    for kv in response.kvs {
+                        self.reads.entry(kv.key.to_vec()).or_insert(Some(kv));
+                    }
                 }
                 self.outputs.push_back(Output::Answered);
             }

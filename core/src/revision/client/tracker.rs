@@ -297,6 +297,22 @@ impl WatchTracker {
         }
     }
 
+    /// Asks how far the watch is, without giving a silent member more time.
+    pub(super) fn hurry(&mut self, now: u64) {
+        if self.is_live() {
+            self.request_progress(self.asked.unwrap_or(now));
+        }
+    }
+
+    /// A read that costs little, for the revision in its answer.
+    pub(super) fn probe(&self) -> Request {
+        Request::Range(RangeRequest {
+            key: self.config.key.clone(),
+            keys_only: true,
+            ..RangeRequest::default()
+        })
+    }
+
     fn request_progress(&mut self, now: u64) {
         self.asked = Some(now);
         self.outputs.push_back(Output::RequestProgress);
@@ -338,12 +354,7 @@ impl WatchTracker {
 
     /// Asks anything at all: an answer to a read knows of all that the cluster agreed on before, whichever member gives it.
     fn read(&mut self) {
-        let request = RangeRequest {
-            key: self.config.key.clone(),
-            keys_only: true,
-            ..RangeRequest::default()
-        };
-        let call = self.caller.call(Request::Range(request));
+        let call = self.caller.call(self.probe());
         self.outputs.push_back(Output::Call(call));
     }
 

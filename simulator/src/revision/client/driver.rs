@@ -32,6 +32,7 @@ pub(super) enum Part {
     Queue,
     Stm,
     Tracker,
+    Worker,
 }
 
 #[derive(Clone, Debug)]
@@ -111,7 +112,7 @@ impl Client {
     fn send(&mut self, call: Call, effects: &mut Effects) {
         let stream = self.numbers.next();
         send(
-            Address::Node(call.to),
+            door(self.proxy, call.to),
             stream,
             Body::Call(call.request.clone()),
             effects,
@@ -153,6 +154,10 @@ impl Client {
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
+        if let Some(relay) = &mut self.relay {
+            relay.take(payload, here.now / MILLISECOND, effects);
+            return None;
+        }
         let Payload { stream, body } = payload;
         match body {
             Body::Answer(answer) => {
@@ -306,6 +311,12 @@ impl Client {
         for part in self.parts.values_mut() {
             part.tell(|inner| inner.tick(here.now / MILLISECOND));
         }
+        if let Some(relay) = &mut self.relay {
+            relay.proxy.tick(here.now / MILLISECOND);
+        }
+        if due(self.next_id) {
+            self.make_id(here, effects);
+        }
         if due(self.next_session) {
             self.begin_session(here, effects);
         }
@@ -330,11 +341,11 @@ impl Client {
                 dead.push(*watch);
             } else if here.now >= watch.heard + QUIET && !watch.asked {
                 watch.asked = true;
-                send(Address::Node(watch.to), watch.stream, Body::Progress, effects);
+                send(door(self.proxy, watch.to), watch.stream, Body::Progress, effects);
             }
         }
         for Watch { stream, to, .. } in dead {
-            send(Address::Node(to), stream, Body::End, effects);
+            send(door(self.proxy, to), stream, Body::End, effects);
             self.watch_lost(stream, here, effects);
         }
     }
@@ -354,9 +365,19 @@ impl Client {
         let watches = watches.map(|watch| watch.heard + if watch.asked { DEAD } else { QUIET });
         let ticks = self.parts.values().filter(|part| !part.is_deaf);
         let ticks = ticks.filter_map(|part| part.inner.next_tick_ms());
-        let ticks = ticks.map(|at| at.saturating_mul(MILLISECOND));
+        let relayed = self.relay.as_mut().and_then(|relay| {
+            relay.go_on(effects);
+            relay.proxy.next_tick_ms()
+        });
+        let ticks = ticks.chain(relayed).map(|at| at.saturating_mul(MILLISECOND));
         let calls = self.calls.values().map(|call| call.until);
-        let own = [self.next_op, self.next_session, self.next_work, self.leaves];
+        let own = [
+            self.next_op,
+            self.next_session,
+            self.next_work,
+            self.next_id,
+            self.leaves,
+        ];
         let due = own.into_iter().flatten().chain(watches).chain(ticks).chain(calls).min();
         let due = due.map(|due| due.max(here.now + 1).max(self.drowsy_until));
         if due.is_some() && due != self.wakes {
@@ -377,6 +398,7 @@ impl Client {
     ) -> Option<Violation> {
         match output {
             Output::Call(call) => self.call(Asker::Part(part, call.id), call.request, here, effects),
+            output if part == Part::Worker => self.worker_says(&output, effects),
             Output::Watch(request) => self.watch(part, request, here, effects),
             Output::RequestProgress | Output::EndWatch => {
                 let machine = self.parts.get_mut(&part)?;
@@ -388,7 +410,7 @@ impl Client {
                     }
                     _ => Body::Progress,
                 };
-                send(Address::Node(watch.to), watch.stream, body, effects);
+                send(door(self.proxy, watch.to), watch.stream, body, effects);
             }
             Output::Started { lease } => self.queue(By::Lease(lease), effects),
             Output::Held { token, .. } => self.got(token, here, effects),
@@ -405,7 +427,7 @@ impl Client {
                 Part::Session => self.session_failed(here, effects),
                 Part::Queue => self.failed(&failure, here, effects),
                 Part::Stm => return self.end_op(Fate::Unknown, here, history, effects),
-                Part::Tracker => {}
+                Part::Tracker | Part::Worker => {}
             },
             Output::Relisting { .. } => {
                 self.relists += 1;
@@ -445,10 +467,15 @@ impl Client {
             asked: false,
         };
         if let Some(before) = machine.watch.replace(watch) {
-            send(Address::Node(before.to), before.stream, Body::End, effects);
+            send(door(self.proxy, before.to), before.stream, Body::End, effects);
         }
         let hasleader = self.settings.hasleader;
-        send(Address::Node(to), stream, Body::Watch { request, hasleader }, effects);
+        send(
+            door(self.proxy, to),
+            stream,
+            Body::Watch { request, hasleader },
+            effects,
+        );
     }
 
     fn tell(&mut self, revision: i64, events: Vec<Event>, relisted: bool, effects: &mut Effects) {
@@ -477,6 +504,11 @@ impl Client {
         #[cfg(feature = "broken-rules")]
         effects.revision.extend(self.held_back.take());
     }
+}
+
+/// Where a client sends what is meant for a member.
+fn door(proxy: Option<u64>, member: u64) -> Address {
+    proxy.map_or(Address::Node(member), Address::Client)
 }
 
 impl Machine {

@@ -4,6 +4,8 @@
 
 mod broken;
 mod driver;
+mod proxy;
+mod worker;
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -127,6 +129,13 @@ pub(super) struct Client {
     wakes: Option<Time>,
     /// Until when it looks at no timer, for it has just woken up.
     drowsy_until: Time,
+    /// Whether it is a worker, when it makes its next id, and how many it made.
+    makes_ids: bool,
+    next_id: Option<Time>,
+    ids: u64,
+    /// The client that is the proxy, and the proxy itself if this is the one.
+    proxy: Option<u64>,
+    relay: Option<Box<proxy::Relay>>,
 }
 
 impl Client {
@@ -170,6 +179,11 @@ impl Client {
             token_of_wake: 0,
             wakes: None,
             drowsy_until: 0,
+            makes_ids: (1..=settings.workers).contains(&id.saturating_sub(candidates + settings.candidates)),
+            next_id: None,
+            ids: 0,
+            proxy: settings.proxy.then(|| config.busy_clients()),
+            relay: None,
         }
     }
 
@@ -242,7 +256,10 @@ impl Client {
         (self.busy || last.is_some() || !doing.is_empty()).then(|| ClientView {
             client: self.id,
             busy: self.busy,
-            target: self.target,
+            target: self
+                .relay
+                .as_ref()
+                .map_or(self.target, |relay| u64::from(relay.proxy.member()) + 1),
             attempts: self.pending.as_ref().map_or(0, |pending| pending.attempts),
             last,
             doing,
@@ -263,6 +280,13 @@ impl Client {
     }
 
     fn doing(&self) -> String {
+        match (&self.state, &self.relay, self.number()) {
+            (State::Awake, Some(relay), _) => return format!("proxy for {} watches", relay.watches.len()),
+            (State::Awake, _, Some(number)) => return format!("worker {number}"),
+            (State::Asleep(_), _, Some(number)) => return format!("asleep, worker {number}"),
+            (State::Awake, ..) if self.makes_ids => return "claims a number".to_string(),
+            _ => {}
+        }
         match (&self.state, self.token, &self.wants) {
             (State::Dead, ..) => "dead".to_string(),
             (State::Asleep(_), Some(token), _) => format!("asleep, holds {token}"),
@@ -282,6 +306,12 @@ impl Client {
 
     pub(super) fn begin(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
         self.think(here);
+        if self.proxy == Some(self.id) {
+            self.relay = Some(Box::new(proxy::Relay::new(self.machines, &mut self.numbers, here)));
+        }
+        if self.makes_ids {
+            self.make_id(here, effects);
+        }
         if self.watches {
             let tracker = WatchTracker::new(TrackerConfig {
                 key: Vec::from([0]),
@@ -332,6 +362,9 @@ impl Client {
         if self.next_work.is_some() {
             self.work(here, effects);
         }
+        if self.makes_ids {
+            self.make_id(here, effects);
+        }
         let mut found = None;
         for payload in backlog {
             found = found.or(self.take(payload, here, history, effects));
@@ -350,6 +383,7 @@ impl Client {
         self.state = State::Dead;
         self.parts.clear();
         self.calls.clear();
+        (self.relay, self.next_id) = (None, None);
         (self.token, self.wakes, self.next_op, self.next_session) = (None, None, None, None);
         (self.next_work, self.leaves) = (None, None);
         let pending = self.pending.take()?;

@@ -32,6 +32,13 @@ pub struct Report {
 /// What is wrong with the path.
 pub fn files(path: &Path) -> Result<Vec<PathBuf>, String> {
     let cannot = |error| format!("cannot read {}: {error}", path.display());
+    if let Some(name) = path.to_string_lossy().strip_suffix(".watch.jsonl") {
+        println!(
+            "{} has what the watches of {name}.ops.jsonl were told, and is compared with that",
+            path.display()
+        );
+        return Ok(Vec::new());
+    }
     if !path.is_dir() {
         return Ok(vec![path.to_owned()]);
     }

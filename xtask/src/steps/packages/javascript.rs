@@ -28,13 +28,14 @@ pub(super) const fn module(name: &'static str) -> Module {
 }
 
 /// The modules of the package: nobody loads what they do not import.
-const MODULES: [Module; 9] = [
+const MODULES: [Module; 10] = [
     Module {
         features: "resp",
         ..module("quorate")
     },
     module("client"),
     module("cluster"),
+    module("gateway"),
     module("node"),
     module("raft"),
     module("revision"),

@@ -6,6 +6,7 @@
 //! What is read is what `protojson` reads: a field by either of its names, `range_end` or `rangeEnd`, and `null` for one that is as it is by default.
 //! A field that there is not is passed over, as all versions of etcd do (`DiscardUnknown`).
 
+use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::{String, ToString};
 
@@ -13,13 +14,17 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::client::{Call, CallFailure};
-use super::error::{Error, ErrorClass};
-use super::json;
-use super::message::{Compare, WatchCreateRequest, WatchResponse};
-use super::request::{Request, Response};
-use super::store::Store;
-use super::watch::StreamId;
+use super::about::About;
+use super::fields::Fields;
+use super::limits;
+use super::refusal::Refusal;
+use crate::revision::client::{Call, CallFailure};
+use crate::revision::error::{Error, ErrorClass};
+use crate::revision::message::{Compare, WatchCreateRequest, WatchResponse};
+use crate::revision::request::{Request, Response};
+use crate::revision::store::Store;
+use crate::revision::watch::StreamId;
+use crate::revision::{Ask, Profile, json};
 
 /// Text is no message of the gateway.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -35,7 +40,7 @@ impl InvalidMessage {
         "invalid_message"
     }
 
-    fn of(error: &serde_json::Error) -> Self {
+    pub(super) fn of(error: &serde_json::Error) -> Self {
         let reason = error.to_string();
         Self { reason }
     }
@@ -50,7 +55,7 @@ pub struct Served {
     pub body: String,
 }
 
-pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, InvalidMessage> {
+pub(in crate::revision) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, InvalidMessage> {
     // By way of a value: one way to read each message is enough, and half the code.
     self::value(parse(body)?)
 }
@@ -61,45 +66,74 @@ fn parse(body: &[u8]) -> Result<Value, InvalidMessage> {
     serde_json::from_slice(body).map_err(|error| InvalidMessage::of(&error))
 }
 
-pub(super) fn value<T: DeserializeOwned>(value: Value) -> Result<T, InvalidMessage> {
+pub(in crate::revision) fn value<T: DeserializeOwned>(value: Value) -> Result<T, InvalidMessage> {
     serde_json::from_value(value).map_err(|error| InvalidMessage::of(&error))
 }
 
-pub(super) fn write(message: &impl Serialize) -> String {
+pub(in crate::revision) fn write(message: &impl Serialize) -> String {
     // What the messages' own fields are does not fail to be written.
     serde_json::to_string(message).unwrap_or_default()
 }
 
-/// The most bytes that a request may have, as etcd has it by default (`--max-request-bytes`).
-const MAX_REQUEST: usize = 3 << 19;
+pub(super) const WATCH: &str = "/v3/watch";
+pub(super) const KEEP_ALIVE: &str = "/v3/lease/keepalive";
 
-/// What is refused, as the gateway says it.
-fn refusal(message: &str, code: u32) -> Served {
-    // The mapping is gRPC-gateway's (`HTTPStatusFromCode`).
-    let status = match code {
-        5 => 404,
-        7 => 403,
-        16 => 401,
-        8 => 429,
-        14 => 503,
-        3 | 9 | 11 => 400,
-        _ => 500,
-    };
-    /// A struct, whose fields stay in their order whatever else is built beside this.
-    #[derive(Serialize)]
-    struct Refusal<'a> {
-        error: &'a str,
-        code: u32,
-        message: &'a str,
+/// A path without its query, and by today's name: all versions still take `/v3beta`.
+pub(super) fn canonical(path: &str) -> Cow<'_, str> {
+    let path = path.split('?').next().unwrap_or(path);
+    path.strip_prefix("/v3beta/")
+        .map_or(path.into(), |rest| format!("/v3/{rest}").into())
+}
+
+/// A message as streams have it.
+pub(super) fn streamed(message: &str) -> String {
+    format!("{{\"result\":{message}}}")
+}
+
+/// The request about keys or leases that is sent to a path, if it is such a path.
+pub(super) fn read_request(path: &str, body: &[u8]) -> Result<Option<Request>, Refusal> {
+    if body.len() > limits::MAX_TEXT {
+        return Err(Error::RequestTooLarge.into());
     }
-    let error = message;
-    let body = write(&Refusal { error, code, message });
-    Served { status, body }
+    let request = Request::from_json(path, body).transpose()?;
+    request.as_ref().map(limits::check).transpose()?;
+    Ok(request)
+}
+
+/// What a client sends over a stream of watches.
+pub(super) fn read_watch(body: &[u8]) -> Result<Ask, InvalidMessage> {
+    #[derive(Default, Deserialize)]
+    #[serde(default)]
+    struct Cancel {
+        #[serde(alias = "watchId", deserialize_with = "json::deserialize")]
+        watch_id: i64,
+    }
+    #[derive(Default, Deserialize)]
+    #[serde(default)]
+    struct WatchRequest {
+        #[serde(alias = "createRequest")]
+        create_request: Option<WatchCreateRequest>,
+        #[serde(alias = "cancelRequest")]
+        cancel_request: Option<Cancel>,
+        #[serde(alias = "progressRequest")]
+        progress_request: Option<Value>,
+    }
+    let request: WatchRequest = read(body)?;
+    match (request.create_request, request.cancel_request, request.progress_request) {
+        (Some(create), None, None) => Ok(Ask::Watch(create)),
+        (None, Some(Cancel { watch_id }), None) => Ok(Ask::Cancel(watch_id)),
+        (None, None, Some(_)) => Ok(Ask::Progress),
+        _ => {
+            let reason = "expected a create_request, a cancel_request or a progress_request".into();
+            Err(InvalidMessage { reason })
+        }
+    }
 }
 
 impl Store {
     /// Answers as etcd's gateway does to a `POST` of `body` at `path`. With an HTTP server around it, or without one, a client of etcd finds a
-    /// store in place of a cluster. Watches go by [`serve_watch`](Self::serve_watch).
+    /// store in place of a cluster. Watches go by [`serve_watch`](Self::serve_watch); locks, elections and users need a
+    /// [`Gateway`](super::Gateway).
     ///
     /// Requests of more than 1.5 MiB are refused, as etcd does by default; [`apply`](Self::apply) takes any. A store that grants leases here stands
     /// alone, as by [`lease_grant`](Self::lease_grant).
@@ -113,32 +147,18 @@ impl Store {
     /// assert_eq!(store.serve("/v3/kv/put", b"{}", 0).status, 400);
     /// ```
     pub fn serve(&mut self, path: &str, body: &[u8], now: u64) -> Served {
-        let request = match Request::from_json(path, body) {
-            None => return refusal("Not Found", 5),
-            // Bytes are a third longer as text.
-            _ if body.len() / 4 * 3 > MAX_REQUEST => {
-                let error = Error::RequestTooLarge;
-                return refusal(&error.to_string(), error.grpc_code());
-            }
-            Some(Err(error)) => return refusal(&error.to_string(), 3),
-            Some(Ok(request)) => request,
+        Served::of(self.answer_text(&canonical(path), body, now), self.config.profile)
+    }
+
+    fn answer_text(&mut self, path: &str, body: &[u8], now: u64) -> Result<String, Refusal> {
+        let Some(request) = read_request(path, body)? else {
+            return About::alone(self, "http://localhost:2379").answer(self, path, body);
         };
-        match self.apply(&request, now) {
-            Ok(response) => {
-                if matches!(response, Response::LeaseGrant(_)) {
-                    self.stand_alone();
-                }
-                let body = response.to_json();
-                let streamed = matches!(response, Response::LeaseKeepAlive(_));
-                let body = if streamed {
-                    format!("{{\"result\":{body}}}")
-                } else {
-                    body
-                };
-                Served { status: 200, body }
-            }
-            Err(error) => refusal(&error.to_string(), error.grpc_code()),
+        let response = self.apply(&request, now)?;
+        if matches!(response, Response::LeaseGrant(_)) {
+            self.stand_alone();
         }
+        Ok(request.write_answer(&response, self.config.profile))
     }
 
     /// Takes what a client sends over a stream of watches, at `/v3/watch`: `create_request`, `cancel_request` or `progress_request`. What is told
@@ -147,33 +167,17 @@ impl Store {
     /// # Errors
     /// [`InvalidMessage`].
     pub fn serve_watch(&mut self, stream: StreamId, body: &[u8]) -> Result<(), InvalidMessage> {
-        #[derive(Default, Deserialize)]
-        #[serde(default)]
-        struct Cancel {
-            #[serde(alias = "watchId", deserialize_with = "json::deserialize")]
-            watch_id: i64,
+        read_watch(body).map(|ask| self.ask_of_watches(stream, &ask))
+    }
+
+    pub(super) fn ask_of_watches(&mut self, stream: StreamId, ask: &Ask) {
+        match ask {
+            Ask::Watch(request) => self.watch(stream, request),
+            Ask::Cancel(id) => _ = self.cancel_watch(stream, *id),
+            Ask::Progress => self.request_progress(stream),
+            Ask::Close => self.close_stream(stream),
+            Ask::Call(_) | Ask::Other { .. } => {}
         }
-        #[derive(Default, Deserialize)]
-        #[serde(default)]
-        struct WatchRequest {
-            #[serde(alias = "createRequest")]
-            create_request: Option<WatchCreateRequest>,
-            #[serde(alias = "cancelRequest")]
-            cancel_request: Option<Cancel>,
-            #[serde(alias = "progressRequest")]
-            progress_request: Option<Value>,
-        }
-        let request: WatchRequest = read(body)?;
-        match (request.create_request, request.cancel_request, request.progress_request) {
-            (Some(create), None, None) => self.watch(stream, &create),
-            (None, Some(Cancel { watch_id }), None) => _ = self.cancel_watch(stream, watch_id),
-            (None, None, Some(_)) => self.request_progress(stream),
-            _ => {
-                let reason = "expected a create_request, a cancel_request or a progress_request".into();
-                return Err(InvalidMessage { reason });
-            }
-        }
-        Ok(())
     }
 }
 
@@ -195,6 +199,33 @@ impl Request {
     /// # Errors
     /// [`InvalidMessage`] for a body that is none of the gateway's. It may be that of a proxy; then [`CallFailure::Lost`] is what to say.
     pub fn read_answer(&self, body: &[u8]) -> Result<Result<Response, CallFailure>, InvalidMessage> {
+        Ok(self.read_result(body)?.map_err(|error| match error.class() {
+            // Another member may answer, or the same one a while later.
+            ErrorClass::Transient => CallFailure::Lost,
+            _ => error.into(),
+        }))
+    }
+
+    pub(super) fn write_answer(&self, response: &Response, profile: Profile) -> String {
+        match (self, response, profile) {
+            (Self::LeaseKeepAlive(_), ..) => streamed(&response.to_json()),
+            (Self::HashKv(asked), Response::HashKv(found), Profile::V3_6 | Profile::V3_7) => {
+                let revision = if asked.revision == 0 {
+                    found.header.revision
+                } else {
+                    asked.revision
+                };
+                let answer = Fields::answer(found.header).with("hash", &found.hash);
+                answer
+                    .with("compact_revision", &found.compact_revision)
+                    .with("hash_revision", &revision)
+                    .text()
+            }
+            _ => response.to_json(),
+        }
+    }
+
+    pub(super) fn read_result(&self, body: &[u8]) -> Result<Result<Response, Error>, InvalidMessage> {
         // A stream's answers come a line each. Of one that is kept alive once there is one.
         let mut value = parse(body)?;
         if let Some(result) = value.get_mut("result") {
@@ -218,12 +249,7 @@ impl Request {
             .get("message")
             .or_else(|| error.get("error"))
             .and_then(Value::as_str);
-        let error = Error::from_grpc(code as u32, text.unwrap_or_default());
-        Ok(Err(match error.class() {
-            // Another member may answer, or the same one a while later.
-            ErrorClass::Transient => CallFailure::Lost,
-            _ => error.into(),
-        }))
+        Ok(Err(Error::from_grpc(code as u32, text.unwrap_or_default())))
     }
 }
 
@@ -244,7 +270,7 @@ impl WatchCreateRequest {
 impl WatchResponse {
     /// A line of the stream.
     pub fn to_json(&self) -> String {
-        format!("{{\"result\":{}}}", write(self))
+        streamed(&write(self))
     }
 
     /// What a line of the stream says.

@@ -1,0 +1,83 @@
+//! The server of etcd's gateway, before a store or as a proxy.
+#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+
+use quorate::revision::gateway::{Gateway, Output};
+use quorate::revision::{Store, proxy};
+use wasm_bindgen::prelude::*;
+
+use crate::{error, exchange};
+
+#[wasm_bindgen]
+pub struct RawGateway {
+    gateway: Gateway,
+    /// Of the last output.
+    pub link: u32,
+    pub member: u32,
+}
+
+fn raw(gateway: Gateway) -> RawGateway {
+    RawGateway {
+        gateway,
+        link: 0,
+        member: 0,
+    }
+}
+
+/// The inbox is the state of a store.
+#[wasm_bindgen]
+pub fn gateway_of_store(len: usize, url: &str) -> Option<RawGateway> {
+    let store = exchange::read(len, |state| {
+        quorate::saved::from_bytes("store", state, Store::state_hash)
+    });
+    let store = store.map_err(|failed| error::report_plain(failed.code(), &failed));
+    Some(raw(Gateway::of_store(store.ok()?, url)))
+}
+
+#[wasm_bindgen]
+pub fn gateway_of_proxy(members: u32, timeout_ms: f64, cache_ms: f64) -> RawGateway {
+    let mut config = proxy::Config::new(members);
+    (config.timeout_ms, config.cache_ms) = (timeout_ms as u64, cache_ms as u64);
+    raw(Gateway::of_proxy(proxy::Proxy::new(config)))
+}
+
+#[wasm_bindgen]
+impl RawGateway {
+    pub fn accept(&mut self) -> u32 {
+        self.gateway.accept()
+    }
+
+    pub fn connected(&mut self, link: u32) {
+        self.gateway.connected(link);
+    }
+
+    pub fn received(&mut self, link: u32, len: usize, now: f64) {
+        exchange::read(len, |bytes| self.gateway.received(link, bytes, now as u64));
+    }
+
+    pub fn closed(&mut self, link: u32, now: f64) {
+        self.gateway.closed(link, now as u64);
+    }
+
+    pub fn tick(&mut self, now: f64) {
+        self.gateway.tick(now as u64);
+    }
+
+    pub fn next_tick_ms(&self) -> Option<f64> {
+        self.gateway.next_tick_ms().map(|at| at as f64)
+    }
+
+    /// Says the kind of the next output, from 1 on, and leaves its bytes.
+    pub fn poll(&mut self) -> u8 {
+        let kind;
+        (kind, self.link, self.member) = match self.gateway.poll() {
+            None => (0, 0, 0),
+            Some(Output::Connect { link, member }) => (1, link, member),
+            Some(Output::Send { link, bytes }) => {
+                exchange::leave(bytes);
+                (2, link, 0)
+            }
+            Some(Output::Close { link }) => (3, link, 0),
+        };
+        kind
+    }
+}

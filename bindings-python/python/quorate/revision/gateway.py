@@ -1,0 +1,135 @@
+"""etcd's JSON gateway before a store, or as a proxy before a cluster: the machine, and a server of it on asyncio.
+
+``python -m quorate.revision.gateway --help`` runs one.
+"""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import contextlib
+import socket
+import time
+from collections.abc import AsyncIterator, Coroutine, Sequence
+from urllib.parse import urlsplit
+
+from .._gateway import Close, Connect, GatewayOutput, Send
+from .._quorate import Gateway, Store
+from .._revision import Config
+
+__all__ = ["Close", "Connect", "Gateway", "GatewayOutput", "Send", "serve"]
+
+_MOST_UNSENT = 64 << 20
+"""A client for which more waits is disconnected."""
+
+
+@contextlib.asynccontextmanager
+async def serve(source: Store | Sequence[str], *, host: str = "127.0.0.1", port: int = 0) -> AsyncIterator[str]:
+    """Serves a copy of a store, or is a proxy for the members at those URLs. Gives its own URL; port 0 is any free one."""
+    members = [] if isinstance(source, Store) else [_member(url) for url in ([source] if isinstance(source, str) else source)]
+    if not members and not isinstance(source, Store):
+        raise ValueError("expected a store, or the URL of at least one member")
+    listener = socket.create_server((host, port))
+    url = f"http://{host}:{listener.getsockname()[1]}"
+    driver = _Driver(Gateway.of_store(source, url) if isinstance(source, Store) else Gateway.of_proxy(len(members)), members)
+    async with await asyncio.start_server(driver.accept, sock=listener):
+        try:
+            yield url
+        finally:
+            await driver.close()
+
+
+def _member(url: str) -> tuple[str, int, bool]:
+    parts = urlsplit(url if "://" in url else f"http://{url}")
+    if parts.scheme not in ("http", "https") or not parts.hostname:
+        raise ValueError(f"expected a member as host:port or as a URL of HTTP, found {url!r}")
+    return parts.hostname, parts.port or 2379, parts.scheme == "https"
+
+
+class _Driver:
+    def __init__(self, gateway: Gateway, members: list[tuple[str, int, bool]]) -> None:
+        self._gateway, self._members = gateway, members
+        self._tasks: dict[int, asyncio.Task[None]] = {}
+        self._writers: dict[int, asyncio.StreamWriter] = {}
+        self._timer: asyncio.TimerHandle | None = None
+
+    def accept(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        link = self._gateway.accept()
+        self._run(link, self._read(link, reader, writer))
+
+    async def close(self) -> None:
+        tasks = list(self._tasks.values())
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
+        if self._timer:
+            self._timer.cancel()
+
+    def _run(self, link: int, work: Coroutine[None, None, None]) -> None:
+        def ended(task: asyncio.Task[None]) -> None:
+            del self._tasks[link]
+            if writer := self._writers.pop(link, None):
+                writer.close()
+            if not task.cancelled():
+                self._gateway.closed(link, _now())
+                self._go_on()
+
+        self._tasks[link] = asyncio.create_task(work)
+        self._tasks[link].add_done_callback(ended)
+
+    async def _connect(self, link: int, host: str, port: int, tls: bool) -> None:
+        with contextlib.suppress(OSError):
+            reader, self._writers[link] = await asyncio.open_connection(host, port, ssl=tls)
+            self._gateway.connected(link)
+            self._go_on()
+            await self._read(link, reader, self._writers[link])
+
+    async def _read(self, link: int, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        self._writers[link] = writer
+        with contextlib.suppress(OSError):
+            while data := await reader.read(1 << 16):
+                self._gateway.received(link, data, _now())
+                self._go_on()
+
+    def _go_on(self) -> None:
+        self._gateway.tick(_now())
+        for output in self._gateway.drain():
+            match output:
+                case Connect(link, member):
+                    self._run(link, self._connect(link, *self._members[member]))
+                case Send(link, data) if writer := self._writers.get(link):
+                    if writer.transport.get_write_buffer_size() > _MOST_UNSENT:
+                        writer.transport.abort()
+                    else:
+                        writer.write(data)
+                case Close(link) if task := self._tasks.get(link):
+                    task.cancel()
+        if self._timer:
+            self._timer.cancel()
+        if (at := self._gateway.next_tick_ms) is not None:
+            self._timer = asyncio.get_running_loop().call_later((at - _now()) / 1000, self._go_on)
+
+
+def _now() -> int:
+    return time.monotonic_ns() // 1_000_000
+
+
+async def _main() -> None:
+    parser = argparse.ArgumentParser("python -m quorate.revision.gateway", description="etcd's JSON gateway on 127.0.0.1.")
+    parser.add_argument("members", nargs="*", metavar="URL", help="be a proxy for these; without any, serve an empty store")
+    parser.add_argument("--port", type=int, default=0, help="default: any free one")
+    parser.add_argument("--profile", default="latest", choices=["latest", "v3_4", "v3_5", "v3_6", "v3_7"], help="the store's")
+    options = parser.parse_args()
+    store = Store(Config(profile=options.profile, cluster_id=1, member_id=1))
+    store.set_term(1)
+    try:
+        async with serve(options.members or store, port=options.port) as url:
+            print(url, flush=True)
+            await asyncio.Future()
+    except (OSError, ValueError) as error:
+        parser.error(str(error))
+
+
+if __name__ == "__main__":
+    with contextlib.suppress(KeyboardInterrupt):
+        asyncio.run(_main())

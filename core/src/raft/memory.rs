@@ -1,0 +1,104 @@
+//! A log in memory, as etcd's `MemoryStorage` is: for tests, and as the model of what a disk has to do.
+
+use super::{Entry, Error, HardState, Snapshot, Stored};
+
+/// What [`Output::Persist`](super::Output::Persist) has said so far.
+///
+/// ```
+/// use quorate::raft::{Config, MemoryLog, Node, Output, Stored};
+///
+/// let mut log = MemoryLog::new(Stored::group(&[1]));
+/// let mut node = Node::new(Config::new(1, 7), log.stored())?;
+/// node.campaign()?;
+/// while let Some(output) = node.poll() {
+///     if let Output::Persist { ticket, hard_state, snapshot, entries, .. } = output {
+///         log.persist(hard_state, snapshot, &entries)?;
+///         node.persisted(ticket)?;
+///     }
+/// }
+/// let again = Node::new(Config::new(1, 7), log.stored())?;             // after a crash
+/// assert_eq!(again.hard_state().term, 2);
+/// # Ok::<(), quorate::raft::Error>(())
+/// ```
+#[derive(Clone, Debug, Default)]
+pub struct MemoryLog(Stored);
+
+impl MemoryLog {
+    /// A log that begins with what the node begins with.
+    pub fn new(stored: Stored) -> Self {
+        Self(stored)
+    }
+
+    /// Does what one `Persist` says: the snapshot replaces the log, and entries replace all from the first one's index on.
+    ///
+    /// # Errors
+    /// [`Error::Stored`] if that would leave a gap, as when one was left out. Nothing has changed then.
+    pub fn persist(
+        &mut self,
+        hard_state: Option<HardState>,
+        snapshot: Option<Snapshot>,
+        entries: &[Entry],
+    ) -> Result<(), Error> {
+        let last = snapshot
+            .as_ref()
+            .map_or(self.last_index(), |snapshot| snapshot.metadata.index);
+        if entries
+            .first()
+            .is_some_and(|first| first.index > last.saturating_add(1))
+        {
+            return Err(Error::Stored("there is a gap before these entries"));
+        }
+        if let Some(snapshot) = snapshot {
+            self.0.entries.clear();
+            self.begin_with(snapshot);
+        }
+        let entries = &entries[entries.partition_point(|entry| entry.index <= self.0.snapshot.metadata.index)..];
+        if let Some(first) = entries.first() {
+            self.0.entries.truncate(self.place(first.index));
+            self.0.entries.extend_from_slice(entries);
+        }
+        self.0.hard_state = hard_state.unwrap_or(self.0.hard_state);
+        Ok(())
+    }
+
+    /// Keeps a snapshot of the node's own state machine in place of the entries that it covers.
+    ///
+    /// # Errors
+    /// [`Error::UselessSnapshot`] for one that is not within the log.
+    pub fn compact(&mut self, snapshot: Snapshot) -> Result<(), Error> {
+        let index = snapshot.metadata.index;
+        if index <= self.0.snapshot.metadata.index || index > self.last_index() {
+            return Err(Error::UselessSnapshot(index));
+        }
+        self.0.entries.drain(..=self.place(index));
+        self.begin_with(snapshot);
+        Ok(())
+    }
+
+    /// The entries from an index on, as far as they are kept.
+    pub fn entries_from(&self, index: u64) -> &[Entry] {
+        &self.0.entries[self.place(index)..]
+    }
+
+    /// The index of the last entry, or of the snapshot.
+    pub fn last_index(&self) -> u64 {
+        self.0
+            .entries
+            .last()
+            .map_or(self.0.snapshot.metadata.index, |last| last.index)
+    }
+
+    /// What a node starts again from. Its state machine begins with the snapshot, and is given the committed entries anew.
+    pub fn stored(&self) -> Stored {
+        self.0.clone()
+    }
+
+    fn place(&self, index: u64) -> usize {
+        self.0.entries.partition_point(|entry| entry.index < index)
+    }
+
+    fn begin_with(&mut self, snapshot: Snapshot) {
+        (self.0.applied, self.0.conf_state) = (snapshot.metadata.index, snapshot.metadata.conf_state.clone());
+        self.0.snapshot = snapshot;
+    }
+}

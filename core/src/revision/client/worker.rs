@@ -1,0 +1,365 @@
+//! The least free number under a name, for as long as a lease lives; and ids that are made with it.
+//!
+//! `NAME/number/N` lives by the holder's lease. `NAME/until/N` outlives it: it is the last time that the holder may put into an id, written before any
+//! such id is made, and only while the number is held. The next holder begins behind it. So no id comes twice, whatever clocks and pauses do.
+
+use alloc::collections::{BTreeSet, VecDeque};
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::call::{CallFailure, Caller};
+use super::output::{Failure, Output};
+use super::session::{Session, SessionConfig};
+use super::snowflake::{IdError, Snowflake, SnowflakeConfig, most};
+use crate::revision::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest};
+use crate::revision::{Request, RequestOp, Response, ResponseOp, TxnRequest, TxnResponse, prefix_end};
+
+/// After how long an id is asked for again whose time is being reserved.
+const ROUND_TRIP_MS: u64 = 10;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+enum Phase {
+    Idle,
+    /// It waits for its lease, or for the numbers that are taken.
+    Looking,
+    Claiming(u32),
+    /// It has the number, and no time yet.
+    Claimed,
+    Held,
+    /// It gives the lease back, and says this then.
+    Leaving(Output),
+}
+
+/// A worker. After [`claim`](Self::claim) it says [`Output::Held`]; then it has a [`number`](Self::number) and makes ids, until it says
+/// [`Output::Released`] or [`Output::Failed`]. It has a session of its own.
+///
+/// ```
+/// use quorate::revision::client::{Output, SnowflakeConfig, Worker};
+/// use quorate::revision::{Config, Store};
+///
+/// let mut store = Store::new(Config::default());                                    // here in place of etcd
+/// let mut worker = Worker::new(b"orders", 10, SnowflakeConfig::default())?;
+/// worker.claim(1_800_000_000_000, 0);
+/// while let Some(Output::Call(call)) = worker.poll() {
+///     worker.answer(call.id, store.apply(&call.request, 0).map_err(Into::into), 0);
+/// }
+/// assert_eq!(worker.number(), Some(0));
+/// assert!(worker.next_id(1_800_000_000_001, 1)? < worker.next_id(1_800_000_000_001, 1)?);
+/// # Ok::<(), quorate::revision::client::IdError>(())
+/// ```
+#[derive(Clone, Debug)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+pub struct Worker {
+    name: Vec<u8>,
+    phase: Phase,
+    session: Session,
+    ids: Snowflake,
+    /// The revision in which its key was made.
+    token: i64,
+    /// The last Unix time that it was told, and `now` then.
+    clock: (u64, u64),
+    /// How far ahead time is reserved: as long as the lease lasts, so that it is over when the number is free.
+    ahead_ms: u64,
+    reserved_ms: u64,
+    /// What it asked to reserve last, and when it asks next.
+    wanted_ms: u64,
+    reserves_at: u64,
+    caller: Caller,
+    outputs: VecDeque<Output>,
+}
+
+impl Worker {
+    /// One that has no number yet. Its lease lasts `ttl_s` seconds.
+    ///
+    /// # Errors
+    /// [`IdError::Config`].
+    pub fn new(name: &[u8], ttl_s: i64, config: SnowflakeConfig) -> Result<Self, IdError> {
+        Ok(Self {
+            name: name.into(),
+            phase: Phase::Idle,
+            session: Session::new(SessionConfig {
+                ttl_s,
+                ..SessionConfig::default()
+            }),
+            ids: Snowflake::new(config, 0, 0)?,
+            token: 0,
+            clock: (0, 0),
+            ahead_ms: ttl_s.clamp(1, 3_600).unsigned_abs() * 1_000,
+            reserved_ms: 0,
+            wanted_ms: 0,
+            reserves_at: 0,
+            caller: Caller::with_odd_ids(),
+            outputs: VecDeque::new(),
+        })
+    }
+
+    /// The same, with a session of other settings.
+    #[must_use]
+    pub fn with_session(self, config: SessionConfig) -> Self {
+        Self {
+            session: Session::new(config),
+            phase: Phase::Idle,
+            ..self
+        }
+    }
+
+    /// Claims a number, unless it has one or is about to. `unix_ms` is the wall clock, `now` the clock that does not go back.
+    pub fn claim(&mut self, unix_ms: u64, now: u64) {
+        if self.phase == Phase::Idle {
+            (self.phase, self.clock) = (Phase::Looking, (unix_ms, now));
+            self.session.start(now);
+            self.follow_session();
+        }
+    }
+
+    /// Gives the number back, and the time that it did not use: the next holder need not wait.
+    pub fn release(&mut self, now: u64) {
+        match self.phase {
+            Phase::Idle | Phase::Leaving(_) => {}
+            Phase::Held => {
+                self.phase = Phase::Leaving(Output::Released);
+                let key = self.key("number", self.ids.worker);
+                let delete = RequestOp::DeleteRange(DeleteRangeRequest {
+                    key,
+                    ..Default::default()
+                });
+                self.while_held([RequestOp::Put(self.until(self.ids.last_ms())), delete].into());
+            }
+            _ => self.leave(Output::Released, now),
+        }
+    }
+
+    /// The next id. After [`IdError::Wait`], drain [`poll`](Self::poll): it may have to reserve more time.
+    ///
+    /// # Errors
+    /// [`IdError::NoNumber`], and those of [`Snowflake::next_id`].
+    pub fn next_id(&mut self, unix_ms: u64, now: u64) -> Result<u64, IdError> {
+        if self.phase != Phase::Held || !self.session.is_valid(now) {
+            return Err(IdError::NoNumber);
+        }
+        let mut ids = self.ids;
+        let id = ids.next_id(unix_ms)?;
+        self.clock = (unix_ms, now);
+        if ids.last_ms() > self.reserved_ms {
+            if !self.caller.is_asking() {
+                self.reserve(now);
+            }
+            return Err(IdError::Wait(ROUND_TRIP_MS));
+        }
+        self.ids = ids;
+        Ok(id)
+    }
+
+    /// The answer to an [`Output::Call`]. One that came too late is passed over.
+    pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
+        if !Caller::is_odd(id) {
+            self.session.answer(id, answer, now);
+            return self.follow_session();
+        }
+        self.session.expire(now);
+        self.follow_session();
+        let Some(answer) = self.caller.answered(id, answer, now) else {
+            return;
+        };
+        match (self.phase.clone(), answer) {
+            (Phase::Leaving(last), _) => self.leave(last, now),
+            (_, Err(error)) => self.leave(Output::Failed(error.into()), now),
+            (Phase::Looking, Ok(Response::Range(taken))) => self.choose(&taken.kvs, now),
+            (Phase::Claiming(number), Ok(Response::Txn(found))) => self.take(number, &found, now),
+            (Phase::Claimed | Phase::Held, Ok(Response::Txn(done))) if done.succeeded => {
+                self.reserved_ms = self.wanted_ms;
+                if core::mem::replace(&mut self.phase, Phase::Held) == Phase::Claimed {
+                    let (token, revision) = (self.token, done.header.revision);
+                    self.outputs.push_back(Output::Held { token, revision });
+                }
+            }
+            _ => self.leave(Output::Failed(Failure::SessionExpired), now),
+        }
+    }
+
+    /// The clock reads `now`.
+    pub fn tick(&mut self, now: u64) {
+        self.session.tick(now);
+        self.follow_session();
+        self.outputs.extend(self.caller.due(now).map(Output::Call));
+        if self.phase == Phase::Held && now >= self.reserves_at {
+            self.reserve(now);
+        }
+    }
+
+    /// When [`tick`](Self::tick) has something to do.
+    pub fn next_tick_ms(&self) -> Option<u64> {
+        let reserves = (self.phase == Phase::Held).then_some(self.reserves_at);
+        [self.session.next_tick_ms(), self.caller.next_tick_ms(), reserves]
+            .into_iter()
+            .flatten()
+            .min()
+    }
+
+    /// The next thing to do, or `None` when there is nothing.
+    pub fn poll(&mut self) -> Option<Output> {
+        self.outputs.pop_front()
+    }
+
+    /// Its number, while it holds one.
+    pub fn number(&self) -> Option<u32> {
+        (self.phase == Phase::Held).then_some(self.ids.worker)
+    }
+
+    /// The request of that number, while it has no answer.
+    pub fn asked(&self, id: u64) -> Option<&Request> {
+        self.caller.asked(id).or(self.session.asked(id))
+    }
+
+    /// As [`Mutex::needs_token`](super::Mutex::needs_token).
+    pub fn needs_token(&self) -> bool {
+        self.caller.needs_token() || self.session.needs_token()
+    }
+
+    /// A hash of everything that it knows, the same on every platform and in every language.
+    pub fn state_hash(&self) -> u64 {
+        crate::hash::of_text(self)
+    }
+
+    fn follow_session(&mut self) {
+        while let Some(output) = self.session.poll() {
+            match output {
+                Output::Call(_) => self.outputs.push_back(output),
+                Output::Started { .. } => self.look(),
+                end => {
+                    self.caller.forget();
+                    self.outputs
+                        .push_back(match (core::mem::replace(&mut self.phase, Phase::Idle), end) {
+                            (Phase::Leaving(last), _) | (_, last @ Output::Failed(_)) => last,
+                            _ => Output::Failed(Failure::SessionExpired),
+                        });
+                }
+            }
+        }
+    }
+
+    fn leave(&mut self, last: Output, now: u64) {
+        self.phase = Phase::Leaving(last);
+        self.caller.forget();
+        self.session.close(now);
+        self.follow_session();
+    }
+
+    fn look(&mut self) {
+        self.phase = Phase::Looking;
+        let key = self.key("number", "");
+        self.call(Request::Range(RangeRequest {
+            range_end: prefix_end(&key),
+            key,
+            keys_only: true,
+            ..Default::default()
+        }));
+    }
+
+    fn choose(&mut self, taken: &[KeyValue], now: u64) {
+        let taken: BTreeSet<&[u8]> = taken.iter().map(|kv| &*kv.key).collect();
+        let mut numbers = 0..=most(self.ids.config.worker_bits) as u32;
+        let Some(number) = numbers.find(|number| !taken.contains(&*self.key("number", number))) else {
+            return self.leave(Output::Failed(Failure::NoNumber), now);
+        };
+        self.phase = Phase::Claiming(number);
+        let get = |kind| {
+            RequestOp::Range(RangeRequest {
+                key: self.key(kind, number),
+                ..Default::default()
+            })
+        };
+        let put = PutRequest {
+            key: self.key("number", number),
+            lease: self.session.lease(),
+            ..Default::default()
+        };
+        self.call(Request::Txn(TxnRequest {
+            compare: [self.created(number, 0)].into(),
+            success: [RequestOp::Put(put), get("number"), get("until")].into(),
+            // It may be taken by this very request, whose first answer was lost.
+            failure: [get("number"), get("until")].into(),
+        }));
+    }
+
+    fn take(&mut self, number: u32, found: &TxnResponse, now: u64) {
+        let [.., ResponseOp::Range(holder), ResponseOp::Range(until)] = &found.responses[..] else {
+            return self.look();
+        };
+        let Some(own) = holder.kvs.first().filter(|kv| kv.lease == self.session.lease()) else {
+            return self.look();
+        };
+        let until = until
+            .kvs
+            .first()
+            .map_or(Some(0), |kv| core::str::from_utf8(&kv.value).ok()?.parse::<u64>().ok());
+        // Its own ids go on growing, too.
+        match until.and_then(|until| Snowflake::new(self.ids.config, number, until.max(self.ids.last_ms())).ok()) {
+            Some(ids) => {
+                (self.phase, self.ids, self.token) = (Phase::Claimed, ids, own.create_revision);
+                self.reserve(now);
+            }
+            None => self.leave(Output::Failed(Failure::NoNumber), now),
+        }
+    }
+
+    fn reserve(&mut self, now: u64) {
+        let unix_ms = self.clock.0.saturating_add(now.saturating_sub(self.clock.1));
+        // Ids can be ahead of the clock. Little is added to that, or each holder would leave the next one further ahead.
+        self.wanted_ms = unix_ms
+            .saturating_add(self.ahead_ms)
+            .max(self.ids.last_ms().saturating_add(self.ahead_ms / 10));
+        self.reserves_at = now.saturating_add(self.ahead_ms / 3);
+        let put = self.until(self.wanted_ms);
+        // A request that is carried out late must not take back what a later one reserved.
+        let is_later = Compare {
+            key: put.key.clone(),
+            value: put.value.clone(),
+            target: CompareTarget::Value,
+            result: CompareResult::Greater,
+            ..Compare::default()
+        };
+        let raise = TxnRequest {
+            compare: [is_later].into(),
+            success: Vec::new(),
+            failure: [RequestOp::Put(put)].into(),
+        };
+        self.while_held([RequestOp::Txn(raise)].into());
+    }
+
+    /// Times have one length, so that their order is that of their bytes.
+    fn until(&self, unix_ms: u64) -> PutRequest {
+        PutRequest {
+            key: self.key("until", self.ids.worker),
+            value: format!("{unix_ms:020}").into(),
+            ..Default::default()
+        }
+    }
+
+    fn while_held(&mut self, success: Vec<RequestOp>) {
+        let compare = [self.created(self.ids.worker, self.token)].into();
+        self.call(Request::Txn(TxnRequest {
+            compare,
+            success,
+            failure: Vec::new(),
+        }));
+    }
+
+    fn created(&self, number: u32, create_revision: i64) -> Compare {
+        Compare {
+            key: self.key("number", number),
+            target: CompareTarget::Create,
+            create_revision,
+            ..Compare::default()
+        }
+    }
+
+    fn key(&self, kind: &str, number: impl core::fmt::Display) -> Vec<u8> {
+        [&self.name, format!("/{kind}/{number}").as_bytes()].concat()
+    }
+
+    fn call(&mut self, request: Request) {
+        self.outputs.push_back(Output::Call(self.caller.call(request)));
+    }
+}

@@ -1,0 +1,97 @@
+//! What a member says of itself and of its cluster: `/version`, `/health`, `/v3/cluster` and `/v3/maintenance`.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::fields::Fields;
+use super::refusal::Refusal;
+use super::text::Served;
+use crate::revision::{HashKvRequest, Store};
+
+/// What a store does not know of the cluster around it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct About {
+    /// The id of each member, and the URL at which clients find it.
+    pub members: Vec<(u64, String)>,
+    /// The id of the one that leads.
+    pub leader: u64,
+}
+
+impl About {
+    pub(super) fn alone(store: &Store, url: &str) -> Self {
+        let leader = store.config().member_id;
+        Self {
+            members: Vec::from([(leader, url.into())]),
+            leader,
+        }
+    }
+
+    /// Answers an [`Ask::Other`](crate::revision::Ask::Other) as the member that has `store`. What would change the members is refused.
+    pub fn serve(&self, store: &Store, path: &str, body: &[u8]) -> Served {
+        Served::of(self.answer(store, path, body), store.config().profile)
+    }
+
+    pub(super) fn answer(&self, store: &Store, path: &str, body: &[u8]) -> Result<String, Refusal> {
+        let (profile, header) = (store.config().profile, store.header());
+        let answer = Fields::answer(header);
+        let member = |field| match Fields::read(body)?.get::<u64>(field)? {
+            id if self.members.iter().any(|(known, _)| *known == id) => Ok(id),
+            _ if field == "ID" => Err(Refusal::new(5, "etcdserver: member not found")),
+            _ => Err(Refusal::new(9, "etcdserver: bad leader transferee")),
+        };
+        let fixed = || {
+            Refusal::new(
+                12,
+                format!("{path}: the members of this cluster and their version are fixed"),
+            )
+        };
+        let answer = match path.strip_prefix("/v3/").unwrap_or(path) {
+            "/version" => Fields::default()
+                .with_text("etcdserver", profile.version())
+                .with("etcdcluster", &format!("3.{}.0", profile.minor())),
+            "/health" => {
+                let is_led = self.members.iter().any(|(id, _)| *id == self.leader);
+                Fields::default().with("health", &format!("{is_led}"))
+            }
+            "cluster/member/list" => answer.with_all("members", self.members.iter().map(describe)),
+            "cluster/member/promote" => {
+                member("ID")?;
+                return Err(Refusal::new(9, "etcdserver: can only promote a learner member"));
+            }
+            "cluster/member/remove" | "cluster/member/update" => return member("ID").and(Err(fixed())),
+            "maintenance/transfer-leadership" if member("targetID")? == self.leader => Fields::default(),
+            "cluster/member/add" | "maintenance/transfer-leadership" => return Err(fixed()),
+            "maintenance/downgrade" if profile.minor() >= 5 => return Err(fixed()),
+            "maintenance/status" => {
+                let size = store.snapshot().len() as u64;
+                answer
+                    .with_text("version", profile.version())
+                    .with("dbSize", &size)
+                    .with("dbSizeInUse", &size)
+                    .with("leader", &self.leader)
+                    .with("raftTerm", &header.raft_term)
+                    .with("raftIndex", &header.revision)
+                    .with("raftAppliedIndex", &header.revision)
+            }
+            "maintenance/alarm" => match Fields::read(body)?.word("action", &["GET", "ACTIVATE", "DEACTIVATE"])? {
+                1 => return Err(Refusal::new(12, "a store has no disk, and so no alarms")),
+                _ if profile.minor() < 5 => Fields::default(),
+                _ => answer,
+            },
+            // There is no file with holes in it.
+            "maintenance/defragment" => Fields::default(),
+            "maintenance/hash" => answer.with("hash", &store.hash_kv(&HashKvRequest::default())?.hash),
+            "maintenance/snapshot" => return Ok(super::text::streamed(&answer.with("blob", &store.snapshot()).text())),
+            _ => return Err(Refusal::not_found()),
+        };
+        Ok(answer.text())
+    }
+}
+
+fn describe((id, url): &(u64, String)) -> Fields {
+    let urls = Vec::from([url.clone()]);
+    let member = Fields::default().with("ID", id).with("name", &format!("member-{id}"));
+    member.with("peerURLs", &urls).with("clientURLs", &urls)
+}

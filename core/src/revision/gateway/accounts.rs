@@ -1,0 +1,181 @@
+//! `/v3/auth`: passwords and tokens around [`Auth`] (`server/auth/store.go`).
+//!
+//! They let clients be tested, and protect nothing: passwords are kept as they came, and tokens can be guessed.
+
+use alloc::collections::BTreeMap;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::fields::Fields;
+use super::refusal::Refusal;
+use crate::revision::auth::ROOT;
+use crate::revision::{Auth, AuthError, Error, PermissionType};
+
+const KINDS: [PermissionType; 3] = [PermissionType::Read, PermissionType::Write, PermissionType::ReadWrite];
+const WORDS: [&str; 3] = ["READ", "WRITE", "READWRITE"];
+
+#[derive(Clone, Default)]
+pub(super) struct Accounts {
+    pub(super) auth: Auth,
+    enabled: bool,
+    /// The password of each user, and the number of the change that set it, which its token has.
+    passwords: BTreeMap<String, (String, u64)>,
+    changes: u64,
+}
+
+impl Accounts {
+    /// Whose token it is; `None` while everybody may do everything.
+    pub(super) fn user(&self, token: &str) -> Result<Option<&str>, Error> {
+        match token {
+            _ if !self.enabled => Ok(None),
+            "" => Err(Error::UserEmpty),
+            _ => {
+                let found = self
+                    .passwords
+                    .iter()
+                    .find(|(_, (_, change))| token_of(*change) == token);
+                found.map(|(user, _)| Some(&**user)).ok_or(Error::InvalidAuthToken)
+            }
+        }
+    }
+
+    pub(super) fn check_root(&self, token: &str) -> Result<(), Error> {
+        let is_root = self.user(token)?.is_none_or(|user| self.has_role(user, ROOT));
+        is_root.then_some(()).ok_or(Error::PermissionDenied)
+    }
+
+    fn has_role(&self, user: &str, role: &str) -> bool {
+        self.auth.users.get(user).is_some_and(|roles| roles.contains(role))
+    }
+
+    /// Answers at a path behind `/v3/auth/`, with more fields in `answer`.
+    pub(super) fn serve(&mut self, path: &str, token: &str, asked: &Fields, answer: Fields) -> Result<Fields, Refusal> {
+        let (name, role): (String, String) = (asked.get("name")?, asked.get("role")?);
+        match path {
+            "authenticate" => {
+                return Ok(answer.with("token", &self.authenticate(&name, &asked.get::<String>("password")?)?));
+            }
+            "user/get" if self.user(token)? == Some(&name) => {}
+            "role/get" if self.user(token)?.is_some_and(|user| self.has_role(user, &role)) => {}
+            _ => self.check_root(token)?,
+        }
+        Ok(match path {
+            "status" => answer
+                .with("enabled", &self.enabled)
+                .with("authRevision", &(self.changes + 1)),
+            "user/list" => answer.with("users", &Vec::from_iter(self.auth.users.keys().cloned())),
+            "role/list" => answer.with("roles", &Vec::from_iter(self.auth.roles.keys().cloned())),
+            "user/get" => {
+                let roles = self.auth.users.get(&name).ok_or(AuthError::UserNotFound)?;
+                answer.with("roles", &Vec::from_iter(roles.iter().cloned()))
+            }
+            "role/get" => {
+                let spans = self.auth.roles.get(&role).ok_or(AuthError::RoleNotFound)?;
+                answer.with_all(
+                    "perm",
+                    spans
+                        .iter()
+                        .map(|((key, end), kind)| permission(*kind, key, end.as_deref())),
+                )
+            }
+            "enable" => self.enable().map(|()| answer)?,
+            _ => {
+                self.change(path, &name, &role, asked)?;
+                self.changes += 1;
+                answer
+            }
+        })
+    }
+
+    fn authenticate(&self, user: &str, password: &str) -> Result<String, Error> {
+        match self.passwords.get(user) {
+            _ if !self.enabled => Err(Error::AuthNotEnabled),
+            Some((known, change)) if known == password => Ok(token_of(*change)),
+            _ => Err(Error::AuthFailed),
+        }
+    }
+
+    fn enable(&mut self) -> Result<(), Refusal> {
+        if !self.auth.users.contains_key(ROOT) {
+            return Err(Refusal::new(9, "etcdserver: root user does not exist"));
+        }
+        self.enabled = self.has_role(ROOT, ROOT);
+        self.enabled
+            .then_some(())
+            .ok_or_else(|| Refusal::new(9, "etcdserver: root user does not have root role"))
+    }
+
+    fn change(&mut self, path: &str, name: &str, role: &str, asked: &Fields) -> Result<(), Refusal> {
+        let range = |of: &Fields| Ok::<[Vec<u8>; 2], Refusal>([of.get("key")?, of.get("range_end")?]);
+        let password = (asked.get("password")?, self.changes);
+        match (path, name, role) {
+            ("user/delete", ROOT, _) | ("role/delete", _, ROOT) | ("user/revoke", ROOT, ROOT) if self.enabled => {
+                return Err(AuthError::InvalidAuthMgmt.into());
+            }
+            ("user/add", "", _) => return Err(Error::UserEmpty.into()),
+            ("role/add", "", _) => return Err(Refusal::new(3, "etcdserver: role name is empty")),
+            ("disable", ..) => self.enabled = false,
+            ("user/add", ..) => {
+                self.auth.add_user(name)?;
+                if asked
+                    .within("options")
+                    .is_none_or(|options| *options.raw("no_password") != true)
+                {
+                    self.passwords.insert(name.into(), password);
+                }
+            }
+            ("user/changepw", ..) => *self.passwords.get_mut(name).ok_or(AuthError::UserNotFound)? = password,
+            ("user/delete", ..) => {
+                self.auth.delete_user(name)?;
+                self.passwords.remove(name);
+            }
+            ("user/grant", ..) => self.auth.grant_role(&asked.get::<String>("user")?, role)?,
+            ("user/revoke", ..) => self.auth.revoke_role(name, role)?,
+            ("role/add", ..) => self.auth.add_role(name)?,
+            ("role/delete", ..) => self.auth.delete_role(role)?,
+            ("role/grant", ..) => {
+                let given = asked
+                    .within("perm")
+                    .ok_or_else(|| Refusal::new(3, "etcdserver: permission not given"))?;
+                let [key, end] = range(&given)?;
+                self.auth
+                    .grant_permission(name, KINDS[given.word("permType", &WORDS)?], &key, &end)?;
+            }
+            ("role/revoke", ..) => {
+                let [key, end] = range(asked)?;
+                self.auth.revoke_permission(role, &key, &end)?;
+            }
+            _ => return Err(Refusal::not_found()),
+        }
+        Ok(())
+    }
+}
+
+/// Without the passwords.
+impl core::fmt::Debug for Accounts {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        self.auth.fmt(f)
+    }
+}
+
+fn token_of(change: u64) -> String {
+    alloc::format!("token.{change}")
+}
+
+fn permission(kind: PermissionType, key: &[u8], end: Option<&[u8]>) -> Fields {
+    let range_end = match end {
+        None => &[0][..],
+        Some(end) if end.strip_suffix(&[0]) == Some(key) => &[],
+        Some(end) => end,
+    };
+    // The first word is the default, which is left out.
+    let word = if kind == PermissionType::Read {
+        ""
+    } else {
+        WORDS[kind as usize]
+    };
+    Fields::default()
+        .with_text("permType", word)
+        .with("key", &key.to_vec())
+        .with("range_end", &range_end.to_vec())
+}

@@ -1,0 +1,215 @@
+//! HTTP/1.1 as far as the gateway needs it (RFC 9112): bodies by length or in chunks, from any split of the input.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use httparse::Status;
+
+/// The most bytes of a head, and its most fields.
+const MAX_HEAD: usize = 16 << 10;
+const MAX_FIELDS: usize = 64;
+
+/// Bytes are no HTTP/1. gRPC is none.
+#[derive(Debug)]
+pub(super) struct Malformed;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Head {
+    /// Of a request.
+    pub(super) path: String,
+    pub(super) is_post: bool,
+    pub(super) token: String,
+    pub(super) expects_continue: bool,
+    /// Of a response.
+    pub(super) status: u16,
+    /// Whether the connection ends with it.
+    pub(super) closes: bool,
+}
+
+pub(super) enum Piece<'a> {
+    Head(Head),
+    Data(&'a [u8]),
+    End,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+enum Expects {
+    #[default]
+    Head,
+    Body(u64),
+    ChunkSize,
+    Chunk(u64),
+    Trailer,
+}
+
+/// Cuts the bytes of a connection into requests, or into responses.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Reader {
+    bytes: Vec<u8>,
+    read: usize,
+    expects: Expects,
+}
+
+impl Reader {
+    pub(super) fn feed(&mut self, bytes: &[u8]) {
+        if self.read >= self.unread() {
+            self.bytes.drain(..core::mem::take(&mut self.read));
+        }
+        self.bytes.extend_from_slice(bytes);
+    }
+
+    pub(super) fn unread(&self) -> usize {
+        self.bytes.len() - self.read
+    }
+
+    pub(super) fn next(&mut self) -> Result<Option<Piece<'_>>, Malformed> {
+        loop {
+            let rest = &self.bytes[self.read..];
+            let more = if rest.len() > MAX_HEAD {
+                Err(Malformed)
+            } else {
+                Ok(None)
+            };
+            match &mut self.expects {
+                Expects::Head => {
+                    let Some((length, head, expects)) = head(&rest[..rest.len().min(MAX_HEAD)])? else {
+                        return more;
+                    };
+                    (self.read, self.expects) = (self.read + length, expects);
+                    return Ok(Some(Piece::Head(head)));
+                }
+                Expects::Body(0) => {
+                    self.expects = Expects::Head;
+                    return Ok(Some(Piece::End));
+                }
+                Expects::Chunk(0) | Expects::ChunkSize | Expects::Trailer => {
+                    let Some(end) = rest.iter().take(MAX_HEAD).position(|byte| *byte == b'\n') else {
+                        return more;
+                    };
+                    self.expects = after_line(self.expects, &rest[..=end])?;
+                    self.read += end + 1;
+                }
+                Expects::Body(left) | Expects::Chunk(left) => {
+                    let data = &rest[..(*left).min(rest.len() as u64) as usize];
+                    *left -= data.len() as u64;
+                    self.read += data.len();
+                    return Ok((!data.is_empty()).then_some(Piece::Data(data)));
+                }
+            }
+        }
+    }
+}
+
+fn after_line(expected: Expects, line: &[u8]) -> Result<Expects, Malformed> {
+    match (expected, line, httparse::parse_chunk_size(line)) {
+        (Expects::Chunk(_), b"\r\n", _) => Ok(Expects::ChunkSize),
+        (Expects::Trailer, b"\r\n", _) => Ok(Expects::Body(0)),
+        (Expects::Trailer, ..) | (Expects::ChunkSize, _, Ok(Status::Complete((_, 0)))) => Ok(Expects::Trailer),
+        (Expects::ChunkSize, _, Ok(Status::Complete((_, size)))) => Ok(Expects::Chunk(size)),
+        _ => Err(Malformed),
+    }
+}
+
+fn head(bytes: &[u8]) -> Result<Option<(usize, Head, Expects)>, Malformed> {
+    let (mut fields, mut head) = ([httparse::EMPTY_HEADER; MAX_FIELDS], Head::default());
+    let parsed = if bytes.starts_with(b"HTTP/") {
+        let mut response = httparse::Response::new(&mut fields);
+        let parsed = response.parse(bytes);
+        head.status = response.code.unwrap_or(0);
+        parsed
+    } else {
+        let mut request = httparse::Request::new(&mut fields);
+        let parsed = request.parse(bytes);
+        (head.is_post, head.closes) = (request.method == Some("POST"), request.version == Some(0));
+        head.path = super::text::canonical(request.path.unwrap_or("")).into();
+        parsed
+    };
+    let Status::Complete(length) = parsed.map_err(|_| Malformed)? else {
+        return Ok(None);
+    };
+    let field = |name: &str| {
+        let found = fields.iter().find(|field| field.name.eq_ignore_ascii_case(name));
+        found.map(|field| String::from_utf8_lossy(field.value))
+    };
+    head.token = field("authorization")
+        .unwrap_or_default()
+        .trim_start_matches("Bearer ")
+        .into();
+    head.closes |= field("connection").is_some_and(|value| value.eq_ignore_ascii_case("close"));
+    head.expects_continue = field("expect").is_some();
+    let expects = match (field("transfer-encoding"), field("content-length")) {
+        (Some(coding), None) if coding.eq_ignore_ascii_case("chunked") => Expects::ChunkSize,
+        (Some(_), _) => return Err(Malformed),
+        (None, length) => Expects::Body(length.map_or(Ok(0), |length| length.parse()).map_err(|_| Malformed)?),
+    };
+    Ok(Some((length, head, expects)))
+}
+
+/// A whole response; without a body, the head of one that comes in chunks.
+pub(super) fn response(status: u16, body: Option<&str>) -> Vec<u8> {
+    let reason = if status == 200 { "OK" } else { "Refused" };
+    message(&format!("HTTP/1.1 {status} {reason}\r\n"), body.map(str::as_bytes))
+}
+
+/// The same of a request.
+pub(super) fn request(path: &str, token: &str, body: Option<&[u8]>) -> Vec<u8> {
+    let method = if path.starts_with("/v3/") { "POST" } else { "GET" };
+    let mut head = format!("{method} {path} HTTP/1.1\r\nHost: localhost\r\n");
+    if !token.is_empty() {
+        head += &format!("Authorization: {token}\r\n");
+    }
+    if body.is_none() {
+        // Go's server answers before the request has ended only if the connection is not to be used again.
+        head += "Connection: close\r\nGrpc-Metadata-hasleader: true\r\n";
+    }
+    message(&head, body)
+}
+
+fn message(head: &str, body: Option<&[u8]>) -> Vec<u8> {
+    let framing = body.map_or("Transfer-Encoding: chunked".into(), |body| {
+        format!("Content-Length: {}", body.len())
+    });
+    [
+        format!("{head}Content-Type: application/json\r\n{framing}\r\n\r\n").as_bytes(),
+        body.unwrap_or_default(),
+    ]
+    .concat()
+}
+
+/// A line of a stream.
+pub(super) fn chunk(line: &str) -> Vec<u8> {
+    format!("{:x}\r\n{line}\n\r\n", line.len() + 1).into()
+}
+
+pub(super) const LAST_CHUNK: &[u8] = b"0\r\n\r\n";
+
+/// A body, which a stream cuts into its JSON objects: there need be no line ends between them.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Body {
+    /// What is of no whole object yet.
+    pub(super) bytes: Vec<u8>,
+    depth: usize,
+    in_text: bool,
+    escaped: bool,
+}
+
+impl Body {
+    /// The objects that end in `data`.
+    pub(super) fn objects(&mut self, data: &[u8]) -> Vec<Vec<u8>> {
+        let mut objects = Vec::new();
+        for &byte in data {
+            self.bytes.push(byte);
+            match byte {
+                _ if self.escaped => self.escaped = false,
+                b'"' => self.in_text = !self.in_text,
+                _ if self.in_text => self.escaped = byte == b'\\',
+                b'{' => self.depth += 1,
+                b'}' if self.depth > 1 => self.depth -= 1,
+                b'}' => objects.push(core::mem::take(self).bytes),
+                _ => {}
+            }
+        }
+        objects
+    }
+}

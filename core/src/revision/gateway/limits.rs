@@ -1,0 +1,96 @@
+//! How large a request may be. etcd counts the bytes of its protocol buffer, not those of its JSON.
+
+use alloc::vec::Vec;
+
+use super::refusal::Refusal;
+use crate::revision::{DeleteRangeRequest, Error, PutRequest, RangeRequest, Request, RequestOp, TxnRequest};
+
+/// The most bytes of an entry of the log (`--max-request-bytes`), and what an entry has around its request.
+const MAX_ENTRY: usize = 3 << 19;
+const AROUND: usize = 18;
+/// The most bytes that gRPC takes: that, and `grpcOverheadBytes`.
+const MAX_MESSAGE: usize = MAX_ENTRY + (512 << 10);
+/// The most text that is read as a request: room for the largest message in base64, and for blanks.
+pub(super) const MAX_TEXT: usize = 4 * MAX_MESSAGE;
+
+pub(super) fn check(request: &Request) -> Result<(), Refusal> {
+    let reads = |txn: &TxnRequest| {
+        txn.success
+            .iter()
+            .chain(&txn.failure)
+            .all(|op| matches!(op, RequestOp::Range(_)))
+    };
+    let (size, is_logged) = match request {
+        Request::Range(request) => (range(request), false),
+        Request::Put(request) => (put(request), true),
+        Request::DeleteRange(request) => (delete(request), true),
+        Request::Txn(request) => (txn(request), !reads(request)),
+        _ => return Ok(()),
+    };
+    if size > MAX_MESSAGE {
+        let message = alloc::format!("grpc: received message larger than max ({size} vs. {MAX_MESSAGE})");
+        return Err(Refusal::new(8, message));
+    }
+    match is_logged && size + AROUND > MAX_ENTRY {
+        true => Err(Error::RequestTooLarge.into()),
+        false => Ok(()),
+    }
+}
+
+fn varint(value: u64) -> usize {
+    (value | 1).ilog2() as usize / 7 + 1
+}
+
+fn nested(size: usize) -> usize {
+    1 + varint(size as u64) + size
+}
+
+fn message(bytes: &[&Vec<u8>], numbers: &[i64]) -> usize {
+    let bytes = bytes
+        .iter()
+        .filter(|bytes| !bytes.is_empty())
+        .map(|bytes| nested(bytes.len()));
+    let numbers = numbers
+        .iter()
+        .filter(|number| **number != 0)
+        .map(|number| 1 + varint(number.cast_unsigned()));
+    bytes.chain(numbers).sum()
+}
+
+fn range(request: &RangeRequest) -> usize {
+    message(&[&request.key, &request.range_end], &[request.limit, request.revision])
+}
+
+fn put(request: &PutRequest) -> usize {
+    message(
+        &[&request.key, &request.value],
+        &[request.lease, request.prev_kv.into(), request.ignore_lease.into()],
+    )
+}
+
+fn delete(request: &DeleteRangeRequest) -> usize {
+    message(&[&request.key, &request.range_end], &[request.prev_kv.into()])
+}
+
+/// Recursion is bounded by the depth to which JSON is read.
+fn txn(request: &TxnRequest) -> usize {
+    let conditions = request.compare.iter().map(|it| {
+        let numbers = [
+            it.target as i64,
+            it.result as i64,
+            it.version,
+            it.create_revision,
+            it.mod_revision,
+            it.lease,
+        ];
+        message(&[&it.key, &it.range_end, &it.value], &numbers)
+    });
+    let ops = request.success.iter().chain(&request.failure).map(|op| match op {
+        RequestOp::Range(request) => nested(range(request)),
+        RequestOp::Put(request) => nested(put(request)),
+        RequestOp::DeleteRange(request) => nested(delete(request)),
+        RequestOp::Txn(request) => nested(txn(request)),
+        RequestOp::Nothing => 0,
+    });
+    conditions.chain(ops).map(nested).sum()
+}

@@ -1,0 +1,32 @@
+//! etcd's JSON gateway: as text ([`Store::serve`](super::Store::serve)), and as a server that lacks only its sockets ([`Gateway`]).
+//!
+//! ```
+//! use quorate::revision::gateway::{Gateway, Output};
+//! use quorate::revision::{Config, Store};
+//!
+//! let mut gateway = Gateway::of_store(Store::new(Config::default()), "http://127.0.0.1:2379");
+//! let link = gateway.accept();                                     // somebody has connected
+//! gateway.received(link, b"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 14\r\n\r\n{\"key\":\"Zm9v\"}", 0);
+//! let Some(Output::Send { bytes, .. }) = gateway.poll() else { panic!("an answer") };
+//! assert!(bytes.starts_with(b"HTTP/1.1 200 OK\r\n") && bytes.ends_with(br#"{"header":{"revision":"2"}}"#));
+//! ```
+
+mod about;
+mod accounts;
+mod fields;
+mod front;
+mod http;
+mod layers;
+mod limits;
+mod refusal;
+mod server;
+mod service;
+mod standalone;
+mod text;
+mod upstream;
+
+pub use about::About;
+pub use front::{Front, FrontOutput};
+pub use server::{Gateway, LinkId, Output};
+pub use text::{InvalidMessage, Served};
+pub(super) use text::{read, value, write};

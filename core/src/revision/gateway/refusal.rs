@@ -1,0 +1,82 @@
+//! Errors, as each version's gateway says them.
+
+use alloc::string::{String, ToString};
+
+use serde::Serialize;
+
+use super::text::{InvalidMessage, Served, write};
+use crate::revision::{AuthError, Error, Profile};
+
+/// A status of gRPC.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Refusal {
+    code: u32,
+    pub(super) message: String,
+}
+
+impl Refusal {
+    pub(super) fn new(code: u32, message: impl Into<String>) -> Self {
+        let message = message.into();
+        Self { code, message }
+    }
+
+    pub(super) fn not_found() -> Self {
+        Self::new(5, "Not Found")
+    }
+
+    pub(super) fn served(&self, profile: Profile) -> Served {
+        // The mapping is gRPC-gateway's (`HTTPStatusFromCode`).
+        let status = match self.code {
+            5 => 404,
+            7 => 403,
+            16 => 401,
+            8 => 429,
+            12 => 501,
+            14 => 503,
+            9 if profile == Profile::V3_4 => 412,
+            3 | 9 | 11 => 400,
+            _ => 500,
+        };
+        /// A struct, whose fields stay in their order whatever else is built beside this.
+        #[derive(Serialize)]
+        struct Body<'a> {
+            #[serde(skip_serializing_if = "Option::is_none")]
+            error: Option<&'a str>,
+            code: u32,
+            message: &'a str,
+        }
+        let (code, message) = (self.code, &*self.message);
+        let error = (!matches!(profile, Profile::V3_6 | Profile::V3_7)).then_some(message);
+        let body = write(&Body { error, code, message });
+        Served { status, body }
+    }
+}
+
+impl From<Error> for Refusal {
+    fn from(error: Error) -> Self {
+        Self::new(error.grpc_code(), error.to_string())
+    }
+}
+
+impl From<InvalidMessage> for Refusal {
+    fn from(error: InvalidMessage) -> Self {
+        Self::new(3, error.to_string())
+    }
+}
+
+impl From<AuthError> for Refusal {
+    fn from(error: AuthError) -> Self {
+        let code = match error {
+            AuthError::PermissionDenied => 7,
+            AuthError::InvalidAuthMgmt => 3,
+            _ => 9,
+        };
+        Self::new(code, error.to_string())
+    }
+}
+
+impl Served {
+    pub(super) fn of(answer: Result<String, Refusal>, profile: Profile) -> Self {
+        answer.map_or_else(|refusal| refusal.served(profile), |body| Self { status: 200, body })
+    }
+}

@@ -1,0 +1,93 @@
+//! A store that answers as a cluster of one member: it ends its leases, and knows its users.
+
+use alloc::string::{String, ToString};
+
+use super::about::About;
+use super::accounts::Accounts;
+use super::fields::Fields;
+use super::refusal::Refusal;
+use super::text::Served;
+use crate::revision::{Ask, Error, LeaseRevokeRequest, Output, Reply, Store, StreamId, WatchResponse};
+
+#[derive(Clone, Debug)]
+pub(super) struct Standalone {
+    pub(super) store: Store,
+    about: About,
+    accounts: Accounts,
+}
+
+impl Standalone {
+    pub(super) fn new(store: Store, url: &str) -> Self {
+        let about = About::alone(&store, url);
+        Self {
+            store,
+            about,
+            accounts: Accounts::default(),
+        }
+    }
+
+    /// Says the reply, if there is one at once.
+    pub(super) fn ask(&mut self, stream: StreamId, token: &str, ask: &Ask, now: u64) -> Option<Reply> {
+        if !self.store.leases.is_primary() {
+            self.store.set_primary(true, 0, now);
+        }
+        match (ask, self.check(token, ask)) {
+            (Ask::Call(request), allowed) => Some(Reply::Answer(allowed.and_then(|()| self.store.apply(request, now)))),
+            (Ask::Other { path, body }, _) => {
+                let Served { status, body } = Served::of(self.other(token, path, body), self.store.config.profile);
+                Some(Reply::Other { status, body })
+            }
+            (Ask::Watch(_), Err(error)) => Some(Reply::News(WatchResponse {
+                header: self.store.header(),
+                watch_id: -1,
+                created: true,
+                canceled: true,
+                cancel_reason: error.to_string(),
+                ..WatchResponse::default()
+            })),
+            _ => {
+                self.store.ask_of_watches(stream, ask);
+                None
+            }
+        }
+    }
+
+    fn check(&self, token: &str, ask: &Ask) -> Result<(), Error> {
+        let Some(user) = self.accounts.user(token)? else {
+            return Ok(());
+        };
+        self.accounts
+            .auth
+            .check_ask(user, ask, &self.store)
+            .map_err(|_| Error::PermissionDenied)
+    }
+
+    fn other(&mut self, token: &str, path: &str, body: &[u8]) -> Result<String, Refusal> {
+        match path.strip_prefix("/v3/auth/") {
+            Some("status") if self.store.config.profile.minor() < 5 => Err(Refusal::not_found()),
+            Some(path) => Ok(self
+                .accounts
+                .serve(path, token, &Fields::read(body)?, Fields::answer(self.store.header()))?
+                .text()),
+            None => {
+                if matches!(
+                    path.strip_prefix("/v3/maintenance/"),
+                    Some("snapshot" | "hash" | "defragment")
+                ) {
+                    self.accounts.check_root(token)?;
+                }
+                self.about.answer(&self.store, path, body)
+            }
+        }
+    }
+
+    pub(super) fn poll(&mut self) -> Option<(StreamId, Reply)> {
+        loop {
+            match self.store.poll()? {
+                Output::News { stream, response } => return Some((stream, Reply::News(response))),
+                // Somebody may have revoked it just now.
+                Output::LeaseEnded { id } => _ = self.store.lease_revoke(&LeaseRevokeRequest { id }),
+            }
+        }
+    }
+}

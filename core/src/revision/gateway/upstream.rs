@@ -1,0 +1,192 @@
+//! A [`Proxy`] whose streams to members are connections to their gateways.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::http::{self, Body, Head, Malformed, Piece, Reader};
+use super::server::{LinkId, Output, Sockets};
+use super::text::{KEEP_ALIVE, WATCH};
+use crate::revision::proxy::{self, Proxy};
+use crate::revision::{Ask, Reply, Request, StreamId, WatchResponse};
+
+/// How many connections stay open for later requests.
+const MAX_IDLE: usize = 64;
+
+#[derive(Clone, Debug)]
+pub(super) struct Upstream {
+    pub(super) proxy: Proxy,
+    links: BTreeMap<LinkId, Link>,
+    of_stream: BTreeMap<StreamId, LinkId>,
+    idle: BTreeSet<(u32, LinkId)>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Link {
+    member: u32,
+    /// What waits for the connection; `None` once it stands.
+    unsent: Option<Vec<u8>>,
+    /// The stream that it carries, and what opened that.
+    carries: Option<(StreamId, Ask)>,
+    reader: Reader,
+    head: Head,
+    body: Body,
+}
+
+impl Upstream {
+    pub(super) fn new(proxy: Proxy) -> Self {
+        Self {
+            proxy,
+            links: BTreeMap::new(),
+            of_stream: BTreeMap::new(),
+            idle: BTreeSet::new(),
+        }
+    }
+
+    /// Sends what is for members, and says the next thing that is for a client.
+    pub(super) fn poll(&mut self, sockets: &mut Sockets) -> Option<(StreamId, Reply)> {
+        loop {
+            match self.proxy.poll()? {
+                proxy::Output::Reply { stream, reply } => return Some((stream, reply)),
+                proxy::Output::Ask {
+                    stream,
+                    ask: Ask::Close,
+                    ..
+                } => {
+                    if let Some(&link) = self.of_stream.get(&stream) {
+                        self.remove(link);
+                        sockets.outputs.push_back(Output::Close { link });
+                    }
+                }
+                proxy::Output::Ask {
+                    member,
+                    stream,
+                    token,
+                    ask,
+                } => self.send(member, stream, &token, ask, sockets),
+            }
+        }
+    }
+
+    fn send(&mut self, member: u32, stream: StreamId, token: &str, ask: Ask, sockets: &mut Sockets) {
+        let known = self.of_stream.get(&stream).copied();
+        let on_stream = |path, line: &str| match known {
+            Some(_) => http::chunk(line),
+            None => [http::request(path, token, None), http::chunk(line)].concat(),
+        };
+        let bytes = match &ask {
+            Ask::Call(request @ Request::LeaseKeepAlive(_)) => on_stream(KEEP_ALIVE, &request.to_json()),
+            Ask::Call(request) => http::request(request.path(), token, Some(request.to_json().as_bytes())),
+            Ask::Other { path, body } => http::request(path, token, Some(body)),
+            Ask::Watch(request) => on_stream(WATCH, &request.to_json()),
+            Ask::Progress => on_stream(WATCH, r#"{"progress_request":{}}"#),
+            Ask::Cancel(_) | Ask::Close => return,
+        };
+        let idle = || {
+            self.idle
+                .range((member, 0)..=(member, LinkId::MAX))
+                .next()
+                .map(|(_, link)| *link)
+        };
+        let id = known.or_else(idle).unwrap_or_else(|| sockets.connect(member));
+        self.idle.remove(&(member, id));
+        self.of_stream.insert(stream, id);
+        let link = self.links.entry(id).or_insert_with(|| Link {
+            member,
+            unsent: Some(Vec::new()),
+            ..Link::default()
+        });
+        link.carries.get_or_insert((stream, ask));
+        match &mut link.unsent {
+            Some(unsent) => unsent.extend(bytes),
+            None => sockets.send(id, bytes),
+        }
+    }
+
+    pub(super) fn connected(&mut self, id: LinkId, sockets: &mut Sockets) {
+        if let Some(bytes) = self.links.get_mut(&id).and_then(|link| link.unsent.take()) {
+            sockets.send(id, bytes);
+        }
+    }
+
+    pub(super) fn received(&mut self, id: LinkId, bytes: &[u8], now: u64, sockets: &mut Sockets) {
+        if !self.read(id, bytes, now).is_ok_and(|stays| stays) {
+            self.closed(id, now);
+            sockets.outputs.push_back(Output::Close { link: id });
+        }
+    }
+
+    /// Says whether the connection is of further use.
+    fn read(&mut self, id: LinkId, bytes: &[u8], now: u64) -> Result<bool, Malformed> {
+        let Some(link) = self.links.get_mut(&id) else {
+            return Ok(true);
+        };
+        link.reader.feed(bytes);
+        while let Some(piece) = link.reader.next()? {
+            let (stream, ask) = link.carries.as_ref().ok_or(Malformed)?;
+            match (
+                piece,
+                matches!(ask, Ask::Watch(_) | Ask::Call(Request::LeaseKeepAlive(_))),
+            ) {
+                (Piece::Head(head), _) => link.head = head,
+                (Piece::Data(data), true) => {
+                    for message in link.body.objects(data) {
+                        self.proxy.reply(*stream, reply(ask, link.head.status, &message), now);
+                    }
+                }
+                (Piece::Data(data), false) => link.body.bytes.extend_from_slice(data),
+                (Piece::End, true) => return Ok(false),
+                (Piece::End, false) => {
+                    self.proxy.reply(
+                        *stream,
+                        reply(ask, link.head.status, &core::mem::take(&mut link.body).bytes),
+                        now,
+                    );
+                    self.of_stream.remove(stream);
+                    link.carries = None;
+                    self.idle.insert((link.member, id));
+                    return Ok(!link.head.closes && self.idle.len() <= MAX_IDLE && link.reader.unread() == 0);
+                }
+            }
+        }
+        Ok(true)
+    }
+
+    pub(super) fn closed(&mut self, id: LinkId, now: u64) {
+        if let Some(Link {
+            carries: Some((stream, _)),
+            unsent,
+            ..
+        }) = self.remove(id)
+        {
+            self.proxy
+                .reply(stream, unsent.map_or(Reply::Lost, |_| Reply::Unreachable), now);
+        }
+    }
+
+    fn remove(&mut self, id: LinkId) -> Option<Link> {
+        let link = self.links.remove(&id)?;
+        self.idle.remove(&(link.member, id));
+        if let Some((stream, _)) = &link.carries {
+            self.of_stream.remove(stream);
+        }
+        Some(link)
+    }
+}
+
+fn reply(ask: &Ask, status: u16, body: &[u8]) -> Reply {
+    let as_it_is = || Reply::Other {
+        status,
+        body: String::from_utf8_lossy(body).into(),
+    };
+    match ask {
+        Ask::Watch(_) => WatchResponse::from_json(body).map_or(Reply::Lost, Reply::News),
+        Ask::Call(request) => match request.read_result(body) {
+            Ok(answer) => Reply::Answer(answer),
+            // A path that the member's version does not have.
+            Err(_) if status == 404 => as_it_is(),
+            Err(_) => Reply::Lost,
+        },
+        _ => as_it_is(),
+    }
+}

@@ -1,0 +1,213 @@
+//! The keys in order: a B+ tree in which each node has a [`Tally`] of the keys below it. So a range is counted, at any revision, by a walk from the
+//! root to each of its ends, and what was empty then is passed over.
+//!
+//! A node goes when it is empty; none is joined with another.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::index::Key;
+use super::slab::{NONE, Slab, Slot};
+use super::tally::Tally;
+
+/// The most entries of a node.
+const WIDTH: usize = 64;
+
+#[derive(Clone, Debug, Default)]
+struct Node {
+    parent: Slot,
+    is_leaf: bool,
+    /// Keys, or nodes with the least bytes that each is for. The first node is for all that is less, too.
+    entries: Vec<(Arc<[u8]>, Slot)>,
+    tally: Tally,
+}
+
+impl Node {
+    /// In a leaf, how many keys are less than those bytes. Above, which node is for them.
+    fn place(&self, bytes: &[u8]) -> usize {
+        match self.is_leaf {
+            true => self.entries.partition_point(|(key, _)| **key < *bytes),
+            false => self.entries[1..].partition_point(|(least, _)| **least <= *bytes),
+        }
+    }
+
+    fn position(&self, slot: Slot) -> usize {
+        self.entries.iter().take_while(|(_, other)| *other != slot).count()
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Order {
+    nodes: Slab<Node>,
+    root: Slot,
+    /// Up to where history is forgotten. What tallies have of that time may name keys that are gone.
+    forgotten: i64,
+}
+
+impl Default for Order {
+    fn default() -> Self {
+        let mut nodes = Slab::default();
+        let root = nodes.insert(Node {
+            parent: NONE,
+            is_leaf: true,
+            ..Node::default()
+        });
+        Self {
+            nodes,
+            root,
+            forgotten: -1,
+        }
+    }
+}
+
+impl Order {
+    pub(super) fn insert(&mut self, key: Slot, keys: &mut Slab<Key>) {
+        let (mut node, place) = self.find(&keys[key].bytes);
+        keys[key].leaf = node;
+        self.nodes[node].entries.insert(place, (keys[key].bytes.clone(), key));
+        while self.nodes[node].entries.len() == WIDTH {
+            node = self.split(node, keys);
+        }
+    }
+
+    /// Gives half of a node to a new one beside it. Says whose they are.
+    fn split(&mut self, left: Slot, keys: &mut Slab<Key>) -> Slot {
+        self.nodes[left].tally.forget(self.forgotten);
+        if left == self.root {
+            let (entries, tally) = (Vec::from([(Arc::default(), left)]), self.nodes[left].tally.clone());
+            self.root = self.nodes.insert(Node {
+                parent: NONE,
+                is_leaf: false,
+                entries,
+                tally,
+            });
+            self.nodes[left].parent = self.root;
+        }
+        let Node { parent, is_leaf, .. } = self.nodes[left];
+        let entries = self.nodes[left].entries.split_off(WIDTH / 2);
+        let right = self.nodes.insert(Node::default());
+        let mut leaving = 0;
+        for &(_, slot) in &entries {
+            if is_leaf {
+                keys[slot].leaf = right;
+                leaving += u32::from(keys[slot].exists);
+            } else {
+                self.nodes[slot].parent = right;
+                leaving += self.nodes[slot].tally.now;
+            }
+        }
+        let leaves = |key: Slot| self.up_from(keys[key].leaf).any(|node| node == right);
+        let [stays, tally] = self.nodes[left].tally.split(leaving, leaves);
+        let (least, place) = (entries[0].0.clone(), self.nodes[parent].position(left) + 1);
+        self.nodes[left].tally = stays;
+        self.nodes[right] = Node {
+            parent,
+            is_leaf,
+            entries,
+            tally,
+        };
+        self.nodes[parent].entries.insert(place, (least, right));
+        parent
+    }
+
+    fn up_from(&self, node: Slot) -> impl Iterator<Item = Slot> {
+        let some = |node| (node != NONE).then_some(node);
+        core::iter::successors(some(node), move |node| some(self.nodes[*node].parent))
+    }
+
+    /// Takes out a key whose deletion is forgotten.
+    pub(super) fn remove(&mut self, key: Slot, leaf: Slot) {
+        let (mut gone, mut from) = (key, leaf);
+        loop {
+            let node = &mut self.nodes[from];
+            node.entries.remove(node.position(gone));
+            if !node.entries.is_empty() {
+                return;
+            }
+            if from == self.root {
+                node.is_leaf = true;
+                return;
+            }
+            (gone, from) = (from, self.nodes.remove(from).parent);
+        }
+    }
+
+    /// A key was created (1) or deleted (-1).
+    pub(super) fn note(&mut self, key: Slot, leaf: Slot, revision: i64, change: i32) {
+        self.each_tally(leaf, |tally| tally.note(revision, key, change));
+    }
+
+    /// Drops what the tallies above a leaf have up to a revision.
+    pub(super) fn forget(&mut self, leaf: Slot, revision: i64) {
+        self.forgotten = self.forgotten.max(revision);
+        self.each_tally(leaf, |tally| tally.forget(revision));
+    }
+
+    fn each_tally(&mut self, mut node: Slot, act: impl Fn(&mut Tally)) {
+        while node != NONE {
+            act(&mut self.nodes[node].tally);
+            node = self.nodes[node].parent;
+        }
+    }
+
+    /// The leaf in which those bytes would stand, and where.
+    fn find(&self, bytes: &[u8]) -> (Slot, usize) {
+        let mut at = self.root;
+        loop {
+            let (node, place) = (&self.nodes[at], self.nodes[at].place(bytes));
+            if node.is_leaf {
+                return (at, place);
+            }
+            at = node.entries[place].1;
+        }
+    }
+
+    /// How many keys there were at a revision before those bytes, or in all. `was_there` is asked for those of one leaf.
+    pub(super) fn rank(&self, bytes: Option<&[u8]>, revision: i64, was_there: impl Fn(Slot) -> bool) -> i64 {
+        let mut node = &self.nodes[self.root];
+        let Some(bytes) = bytes else {
+            return node.tally.at(revision).into();
+        };
+        let mut count = 0;
+        loop {
+            let (before, rest) = node.entries.split_at(node.place(bytes));
+            let before = before.iter().map(|(_, slot)| *slot);
+            if node.is_leaf {
+                return count + before.filter(|key| was_there(*key)).count() as i64;
+            }
+            count += before
+                .map(|below| i64::from(self.nodes[below].tally.at(revision)))
+                .sum::<i64>();
+            node = &self.nodes[rest[0].1];
+        }
+    }
+
+    /// The keys from some bytes on and before others: all that were there at a revision, and some that were not.
+    pub(super) fn range(&self, from: &[u8], end: Option<&[u8]>, revision: i64) -> impl Iterator<Item = Slot> {
+        let mut next = Some(self.find(from));
+        let leaves = core::iter::from_fn(move || {
+            let (leaf, first) = next.take()?;
+            let entries = &self.nodes[leaf].entries[first..];
+            if let Some(end) = end.filter(|end| entries.last().is_some_and(|(last, _)| **last >= **end)) {
+                return Some(&entries[..entries.partition_point(|(key, _)| **key < *end)]);
+            }
+            next = self.leaf_after(leaf, revision).map(|leaf| (leaf, 0));
+            Some(entries)
+        });
+        leaves.flatten().map(|(_, key)| *key)
+    }
+
+    /// The next leaf that had keys at a revision.
+    fn leaf_after(&self, leaf: Slot, revision: i64) -> Option<Slot> {
+        let first = |node: Slot, from: usize| {
+            let mut below = self.nodes[node].entries[from..].iter().map(|(_, below)| *below);
+            below.find(|below| self.nodes[*below].tally.at(revision) > 0)
+        };
+        let mut way = self.up_from(leaf).zip(self.up_from(leaf).skip(1));
+        let mut node = way.find_map(|(node, parent)| first(parent, self.nodes[parent].position(node) + 1))?;
+        while !self.nodes[node].is_leaf {
+            node = first(node, 0)?;
+        }
+        Some(node)
+    }
+}

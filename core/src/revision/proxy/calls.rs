@@ -1,0 +1,163 @@
+//! Requests: forwarded, and tried at the next member where that cannot do anything twice.
+
+use alloc::collections::{BTreeMap, VecDeque};
+use alloc::string::String;
+
+use super::Proxy;
+use super::cache::Entry;
+use crate::revision::{Ask, Error, ErrorClass, Reply, Request, Response, StreamId};
+
+/// How long the stream of keep-alives stays open without any.
+const IDLE_MS: u64 = 60_000;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Calls {
+    /// What waits on each stream to a member, the oldest first.
+    waiting: BTreeMap<StreamId, VecDeque<Call>>,
+    /// The stream of keep-alives of each token.
+    keeping: BTreeMap<String, StreamId>,
+}
+
+#[derive(Clone, Debug)]
+struct Call {
+    client: StreamId,
+    ask: Ask,
+    tries: u32,
+    /// A revision that the cluster had before it was asked.
+    since: i64,
+}
+
+impl Call {
+    fn lease(&self) -> Option<i64> {
+        match &self.ask {
+            Ask::Call(Request::LeaseKeepAlive(lease)) => Some(lease.id),
+            _ => None,
+        }
+    }
+
+    fn can_be_repeated(&self) -> bool {
+        use Request::{HashKv, LeaseKeepAlive, LeaseLeases, LeaseTimeToLive, Range};
+        matches!(
+            self.ask,
+            Ask::Call(Range(_) | LeaseKeepAlive(_) | LeaseTimeToLive(_) | LeaseLeases(_) | HashKv(_))
+        )
+    }
+}
+
+impl Proxy {
+    pub(super) fn call(&mut self, client: StreamId, token: &str, ask: Ask) {
+        if let Ask::Call(Request::Range(request)) = &ask
+            && request.serializable
+            && let Some(known) = self.cache.get(token, request, self.now)
+        {
+            return self.tell(client, Reply::Answer(Ok(Response::Range(known.clone()))));
+        }
+        let since = self.header.revision;
+        self.forward(
+            token,
+            Call {
+                client,
+                ask,
+                tries: 0,
+                since,
+            },
+        );
+    }
+
+    fn forward(&mut self, token: &str, mut call: Call) {
+        let shared = call.lease().and(self.calls.keeping.get(token)).copied();
+        let stream = shared.unwrap_or_else(|| self.open(token, None));
+        if call.lease().is_some() {
+            self.calls.keeping.insert(token.into(), stream);
+        }
+        call.tries += 1;
+        self.send(stream, call.ask.clone());
+        let waiting = self.calls.waiting.entry(stream).or_default();
+        waiting.push_back(call);
+        if waiting.len() == 1 {
+            self.wait(stream, self.config.timeout_ms);
+        }
+    }
+
+    pub(super) fn answered(&mut self, stream: StreamId, reply: Reply) {
+        let (Some(upstream), Some(mut waiting)) = (self.upstreams.get(&stream), self.calls.waiting.remove(&stream))
+        else {
+            return;
+        };
+        let token = upstream.token.clone();
+        let is_shared = self.calls.keeping.get(&token) == Some(&stream);
+        if let (true, Reply::Answer(Ok(Response::LeaseKeepAlive(kept)))) = (is_shared, &reply) {
+            let place = waiting.iter().position(|call| call.lease() == Some(kept.id));
+            if let Some(call) = place.and_then(|place| waiting.remove(place)) {
+                self.tell(call.client, reply);
+            }
+            self.wait(
+                stream,
+                if waiting.is_empty() {
+                    IDLE_MS
+                } else {
+                    self.config.timeout_ms
+                },
+            );
+            self.calls.waiting.insert(stream, waiting);
+            return;
+        }
+        let failure = match &reply {
+            Reply::Answer(Err(error)) if error.class() == ErrorClass::Transient => Some(*error),
+            Reply::Answer(_) | Reply::Other { .. } => None,
+            Reply::Unreachable => Some(Error::NoLeader),
+            Reply::Lost | Reply::News(_) => Some(Error::TimeoutDueToConnectionLost),
+        };
+        if failure.is_some() && !waiting.is_empty() {
+            self.turn_from(stream);
+        }
+        if is_shared {
+            self.calls.keeping.remove(&token);
+        }
+        match is_shared || reply == Reply::Lost {
+            true => self.close(stream),
+            false => self.forget(stream),
+        }
+        let Some(failure) = failure else {
+            if let Some(call) = waiting.pop_front() {
+                self.finish(&token, call, reply);
+            }
+            // Keep-alives behind one that was refused were not looked at.
+            return waiting.into_iter().for_each(|call| self.forward(&token, call));
+        };
+        for call in waiting {
+            match (call.can_be_repeated() || reply == Reply::Unreachable) && call.tries < self.config.members {
+                true => self.forward(&token, call),
+                false => self.finish(&token, call, Reply::Answer(Err(failure))),
+            }
+        }
+    }
+
+    fn finish(&mut self, token: &str, call: Call, reply: Reply) {
+        if let Ask::Call(request) = call.ask {
+            if let Reply::Answer(Ok(response)) = &reply {
+                self.learn(token, &request, response, call.since);
+            }
+            self.cache.invalidate(&request, self.header.revision);
+        }
+        self.tell(call.client, reply);
+    }
+
+    fn learn(&mut self, token: &str, request: &Request, response: &Response, since: i64) {
+        let header = response.header();
+        match (request, response) {
+            (Request::Range(request), Response::Range(response)) if request.serializable => self.cache.put(Entry {
+                token: token.into(),
+                request: request.clone(),
+                response: response.clone(),
+                until: self.now.saturating_add(self.config.cache_ms),
+            }),
+            // These are linearizable: within one history they never go back.
+            (Request::Range(_) | Request::Put(_) | Request::DeleteRange(_), _) if header.revision < since => {
+                self.begin_anew();
+            }
+            _ => {}
+        }
+        self.note(header);
+    }
+}

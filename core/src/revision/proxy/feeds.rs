@@ -1,0 +1,283 @@
+//! A feed is a watch at a member that any number of clients' watches share. It goes on at another member where it was; if it cannot, they are told.
+
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Proxy;
+use super::watchers::Name;
+use crate::revision::{Ask, Event, ResponseHeader, StreamId, WatchCreateRequest, WatchResponse};
+
+/// How many changes a feed keeps for those who join it late.
+const WINDOW: usize = 1_000;
+/// How long a feed waits before it tries the next member.
+const AGAIN_MS: u64 = 100;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Feeds {
+    pub(super) all: BTreeMap<u64, Feed>,
+    /// Those of each subject, the oldest first.
+    of: BTreeMap<Subject, BTreeSet<u64>>,
+}
+
+/// What watches must have in common to share a feed.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Subject {
+    pub(super) token: String,
+    pub(super) key: Vec<u8>,
+    pub(super) range_end: Vec<u8>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Phase {
+    Down,
+    Opening,
+    Live,
+    /// The member was asked how far it is.
+    Asked,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Feed {
+    subject: Subject,
+    stream: StreamId,
+    phase: Phase,
+    watchers: BTreeSet<Name>,
+    /// All changes from revision `from` on and before `next`. Both are 0 until a feed that begins "now" knows when that is.
+    pub(super) window: VecDeque<Event>,
+    from: i64,
+    next: i64,
+    /// What a member said when it made the watch first.
+    pub(super) created: Option<ResponseHeader>,
+    /// A revision that members have reached.
+    reached: i64,
+    /// How far the member said that it is, and when.
+    claim: Option<(i64, u64)>,
+    /// Changes before this revision were had when the stream was opened.
+    opened_at: i64,
+    failures: u32,
+}
+
+impl Feed {
+    fn serves(&self, start: i64, latest: i64) -> bool {
+        match (self.from, start) {
+            (0, start) => start == 0,
+            (from, 0) => self.created.is_some() && from <= latest.saturating_add(1),
+            (from, start) => from <= start,
+        }
+    }
+
+    fn take(&mut self, events: &[Event]) {
+        self.window.extend(events.iter().cloned());
+        if let Some(last) = events.last() {
+            self.reached = self.reached.max(last.kv.mod_revision);
+            self.next = self.next.max(last.kv.mod_revision.saturating_add(1));
+        }
+    }
+
+    fn trim(&mut self) {
+        if let Some(last) = self
+            .window
+            .drain(..self.window.len().saturating_sub(WINDOW))
+            .next_back()
+        {
+            self.from = last.kv.mod_revision.saturating_add(1);
+        }
+    }
+}
+
+impl Proxy {
+    /// Finds a feed for a watch that wants everything from `start` on, or makes one.
+    pub(super) fn join(&mut self, name: Name, subject: &Subject, start: i64) {
+        let id = self
+            .find_feed(subject, start, u64::MAX)
+            .unwrap_or_else(|| self.make_feed(subject, start));
+        self.feeds
+            .all
+            .entry(id)
+            .and_modify(|feed| _ = feed.watchers.insert(name));
+        if let Some(watcher) = self.watcher(name) {
+            (watcher.feed, watcher.next) = (id, start);
+        }
+        self.serve(name);
+    }
+
+    fn find_feed(&self, subject: &Subject, start: i64, older_than: u64) -> Option<u64> {
+        let serves = |id: &u64| {
+            self.feeds
+                .all
+                .get(id)
+                .is_some_and(|feed| feed.serves(start, self.header.revision))
+        };
+        self.feeds.of.get(subject)?.range(..older_than).copied().find(serves)
+    }
+
+    fn make_feed(&mut self, subject: &Subject, start: i64) -> u64 {
+        let id = self.number();
+        let feed = Feed {
+            subject: subject.clone(),
+            stream: self.open(&subject.token, Some(id)),
+            phase: Phase::Down,
+            watchers: BTreeSet::new(),
+            window: VecDeque::new(),
+            from: start,
+            next: start,
+            created: None,
+            reached: 0,
+            claim: None,
+            opened_at: start,
+            failures: 0,
+        };
+        self.feeds.all.insert(id, feed);
+        self.feeds.of.entry(subject.clone()).or_default().insert(id);
+        self.open_feed(id);
+        id
+    }
+
+    fn open_feed(&mut self, id: u64) {
+        let Some(feed) = self.feeds.all.get_mut(&id) else {
+            return;
+        };
+        (feed.phase, feed.claim, feed.opened_at) = (Phase::Opening, None, feed.next);
+        let request = WatchCreateRequest {
+            key: feed.subject.key.clone(),
+            range_end: feed.subject.range_end.clone(),
+            // One earlier when it goes on: 3.4 drops a deletion at the very revision up to which it forgets (etcd-io/etcd#18089).
+            start_revision: feed.next - i64::from(feed.created.is_some() && feed.next > 1),
+            prev_kv: true,
+            progress_notify: true,
+            ..WatchCreateRequest::default()
+        };
+        let stream = feed.stream;
+        self.send(stream, Ask::Watch(request));
+        self.wait(stream, self.config.timeout_ms);
+    }
+
+    pub(super) fn leave(&mut self, id: u64, name: Name) {
+        if self
+            .feeds
+            .all
+            .get_mut(&id)
+            .is_some_and(|feed| feed.watchers.remove(&name) && feed.watchers.is_empty())
+        {
+            self.remove_feed(id);
+        }
+    }
+
+    fn remove_feed(&mut self, id: u64) -> Option<Feed> {
+        let feed = self.feeds.all.remove(&id)?;
+        if self
+            .feeds
+            .of
+            .get_mut(&feed.subject)
+            .is_some_and(|ids| ids.remove(&id) && ids.is_empty())
+        {
+            self.feeds.of.remove(&feed.subject);
+        }
+        self.close(feed.stream);
+        Some(feed)
+    }
+
+    pub(super) fn fed(&mut self, id: u64, mut news: WatchResponse) {
+        if news.canceled {
+            return self.dissolve(id, Some(&news));
+        }
+        let Some(feed) = self.feeds.all.get_mut(&id) else {
+            return;
+        };
+        let (header, is_progress) = (news.header, !news.created && news.events.is_empty());
+        if news.created {
+            // It may only lag behind. If all do, history is another.
+            if feed.created.is_some_and(|first| first.cluster_id != header.cluster_id) || header.revision < feed.reached
+            {
+                return self.feed_lost(id);
+            }
+            if feed.from == 0 {
+                feed.from = header.revision.saturating_add(1);
+                feed.next = feed.from;
+            }
+            (feed.created, feed.reached) = (feed.created.or(Some(header)), header.revision);
+        } else if is_progress {
+            // Before 3.4.25 and 3.5.8 progress can overtake changes (etcd-io/etcd#15220). It counts once they have had time to come.
+            if let Some((revision, _)) = feed.claim.take_if(|(_, at)| self.now - *at >= self.config.timeout_ms) {
+                feed.next = feed.next.max(revision.saturating_add(1));
+            }
+            feed.claim.get_or_insert((header.revision, self.now));
+        }
+        news.events.retain(|event| event.kv.mod_revision >= feed.opened_at);
+        feed.take(&news.events);
+        (feed.phase, feed.failures) = (Phase::Live, 0);
+        let (stream, watchers) = (feed.stream, feed.watchers.clone());
+        self.wait(stream, self.config.timeout_ms);
+        self.note(header);
+        for name in watchers {
+            match is_progress {
+                true => self.tell_progress(name, &news),
+                false => self.serve(name),
+            }
+        }
+        self.feeds.all.entry(id).and_modify(Feed::trim);
+        // One that has caught up with another is not needed any more.
+        if self
+            .feeds
+            .all
+            .get(&id)
+            .is_some_and(|feed| self.find_feed(&feed.subject, feed.next, id).is_some())
+        {
+            self.dissolve(id, None);
+        }
+    }
+
+    /// Ends a feed. Its watches go on elsewhere, but for those that the member's `verdict` is about.
+    fn dissolve(&mut self, id: u64, verdict: Option<&WatchResponse>) {
+        let Some(feed) = self.remove_feed(id) else { return };
+        for &name in &feed.watchers {
+            let next = self.watcher(name).map_or(0, |watcher| watcher.next.max(feed.next));
+            match verdict {
+                Some(news) if news.compact_revision <= 0 || next <= news.compact_revision.max(feed.next) => {
+                    self.end_watch(name, news.clone());
+                }
+                _ => self.join(name, &feed.subject, next),
+            }
+        }
+    }
+
+    pub(super) fn probe(&mut self, id: u64) {
+        if let Some(feed) = self.feeds.all.get_mut(&id).filter(|feed| feed.phase == Phase::Live) {
+            feed.phase = Phase::Asked;
+            let stream = feed.stream;
+            self.send(stream, Ask::Progress);
+            self.wait(stream, self.config.timeout_ms);
+        }
+    }
+
+    pub(super) fn feed_is_quiet(&mut self, id: u64) {
+        match self.feeds.all.get(&id).map(|feed| feed.phase) {
+            Some(Phase::Down) => self.open_feed(id),
+            Some(Phase::Live) => self.probe(id),
+            _ => self.feed_lost(id),
+        }
+    }
+
+    /// Tries the next member. After two rounds the clients' streams are ended, as their own to a member would be.
+    pub(super) fn feed_lost(&mut self, id: u64) {
+        let Some(feed) = self.feeds.all.get_mut(&id) else {
+            return;
+        };
+        (feed.phase, feed.failures) = (Phase::Down, feed.failures + 1);
+        let (lost, failures, token) = (feed.stream, feed.failures, feed.subject.token.clone());
+        self.turn_from(lost);
+        if failures > self.config.members.saturating_mul(2) {
+            for (stream, _) in self.remove_feed(id).into_iter().flat_map(|feed| feed.watchers) {
+                self.lose_client(stream);
+            }
+            // What comes next may be of another history.
+            self.header = ResponseHeader::default();
+            return;
+        }
+        self.close(lost);
+        let stream = self.open(&token, Some(id));
+        self.wait(stream, AGAIN_MS * u64::from(failures));
+        self.feeds.all.entry(id).and_modify(|feed| feed.stream = stream);
+    }
+}

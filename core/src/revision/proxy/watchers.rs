@@ -1,0 +1,278 @@
+//! The watches of clients: each is a cursor into a feed, with its own number, filters and start.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use super::Proxy;
+use super::feeds::Subject;
+use crate::revision::{
+    Event, EventType, Reply, ResponseHeader, StreamId, WatchCreateRequest, WatchFilter, WatchResponse,
+};
+
+/// A client's stream, and the number of a watch on it.
+pub(super) type Name = (StreamId, i64);
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Client {
+    watchers: BTreeMap<i64, Watcher>,
+    next_id: i64,
+    /// Watches that wait for the one before them to be made: a client knows its watches by the order of their confirmations.
+    queue: alloc::collections::VecDeque<(Subject, WatchCreateRequest)>,
+    unconfirmed: Option<i64>,
+    asks_progress: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Watcher {
+    request: WatchCreateRequest,
+    pub(super) feed: u64,
+    /// The first revision that it was not told of; 0 for "now".
+    pub(super) next: i64,
+    /// How far its feed has said that it is, since the client asked.
+    progress: Option<i64>,
+}
+
+impl Watcher {
+    fn sees(&self, event: &Event) -> Option<Event> {
+        let filter = match event.kind {
+            EventType::Put => WatchFilter::NoPut,
+            EventType::Delete => WatchFilter::NoDelete,
+        };
+        let mut event = (!self.request.filters.contains(&filter)).then(|| event.clone())?;
+        event.prev_kv.take_if(|_| !self.request.prev_kv);
+        Some(event)
+    }
+}
+
+impl Proxy {
+    pub(super) fn watcher(&mut self, (stream, id): Name) -> Option<&mut Watcher> {
+        self.clients.get_mut(&stream)?.watchers.get_mut(&id)
+    }
+
+    pub(super) fn watch(&mut self, stream: StreamId, token: &str, request: WatchCreateRequest) {
+        let subject = Subject {
+            token: token.into(),
+            key: request.key.clone(),
+            range_end: request.range_end.clone(),
+        };
+        self.clients
+            .entry(stream)
+            .or_default()
+            .queue
+            .push_back((subject, request));
+        self.ready.push(stream);
+    }
+
+    /// Makes the watches whose turn it is.
+    pub(super) fn make_watches(&mut self) {
+        while let Some(stream) = self.ready.pop() {
+            let Some(client) = self
+                .clients
+                .get_mut(&stream)
+                .filter(|client| client.unconfirmed.is_none())
+            else {
+                continue;
+            };
+            let Some((subject, request)) = client.queue.pop_front() else {
+                continue;
+            };
+            let (mut id, start) = (request.watch_id, request.start_revision);
+            if id == 0 {
+                id = (client.next_id..)
+                    .find(|id| !client.watchers.contains_key(id))
+                    .unwrap_or(0);
+                client.next_id = id + 1;
+            } else if client.watchers.contains_key(&id) {
+                let cancel_reason = "mvcc: duplicate watch ID provided on the WatchStream".into();
+                self.refuse(
+                    stream,
+                    WatchResponse {
+                        cancel_reason,
+                        ..self.news(-1)
+                    },
+                );
+                continue;
+            }
+            client.unconfirmed = Some(id);
+            client.watchers.insert(
+                id,
+                Watcher {
+                    request,
+                    feed: 0,
+                    next: start,
+                    progress: None,
+                },
+            );
+            self.join((stream, id), &subject, start);
+        }
+    }
+
+    fn news(&self, watch_id: i64) -> WatchResponse {
+        WatchResponse {
+            header: self.header,
+            watch_id,
+            ..WatchResponse::default()
+        }
+    }
+
+    fn refuse(&mut self, stream: StreamId, news: WatchResponse) {
+        self.tell(
+            stream,
+            Reply::News(WatchResponse {
+                watch_id: -1,
+                created: true,
+                canceled: true,
+                ..news
+            }),
+        );
+        self.ready.push(stream);
+    }
+
+    /// Tells a watch what its feed has for it.
+    pub(super) fn serve(&mut self, (stream, id): Name) {
+        let Some(client) = self.clients.get_mut(&stream) else {
+            return;
+        };
+        let Some(watcher) = client.watchers.get_mut(&id) else {
+            return;
+        };
+        let Some(feed) = self.feeds.all.get(&watcher.feed).filter(|feed| feed.created.is_some()) else {
+            return;
+        };
+        if watcher.next == 0 {
+            watcher.next = self.header.revision.saturating_add(1);
+        }
+        let new = feed.window.range(
+            feed.window
+                .partition_point(|event| event.kv.mod_revision < watcher.next)..,
+        );
+        let events: Vec<Event> = new.clone().filter_map(|event| watcher.sees(event)).collect();
+        if let Some(last) = new.last() {
+            watcher.next = last.kv.mod_revision.saturating_add(1);
+        }
+        let header = ResponseHeader {
+            revision: watcher.next.saturating_sub(1),
+            ..self.header
+        };
+        if client.unconfirmed.take_if(|unconfirmed| *unconfirmed == id).is_some() {
+            self.tell(
+                stream,
+                Reply::News(WatchResponse {
+                    created: true,
+                    ..self.news(id)
+                }),
+            );
+            self.ready.push(stream);
+        }
+        if !events.is_empty() {
+            self.tell(
+                stream,
+                Reply::News(WatchResponse {
+                    header,
+                    events,
+                    ..self.news(id)
+                }),
+            );
+        }
+    }
+
+    pub(super) fn request_progress(&mut self, stream: StreamId) {
+        let Some(client) = self.clients.get_mut(&stream) else {
+            return;
+        };
+        client.asks_progress = true;
+        let waiting = client.watchers.values().filter(|watcher| watcher.progress.is_none());
+        for feed in waiting.map(|watcher| watcher.feed).collect::<Vec<_>>() {
+            self.probe(feed);
+        }
+    }
+
+    /// A member has said how far a watch's feed is. A stream is as far as the last of its watches.
+    pub(super) fn tell_progress(&mut self, (stream, id): Name, news: &WatchResponse) {
+        let Some(client) = self.clients.get_mut(&stream) else {
+            return;
+        };
+        let revision = news.header.revision;
+        let Some(watcher) = client
+            .watchers
+            .get_mut(&id)
+            .filter(|watcher| watcher.next.saturating_sub(1) <= revision)
+        else {
+            return;
+        };
+        watcher.progress = client.asks_progress.then_some(revision);
+        let is_notified = news.watch_id != -1 && watcher.request.progress_notify;
+        let least = client
+            .watchers
+            .values()
+            .rev()
+            .try_fold(revision, |least, watcher| Some(least.min(watcher.progress?)));
+        if let Some(revision) = least {
+            client.asks_progress = false;
+            client.watchers.values_mut().for_each(|watcher| watcher.progress = None);
+            let header = ResponseHeader {
+                revision,
+                ..news.header
+            };
+            self.tell(
+                stream,
+                Reply::News(WatchResponse {
+                    header,
+                    ..self.news(-1)
+                }),
+            );
+        } else if is_notified {
+            self.tell(
+                stream,
+                Reply::News(WatchResponse {
+                    watch_id: id,
+                    ..news.clone()
+                }),
+            );
+        }
+    }
+
+    pub(super) fn cancel(&mut self, stream: StreamId, id: i64) {
+        self.end_watch((stream, id), self.news(id));
+    }
+
+    pub(super) fn end_watch(&mut self, (stream, id): Name, news: WatchResponse) {
+        let Some(client) = self.clients.get_mut(&stream) else {
+            return;
+        };
+        let Some(watcher) = client.watchers.remove(&id) else {
+            return;
+        };
+        match client.unconfirmed.take_if(|unconfirmed| *unconfirmed == id) {
+            Some(_) => self.refuse(stream, news),
+            None => self.tell(
+                stream,
+                Reply::News(WatchResponse {
+                    watch_id: id,
+                    created: false,
+                    canceled: true,
+                    ..news
+                }),
+            ),
+        }
+        self.leave(watcher.feed, (stream, id));
+    }
+
+    pub(super) fn forget_client(&mut self, stream: StreamId) {
+        for (id, watcher) in self
+            .clients
+            .remove(&stream)
+            .into_iter()
+            .flat_map(|client| client.watchers)
+        {
+            self.leave(watcher.feed, (stream, id));
+        }
+    }
+
+    pub(super) fn lose_client(&mut self, stream: StreamId) {
+        if self.clients.contains_key(&stream) {
+            self.forget_client(stream);
+            self.tell(stream, Reply::Lost);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! How many keys of a set there were at each revision that is not forgotten.
+
+use alloc::collections::VecDeque;
+
+use super::slab::Slot;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Tally {
+    /// How many there are now.
+    pub(super) now: u32,
+    /// In the order of their revisions.
+    steps: VecDeque<Step>,
+}
+
+/// A key was created or deleted.
+#[derive(Clone, Copy, Debug)]
+struct Step {
+    revision: i64,
+    key: Slot,
+    /// How many there were before.
+    before: u32,
+}
+
+impl Tally {
+    pub(super) fn at(&self, revision: i64) -> u32 {
+        self.steps
+            .get(self.up_to(revision))
+            .map_or(self.now, |step| step.before)
+    }
+
+    /// How many steps are not later than a revision.
+    fn up_to(&self, revision: i64) -> usize {
+        match self.steps.back() {
+            Some(last) if last.revision > revision => self.steps.partition_point(|step| step.revision <= revision),
+            _ => self.steps.len(),
+        }
+    }
+
+    pub(super) fn note(&mut self, revision: i64, key: Slot, change: i32) {
+        let before = self.now;
+        self.steps.push_back(Step { revision, key, before });
+        self.now = before.wrapping_add_signed(change);
+    }
+
+    /// Nobody will ask for what was before that revision.
+    pub(super) fn forget(&mut self, revision: i64) {
+        if self.steps.front().is_some_and(|first| first.revision <= revision) {
+            self.steps.drain(..self.up_to(revision));
+            if self.steps.capacity() > 4 * self.steps.len() {
+                self.steps.shrink_to(2 * self.steps.len());
+            }
+        }
+    }
+
+    /// The tallies of the keys that stay and of those that `leave`, of which there are `leaving` now.
+    pub(super) fn split(&self, leaving: u32, leaves: impl Fn(Slot) -> bool) -> [Self; 2] {
+        let mut parts = [self.now - leaving, leaving].map(|now| Self { now, ..Self::default() });
+        let mut after = self.now;
+        for step in self.steps.iter().rev() {
+            let part = &mut parts[usize::from(leaves(step.key))];
+            let own_after = part.steps.front().map_or(part.now, |next| next.before);
+            let before = own_after.wrapping_add(step.before).wrapping_sub(after);
+            part.steps.push_front(Step { before, ..*step });
+            after = step.before;
+        }
+        parts
+    }
+}

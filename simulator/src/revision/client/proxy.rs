@@ -1,0 +1,112 @@
+//! [`Proxy`] as a program of the world.
+
+use alloc::collections::BTreeSet;
+
+use quorate::revision::proxy::{Config, Output, Proxy};
+use quorate::revision::{Ask, Reply};
+
+use crate::network::{Address, Numbers};
+use crate::payload::Effects;
+use crate::revision::keys::send;
+use crate::revision::payload::{Body, Payload};
+use crate::scene::Here;
+use crate::time::MILLISECOND;
+
+/// How many numbers of streams each of its lives has.
+const STREAMS: u64 = 1 << 22;
+
+#[derive(Clone, Debug)]
+pub(super) struct Relay {
+    pub(super) proxy: Proxy,
+    /// What the world's numbers of its streams are greater by.
+    first: u64,
+    /// The streams on which clients watch.
+    pub(super) watches: BTreeSet<u64>,
+}
+
+impl Relay {
+    pub(super) fn new(members: u64, numbers: &mut Numbers, here: Here<'_>) -> Self {
+        let mut config = Config::new(members as u32);
+        config.timeout_ms = here.config.timeout / MILLISECOND;
+        let first = numbers.last;
+        numbers.last += STREAMS;
+        Self {
+            proxy: Proxy::new(config),
+            first,
+            watches: BTreeSet::new(),
+        }
+    }
+
+    pub(super) fn take(&mut self, Payload { stream, body }: Payload, now: u64, effects: &mut Effects) {
+        if Numbers::owner(stream) == Numbers::owner(self.first) {
+            return self
+                .proxy
+                .reply(stream.wrapping_sub(self.first), body.into_reply(), now);
+        }
+        let ask = match body {
+            Body::Call(request) => Ask::Call(request),
+            Body::Watch { request, .. } => {
+                self.watches.insert(stream);
+                Ask::Watch(request)
+            }
+            Body::Progress if self.watches.contains(&stream) => Ask::Progress,
+            Body::Progress => return send(Numbers::owner(stream), stream, Body::End, effects),
+            _ => {
+                self.watches.remove(&stream);
+                Ask::Close
+            }
+        };
+        self.proxy.ask(stream, "", ask, now);
+    }
+
+    pub(super) fn go_on(&mut self, effects: &mut Effects) {
+        while let Some(output) = self.proxy.poll() {
+            match output {
+                Output::Ask {
+                    member, stream, ask, ..
+                } => {
+                    send(
+                        Address::Node(u64::from(member) + 1),
+                        self.first + stream,
+                        Body::of(ask),
+                        effects,
+                    );
+                }
+                Output::Reply { stream, reply } => {
+                    let body = match reply {
+                        Reply::Answer(answer) => Body::Answer(answer),
+                        Reply::News(news) => Body::News(news),
+                        _ => {
+                            self.watches.remove(&stream);
+                            Body::End
+                        }
+                    };
+                    send(Numbers::owner(stream), stream, body, effects);
+                }
+            }
+        }
+    }
+}
+
+impl Body {
+    fn of(ask: Ask) -> Self {
+        match ask {
+            Ask::Call(request) => Self::Call(request),
+            Ask::Watch(request) => Self::Watch {
+                request,
+                hasleader: true,
+            },
+            Ask::Progress => Self::Progress,
+            _ => Self::End,
+        }
+    }
+
+    fn into_reply(self) -> Reply {
+        match self {
+            Self::Answer(answer) => Reply::Answer(answer),
+            Self::News(news) => Reply::News(news),
+            Self::Refusal { .. } => Reply::Unreachable,
+            _ => Reply::Lost,
+        }
+    }
+}
