@@ -1,6 +1,6 @@
 """Measures the Python package beside hiredis and redis-py.
 
-    python bench.py client|cluster|drop-ins|resp|slots [--data DIR]
+    python bench.py client|cluster|drop-ins|resp|slots|testing [--data DIR]
 
 It needs `quorate`, `hiredis` and `redis` installed. The workloads are those of `quorate-benches gen`, which is run here unless
 --data names a directory that has them. Results are lines of JSON, as those of the Rust program beside this one.
@@ -26,6 +26,7 @@ from quorate.cluster import key_slot, key_slots
 from quorate.compat import hiredis as compat
 from quorate.resp import Decoder, encode_command, encode_pipeline
 from redis.crc import key_slot as redis_key_slot
+from testing import testing
 
 WINDOW_NS = 8_000_000
 PAIRS = 21
@@ -227,12 +228,13 @@ def workloads_of_keys(data: Path) -> Iterator[tuple[str, list[bytes]]]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description="Measures the Python package beside its peers.")
-    parser.add_argument("suite", choices=["client", "cluster", "drop-ins", "resp", "slots"])
+    parser.add_argument("suite", choices=["client", "cluster", "drop-ins", "resp", "slots", "testing"])
     parser.add_argument("--data", type=Path, help="a directory that `quorate-benches gen` has filled")
     parser.add_argument("--json", action="store_true", help="as always")
     args = parser.parse_args()
     suites = {
         "client": lambda _: client(line),
+        "testing": lambda _: testing(line),
         "cluster": partial(cluster, line=line),
         "drop-ins": drop_ins,
         "resp": resp,

@@ -3,7 +3,7 @@
 use core::ffi::c_char;
 use std::ffi::CString;
 
-use quorate_simulator::{Error, Moment, Report, World};
+use quorate_simulator::{Error, GuestOutput, Moment, Report, World};
 
 use crate::boundary;
 use crate::bytes::{slice, text};
@@ -46,6 +46,8 @@ pub struct quorate_sim_world {
     failures: CString,
     hashes: Vec<quorate_sim_hash>,
     latest: Option<Error>,
+    findings: CString,
+    to_guest: Vec<u8>,
 }
 handle!(quorate_sim_world, b"Qworld\x00\x01");
 
@@ -109,6 +111,8 @@ impl quorate_sim_world {
             failures: CString::default(),
             hashes: Vec::new(),
             latest: None,
+            findings: CString::default(),
+            to_guest: Vec::new(),
         }
     }
 
@@ -337,6 +341,142 @@ pub unsafe extern "C" fn quorate_sim_world_act(world: *mut quorate_sim_world, ac
             Ok(()) => Ok(QUORATE_OK),
             Err(error) => Err(world.refused(error)),
         }
+    })
+}
+
+// ---- guests
+
+/// The connection stands.
+pub const QUORATE_SIM_CONNECTED: u32 = 1;
+/// Bytes came over it.
+pub const QUORATE_SIM_DATA: u32 = 2;
+/// The machine has closed or refused it.
+pub const QUORATE_SIM_CLOSED: u32 = 3;
+
+/// What comes to a guest.
+#[derive(Clone, Copy)]
+#[repr(C)]
+pub struct quorate_sim_guest_output {
+    /// The connection.
+    pub link: u64,
+    /// The bytes, valid until the next quorate_sim_world_poll_guests.
+    pub data: *const u8,
+    /// How many.
+    pub len: usize,
+    /// QUORATE_SIM_CONNECTED, QUORATE_SIM_DATA or QUORATE_SIM_CLOSED.
+    pub kind: u32,
+}
+
+/// Connects a program of yours to a machine, "1" or "10.0.0.1:6379", and says what the connection is called.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sim_world_connect(
+    world: *mut quorate_sim_world,
+    address: *const c_char,
+    link: *mut u64,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let world = quorate_sim_world::get_mut(world)?;
+        put(link, 0)?;
+        put(
+            link,
+            world
+                .inner
+                .connect(read(address)?)
+                .map_err(|error| world.refused(error))?,
+        )?;
+        Ok(QUORATE_OK)
+    })
+}
+
+/// Writes to a connection: RESP, or HTTP to etcd.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sim_world_write(
+    world: *mut quorate_sim_world,
+    link: u64,
+    data: *const u8,
+    data_len: usize,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let world = quorate_sim_world::get_mut(world)?;
+        world
+            .inner
+            .write(link, slice(data, data_len)?)
+            .map_err(|error| world.refused(error))?;
+        Ok(QUORATE_OK)
+    })
+}
+
+/// Closes a connection.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sim_world_disconnect(world: *mut quorate_sim_world, link: u64) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let world = quorate_sim_world::get_mut(world)?;
+        world.inner.disconnect(link).map_err(|error| world.refused(error))?;
+        Ok(QUORATE_OK)
+    })
+}
+
+/// Lets `least` microseconds pass, and up to `most` more while guests wait for the world. QUORATE_NEED_MORE if they still wait.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sim_world_serve_guests(
+    world: *mut quorate_sim_world,
+    least: u64,
+    most: u64,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let waits = quorate_sim_world::get_mut(world)?.inner.serve_guests(least, most);
+        Ok(if waits { QUORATE_NEED_MORE } else { QUORATE_OK })
+    })
+}
+
+/// The next thing that has come to a guest, or QUORATE_NEED_MORE.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sim_world_poll_guests(
+    world: *mut quorate_sim_world,
+    output: *mut quorate_sim_guest_output,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let world = quorate_sim_world::get_mut(world)?;
+        if output.is_null() {
+            return Err(QUORATE_ERR_NULL);
+        }
+        let (kind, link);
+        (kind, link, world.to_guest) = match world.inner.poll_guests() {
+            None => return Ok(QUORATE_NEED_MORE),
+            Some(GuestOutput::Connected(link)) => (QUORATE_SIM_CONNECTED, link, Vec::new()),
+            Some(GuestOutput::Data(link, bytes)) => (QUORATE_SIM_DATA, link, bytes),
+            Some(GuestOutput::Closed(link)) => (QUORATE_SIM_CLOSED, link, Vec::new()),
+        };
+        put(
+            output,
+            quorate_sim_guest_output {
+                link,
+                data: world.to_guest.as_ptr(),
+                len: world.to_guest.len(),
+                kind,
+            },
+        )?;
+        Ok(QUORATE_OK)
+    })
+}
+
+/// The commands of guests that went wrong, as JSON: arrays of sentences named "lost", "repeated" and "redirected".
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sim_world_findings(
+    world: *mut quorate_sim_world,
+    findings: *mut *const c_char,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        show(world, findings, |world| {
+            world.findings = json(&world.inner.findings());
+            &world.findings
+        })
     })
 }
 

@@ -9,7 +9,7 @@ import { build, transformSync } from "esbuild";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const [ts, pkg, dist] = ["ts", "pkg", "dist"].map((folder) => join(root, folder));
-const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etcd", "gateway", "compat/redis-parser", "compat/ioredis", "compat/node-redis", "compat/redis", "compat/cluster-key-slot", "cluster", "cluster-slim", "cluster-node", "cluster-node-slim", "slim", "raft", "raft-slim", "revision", "revision-slim", "sentinel", "sentinel-slim", "replication", "replication-slim", "sim", "sim-slim"];
+const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etcd", "testing", "gateway", "compat/redis-parser", "compat/ioredis", "compat/node-redis", "compat/redis", "compat/cluster-key-slot", "cluster", "cluster-slim", "cluster-node", "cluster-node-slim", "slim", "raft", "raft-slim", "revision", "revision-slim", "sentinel", "sentinel-slim", "replication", "replication-slim", "sim", "sim-slim"];
 /**
  * The modules: each is the WebAssembly of some entries, so that nobody loads what they do not import. Here with an entry, and what
  * an application pays for importing that, bundled, minified and compressed.
@@ -23,7 +23,7 @@ const modules = {
   raft: { entry: "raft", budget: 120 * 1024 },
   revision: { entry: "revision", budget: 320 * 1024 },
   sentinel: { entry: "sentinel", budget: 360 * 1024 },
-  sim: { entry: "sim", budget: 900 * 1024 },
+  sim: { entry: "sim", budget: 1300 * 1024 },
 };
 
 /** What the glue lacks: another module in place of its own. */

@@ -174,6 +174,60 @@ impl RawWorld {
     }
 }
 
+#[cfg(feature = "sim")]
+#[wasm_bindgen]
+#[allow(missing_docs, reason = "each does what the simulator's method of its name does")]
+impl RawWorld {
+    /// 0 for an error.
+    pub fn connect(&mut self, len: usize) -> f64 {
+        status(text(len, |address| self.world.connect(address))).unwrap_or(0) as f64
+    }
+
+    pub fn write(&mut self, link: f64, len: usize) -> bool {
+        status(exchange::read(len, |bytes| self.world.write(link as u64, bytes))).is_some()
+    }
+
+    pub fn disconnect(&mut self, link: f64) -> bool {
+        status(self.world.disconnect(link as u64)).is_some()
+    }
+
+    /// The connection, negative if it is closed, or 0. Leaves the bytes, of which a new connection has none.
+    pub fn poll_guests(&mut self) -> f64 {
+        use quorate_simulator::GuestOutput::{Closed, Connected, Data};
+        let (link, bytes) = match self.world.poll_guests() {
+            None => return 0.0,
+            Some(Closed(link)) => return -(link as f64),
+            Some(Connected(link)) => (link, Vec::new()),
+            Some(Data(link, bytes)) => (link, bytes),
+        };
+        exchange::leave(bytes);
+        link as f64
+    }
+
+    pub fn serve_guests(&mut self, least: f64, most: f64) -> bool {
+        self.world.serve_guests(least as u64, most as u64)
+    }
+
+    /// The ports are in the inbox, with commas between them.
+    pub fn announce(&mut self, len: usize) {
+        self.world.announce(&text(len, |ports| {
+            Vec::from_iter(ports.split(',').flat_map(str::parse))
+        }));
+    }
+
+    pub fn plan(&mut self, after: f64, len: usize) -> bool {
+        status(text(len, |action| self.world.plan(after as u64, action))).is_some()
+    }
+
+    pub fn faults(&self, seed: f64) {
+        leave(&self.world.faults(seed as u64));
+    }
+
+    pub fn findings(&self) {
+        leave(&self.world.findings());
+    }
+}
+
 /// Reads text from the inbox. The facade writes UTF-8; anything else would be no text.
 fn text<T>(len: usize, read: impl FnOnce(&str) -> T) -> T {
     exchange::read(len, |bytes| read(std::str::from_utf8(bytes).unwrap_or_default()))

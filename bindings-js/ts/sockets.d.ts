@@ -3,6 +3,8 @@ declare module "node:net" {
   export interface Socket {
     on(event: "connect" | "secureConnect" | "close" | "drain", listener: () => void): this;
     on(event: "error", listener: (error: Error) => void): this;
+    on(event: "data", listener: (data: Uint8Array) => void): this;
+    end(): this;
     write(data: Uint8Array): boolean;
     setNoDelay(is: boolean): this;
     destroy(): this;
@@ -13,13 +15,32 @@ declare module "node:net" {
     callback(length: number, buffer: Uint8Array): boolean;
   }
   export function connect(options: { host: string; port: number; onread: OnRead }): Socket;
+  export interface Server {
+    on(event: "error", listener: (error: Error) => void): this;
+    listen(port: number, host: string, listens: () => void): this;
+    address(): { port: number };
+    close(): this;
+  }
+  export function createServer(accept: (socket: Socket) => void): Server;
   export function isIP(text: string): number;
 }
 declare module "node:tls" {
   import type { Socket } from "node:net";
   export function connect(options: object): Socket;
 }
+declare module "node:zlib" {
+  export function deflateRawSync(text: string): { toString(encoding: "base64url"): string };
+}
+declare module "node:fs" {
+  export function mkdtempSync(prefix: string): string;
+  export function writeFileSync(path: string, text: string): void;
+}
+declare module "node:os" {
+  export function tmpdir(): string;
+}
 declare module "node:process" {
+  export const env: { [name: string]: string | undefined };
+  export const stderr: { isTTY?: boolean; write(text: string): void };
   export function nextTick(run: () => void): void;
   export function cwd(): string;
   export function emitWarning(warning: string): void;

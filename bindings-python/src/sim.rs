@@ -5,10 +5,11 @@ use std::ops::DerefMut;
 use pyo3::exceptions::PyTypeError;
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
-use pyo3::types::{PyBool, PyDict, PyFloat, PyInt};
+use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyInt};
 use pyo3::{type_hint_identifier, type_hint_subscript};
-use quorate_simulator::{Config, Error, Kind, MILLISECOND, SECOND, Time, print_time};
+use quorate_simulator::{Config, Error, GuestOutput, Kind, MILLISECOND, SECOND, Time, print_time};
 
+use crate::data::Data;
 use crate::error;
 use crate::lock::Lock;
 use crate::object::{Style, object};
@@ -248,6 +249,84 @@ impl World {
     /// A hash of all that can be seen of the world, as 16 hexadecimal digits, the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<String> {
         Ok(digits(self.0.lock(py)?.state_hash()))
+    }
+
+    /// Connects a program of yours to a machine, ``"1"`` or ``"10.0.0.1:6379"``, and returns the number of the connection.
+    /// `quorate.testing` does this for sockets. Raises `SimError`.
+    fn connect(&self, py: Python<'_>, address: &str) -> PyResult<u64> {
+        self.0.lock(py)?.connect(address).map_err(|failed| error::sim(&failed))
+    }
+
+    /// Writes to a connection: RESP, or HTTP to etcd.
+    fn write(&self, py: Python<'_>, link: u64, data: Data<'_>) -> PyResult<()> {
+        self.0
+            .lock(py)?
+            .write(link, data.as_slice())
+            .map_err(|failed| error::sim(&failed))
+    }
+
+    /// Closes a connection.
+    fn disconnect(&self, py: Python<'_>, link: u64) -> PyResult<()> {
+        self.0.lock(py)?.disconnect(link).map_err(|failed| error::sim(&failed))
+    }
+
+    /// The next thing for a guest: ``"connected"``, ``"data"`` or ``"closed"``, the connection, and the bytes.
+    fn poll_guests<'py>(&self, py: Python<'py>) -> PyResult<Option<(&'static str, u64, Bound<'py, PyBytes>)>> {
+        let output = self.0.lock(py)?.poll_guests().map(|output| match output {
+            GuestOutput::Connected(link) => ("connected", link, Vec::new()),
+            GuestOutput::Data(link, bytes) => ("data", link, bytes),
+            GuestOutput::Closed(link) => ("closed", link, Vec::new()),
+        });
+        Ok(output.map(|(kind, link, bytes)| (kind, link, PyBytes::new(py, &bytes))))
+    }
+
+    /// Lets `least` microseconds pass, and up to `most` more while guests wait for the world. Says whether they still wait.
+    #[pyo3(signature = (least=0, most=SECOND))]
+    fn serve_guests(&self, py: Python<'_>, least: Time, most: Time) -> PyResult<bool> {
+        let mut world = self.0.lock(py)?;
+        let end = world.now().saturating_add(least);
+        if least > 0 {
+            sliced(py, &mut world, end, |world, until| {
+                world.serve_guests(until - world.now(), 0);
+                Ok(false)
+            })?;
+        }
+        let served = sliced(py, &mut world, end.saturating_add(most), |world, until| {
+            Ok(!world.serve_guests(0, until - world.now()))
+        })?;
+        Ok(!served)
+    }
+
+    /// From now on guests are told that the machines are at these ports of 127.0.0.1.
+    fn announce(&self, py: Python<'_>, ports: Vec<u16>) -> PyResult<()> {
+        self.0.lock(py)?.announce(&ports);
+        Ok(())
+    }
+
+    /// Has `serve_guests` do an action after so many microseconds. Raises `SimError`.
+    fn plan(&self, py: Python<'_>, after: Time, action: &str) -> PyResult<()> {
+        self.0
+            .lock(py)?
+            .plan(after, action)
+            .map_err(|failed| error::sim(&failed))
+    }
+
+    /// The faults of a storm, each as arguments for `plan`.
+    fn faults(&self, py: Python<'_>, seed: u64) -> PyResult<Vec<Vec<(Time, String)>>> {
+        Ok(self.0.lock(py)?.faults(seed))
+    }
+
+    /// The commands of guests that were ``"lost"``, ``"repeated"`` and ``"redirected"``, as sentences.
+    fn findings(&self, py: Python<'_>) -> PyResult<std::collections::BTreeMap<&'static str, Vec<String>>> {
+        let mut world = self.0.lock(py)?;
+        let world = world.deref_mut();
+        let found = py.detach(move || world.findings());
+        Ok([
+            ("lost", found.lost),
+            ("repeated", found.repeated),
+            ("redirected", found.redirected),
+        ]
+        .into())
     }
 
     fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {

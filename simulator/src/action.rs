@@ -32,6 +32,7 @@ use crate::time::{Time, parse_time, print_time};
 /// | `drop #17`, `hold`, `deliver`, `duplicate`, `delay #17 50ms` | what becomes of messages in flight: of one, or of all of a kind on some links, as in `drop App 1 3,4` or, of the one sent first, `drop first App 1 3`; `*` is any |
 /// | `rule hold App 1 3`, `rule drop`, `rule delay 50ms App 1 3` | from here on, it is done to all of a kind on a link |
 /// | `release App 1 3` | the rule ends, and what was held arrives |
+/// | `guest 1 write PING%0d%0a` | a program from outside does something with its connection: [`GuestAction`](crate::GuestAction) |
 /// | `stop-clients` | no client asks anything new of itself |
 /// | `set loss 5%` | a setting of the network or of clients changes |
 ///
@@ -97,6 +98,7 @@ pub enum Action {
         value: String,
     },
     Deed(Deed),
+    Guest(u64, crate::GuestAction),
 }
 
 /// What can be done to machines of one kind.
@@ -157,6 +159,9 @@ impl Action {
         let (name, rest) = words.split_first().ok_or("expected an action, found nothing")?;
         let wrong = || format!("cannot read the action {text:?}");
         Ok(match (*name, rest) {
+            ("guest", [link, words @ ..]) => {
+                Self::Guest(link.parse().map_err(|_| wrong())?, crate::GuestAction::parse(words)?)
+            }
             ("crash", [n]) => Self::Crash(node(n)?),
             ("restart", [n]) => Self::Restart(node(n)?),
             ("wipe", [n]) => Self::Wipe(node(n)?),
@@ -291,6 +296,7 @@ fn rule(rule: Rule, words: &[&str]) -> Result<Action, String> {
 impl fmt::Display for Action {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Guest(link, action) => write!(f, "guest {link} {action}"),
             Self::Crash(node) => write!(f, "crash {node}"),
             Self::Restart(node) => write!(f, "restart {node}"),
             Self::Wipe(node) => write!(f, "wipe {node}"),

@@ -14,7 +14,7 @@ use crate::event::What;
 use crate::hash::Hasher;
 use crate::invariant::Violation;
 use crate::kind;
-use crate::network::{Address, Flight, Loss, Network, Rule, Selector};
+use crate::network::{Address, Flight, GUESTS, Loss, Network, Rule, Selector};
 use crate::payload::{MessageKind, Payload};
 use crate::queue::{Due, Queue};
 use crate::random::Random;
@@ -50,6 +50,8 @@ pub(crate) struct Engine {
     hosts: Vec<Host>,
     /// The machines and clients.
     pub(crate) scene: Box<dyn Scene>,
+    #[cfg(feature = "all-kinds")]
+    pub(crate) guests: crate::guest::lobby::Lobby,
     /// How many violations were shown to those who watch.
     shown: usize,
 }
@@ -86,6 +88,8 @@ impl Engine {
             hosts: (1..=machines).map(host).collect(),
             scene: kind::scene(&config),
             shown: 0,
+            #[cfg(feature = "all-kinds")]
+            guests: Default::default(),
             config,
         };
         for id in 1..=machines {
@@ -133,6 +137,8 @@ impl Engine {
                 self.scene.tick(node, here!(self), &mut watch.effects);
                 self.schedule_tick(node);
                 self.settle(Address::Node(node), watch);
+                #[cfg(feature = "all-kinds")]
+                self.follow(node, watch);
             }
             Due::Durable { node, life } => {
                 if !self.lives(node, life) {
@@ -168,6 +174,15 @@ impl Engine {
             Due::Wake { .. } => return None,
         };
         self.hosts.get((node as usize).checked_sub(1)?)?.paused.then_some(node)
+    }
+
+    /// Lets the guests of a machine see what became of it.
+    #[cfg(feature = "all-kinds")]
+    fn follow(&mut self, node: u64, watch: &mut Watch) {
+        self.guests.follow(node, &*self.scene, here!(self), &mut watch.effects);
+        if !watch.effects.sends.is_empty() {
+            self.settle(GUESTS, watch);
+        }
     }
 
     fn host(&self, node: u64) -> Option<&Host> {
@@ -220,6 +235,8 @@ impl Engine {
         // Messages that had come and were not taken in are lost with it.
         let backlog = core::mem::take(&mut host.backlog);
         self.settle(Address::Node(node), watch);
+        #[cfg(feature = "all-kinds")]
+        self.follow(node, watch);
         for due in backlog {
             if let Due::Deliver { flight } = due {
                 self.lose(flight, Loss::Down, watch);
@@ -240,6 +257,8 @@ impl Engine {
         if let (Address::Client(client), Some((token, wait))) = (who, effects.wake) {
             self.queue.push(self.now + wait, Due::Wake { client, token });
         }
+        #[cfg(feature = "all-kinds")]
+        self.guests.look(who, &effects);
         self.scene.look(who, &mut effects);
         watch.take(&mut effects, self.events, self.now);
         self.see_violations(watch);
@@ -361,6 +380,8 @@ impl Engine {
         let effects = &mut watch.effects;
         match to {
             Address::Node(node) => self.scene.deliver(node, from, payload, here!(self), effects),
+            #[cfg(feature = "all-kinds")]
+            GUESTS => self.guests.answer(payload, &*self.scene, here!(self), effects),
             Address::Client(client) => self.scene.answer(client, payload, here!(self), effects),
         }
         self.settle(to, watch);
@@ -421,6 +442,13 @@ impl Engine {
     /// Does something to the world. Nothing happened if it is refused, but for [`Error::Refused`], which a machine says.
     pub(crate) fn act(&mut self, action: &Action, watch: &mut Watch) -> Result<(), Error> {
         self.check_action(action)?;
+        #[cfg(feature = "all-kinds")]
+        if let Action::Guest(link, action) = action {
+            self.guests
+                .act(*link, action, &*self.scene, here!(self), &mut watch.effects);
+            self.settle(GUESTS, watch);
+            return Ok(());
+        }
         self.see(
             || What::Acted {
                 text: action.to_string(),
@@ -531,6 +559,8 @@ impl Engine {
                     }
                 }
             }
+            // Its messages tell of it.
+            Action::Guest(..) => {}
             Action::StopClients => self.scene.stop_clients(),
             Action::Deed(deed) => {
                 let result = self.scene.act(deed, here!(self), &mut watch.effects);
@@ -549,7 +579,7 @@ impl Engine {
     }
 
     /// Whether everybody that is named is there, and in the state that the action needs.
-    fn check_action(&self, action: &Action) -> Result<(), Error> {
+    pub(crate) fn check_action(&self, action: &Action) -> Result<(), Error> {
         let host = |node: u64| self.host(node).ok_or(Error::UnknownNode(node));
         let up = |node: u64| match host(node).map(|_| self.scene.is_up(node))? {
             true => Ok(()),
@@ -559,6 +589,7 @@ impl Engine {
         let address = |address: &Address| match *address {
             Address::Node(node) => host(node).map(drop),
             Address::Client(client) if (1..=clients).contains(&client) => Ok(()),
+            GUESTS if !matches!(action, Action::Ask { .. } | Action::Deed(_)) => Ok(()),
             Address::Client(client) => Err(Error::UnknownClient(client)),
         };
         match action {
@@ -602,6 +633,10 @@ impl Engine {
                 false => Err(Error::UnknownSetting(name.clone())),
             },
             Action::Heal | Action::StopClients => Ok(()),
+            #[cfg(feature = "all-kinds")]
+            Action::Guest(link, action) => self.guests.check(*link, action, &self.config),
+            #[cfg(not(feature = "all-kinds"))]
+            Action::Guest(..) => Err(Error::InvalidAction("a world of Raft has no guests".into())),
         }
     }
 

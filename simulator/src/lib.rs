@@ -87,6 +87,7 @@ mod diagram;
 mod engine;
 mod error;
 mod event;
+mod guest;
 mod hash;
 mod invariant;
 mod kind;
@@ -120,6 +121,9 @@ pub use cluster::view::{MemberView, PeerView};
 pub use config::Config;
 pub use error::Error;
 pub use event::{Event, What};
+pub use guest::action::GuestAction;
+#[cfg(feature = "all-kinds")]
+pub use guest::{faults::Fault, journal::Findings, lobby::GuestOutput};
 pub use invariant::{Invariant, Violation};
 pub use kind::{Kind, Setup};
 pub use network::{Address, Loss, Rule, Selector};

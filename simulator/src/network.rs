@@ -26,6 +26,9 @@ pub enum Address {
     Client(u64),
 }
 
+/// Where all programs from outside stand: behind the world's own clients, however many those are.
+pub(crate) const GUESTS: Address = Address::Client(200);
+
 impl Address {
     /// Reads `3`, a machine, or `c3`, a client.
     pub(crate) fn parse(text: &str) -> Option<Self> {

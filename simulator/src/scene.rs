@@ -38,6 +38,16 @@ pub(crate) trait Scene: Copied + Send + Sync {
         None
     }
 
+    /// Its `redis-server`s.
+    fn servers(&self) -> &[crate::redis::Redis] {
+        &[]
+    }
+
+    /// The store of a member of etcd, and whom it takes for the leader.
+    fn store(&self, _node: u64) -> Option<(&quorate::revision::Store, u64)> {
+        None
+    }
+
     // ---- machines
 
     fn is_up(&self, node: u64) -> bool;

@@ -174,7 +174,7 @@ impl Storm {
 }
 
 /// Ends all faults, and waits for the group to come right. Says whether it did, or something worse is wrong.
-fn calm_down(world: &mut World) -> bool {
+pub(crate) fn calm_down(world: &mut World) -> bool {
     let nodes = 1..=world.node_count();
     let mut actions = Vec::from([Action::Heal, Action::StopClients]);
     for (name, value) in [("loss", "0%"), ("duplicates", "0%"), ("reordering", "0%")] {

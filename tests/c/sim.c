@@ -271,8 +271,29 @@ static void misuse(void) {
     quorate_sim_world_free(world);
 }
 
+static void a_guest_is_told_what_it_lost(void) {
+    quorate_sim_world *world;
+    quorate_sim_guest_output output;
+    const char *findings;
+    uint64_t link;
+    CHECK_STATUS(quorate_sim_world_new((const uint8_t *)"sentinel\nservers 1", 18, &world, NULL, 0), QUORATE_OK);
+    CHECK_STATUS(quorate_sim_world_connect(world, "9", &link), QUORATE_ERR_UNKNOWN_NODE);
+    CHECK_STATUS(quorate_sim_world_connect(world, "1", &link), QUORATE_OK);
+    CHECK_STATUS(quorate_sim_world_write(world, link, (const uint8_t *)"INCR n\r\n", 8), QUORATE_OK);
+    CHECK_STATUS(quorate_sim_world_serve_guests(world, 0, QUORATE_SIM_SECOND), QUORATE_OK);
+    CHECK_STATUS(quorate_sim_world_poll_guests(world, &output), QUORATE_OK);
+    CHECK_STATUS(quorate_sim_world_poll_guests(world, &output), QUORATE_OK);
+    CHECK(output.kind == QUORATE_SIM_DATA && output.len == 4 && memcmp(output.data, ":1\r\n", 4) == 0);
+    CHECK_STATUS(quorate_sim_world_disconnect(world, link), QUORATE_OK);
+    CHECK_STATUS(quorate_sim_world_act(world, "crash 1"), QUORATE_OK);
+    CHECK_STATUS(quorate_sim_world_findings(world, &findings), QUORATE_OK);
+    CHECK(strstr(findings, "\"lost\":[\"INCR n ") != NULL);
+    quorate_sim_world_free(world);
+}
+
 int main(int argc, char **argv) {
     int at, all_broken = 0;
+    a_guest_is_told_what_it_lost();
     for (at = 1; at < argc; at++) {
         if (strcmp(argv[at], "--broken") == 0) {
             all_broken = 1;

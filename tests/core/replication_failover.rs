@@ -36,6 +36,7 @@ fn a_primary_waits_for_its_replica_and_changes_places_without_a_snapshot() {
     assert_eq!(primaries(&net), [1]);
     assert!(!net.server(0).is_failing_over());
     net.write(1, 3).unwrap();
+    net.run(1_000);
     assert_eq!(
         (net.data(0), net.data(2), net.loads(0)),
         (vec![1, 2, 3], vec![1, 2, 3], 0)
@@ -57,8 +58,8 @@ fn it_is_given_up_when_the_time_is_over_unless_it_is_forced() {
     net.run(3_000);
     assert_eq!((primaries(&net), net.server(0).is_failing_over()), (vec![0], false));
 
-    net.stop(1);
     net.failover(0, "FAILOVER TO 10.0.0.1 6380 FORCE TIMEOUT 1500").unwrap();
+    net.stop(1);
     net.run(3_000);
     assert!(
         net.server(0)

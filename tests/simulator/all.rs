@@ -8,6 +8,8 @@ mod cluster_broken;
 mod exhaustive;
 #[path = "faults.rs"]
 mod faults;
+#[path = "guests.rs"]
+mod guests;
 #[path = "revision_broken.rs"]
 mod revision_broken;
 #[path = "revision_unkind.rs"]

@@ -35,7 +35,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --check runs the tests of packages on them
   gen [--check]                 write what is generated: the C header and the Python stubs; --check compares instead
   bench [SUITE] [--json]        measure us beside our peers; suites: cluster, raft, resp,
-                                revision, sentinel, simulator, slots, visualizer
+                                revision, sentinel, simulator, slots, testing, visualizer
   conformance raft|sentinel|revision PATH...
                                 run etcd-io/raft's scripts, or recorded runs of sentinels or of etcd, which PATHs name or hold, and print
                                 where we differ

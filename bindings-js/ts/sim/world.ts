@@ -3,6 +3,7 @@
 import { ArgumentError, describe } from "../error.js";
 import { checkCount } from "../instance.js";
 import { SimError } from "./error.js";
+import type { Fault, Findings, GuestOutput } from "./guest.js";
 import { parse } from "../json.js";
 import { withoutNever } from "../sentinel/status.js";
 import type { Event, Kind, Moment, Operation, Report, View, Violation } from "./view.js";
@@ -431,6 +432,79 @@ export class World {
   stateHash(): string {
     const world = this.#handle.live;
     return ask(() => world.state_hash());
+  }
+
+  /**
+   * Connects a program of yours to a machine, `"1"` or `"10.0.0.1:6379"`, and returns the number of the connection. `quorate/testing` does this for sockets.
+   *
+   * @throws {SimError} `unknown_node`, `invalid_action`
+   */
+  connect(address: string): number {
+    const world = this.#handle.live;
+    checkText(address, "address");
+    const link = ask(() => world.connect(toInbox(address)));
+    if (link === 0) throw simError();
+    return link;
+  }
+
+  /** Writes to a connection: RESP, or HTTP to etcd. */
+  write(link: number, data: Uint8Array | string): void {
+    const world = this.#handle.live;
+    checkCount(link, "link");
+    if (!(data instanceof Uint8Array)) checkText(data, "data that is no Uint8Array");
+    if (!ask(() => world.write(link, toInbox(data)))) throw simError();
+  }
+
+  /** Closes a connection. */
+  disconnect(link: number): void {
+    const world = this.#handle.live;
+    checkCount(link, "link");
+    if (!ask(() => world.disconnect(link))) throw simError();
+  }
+
+  /** The next thing that has come to a guest. */
+  pollGuests(): GuestOutput | undefined {
+    const world = this.#handle.live;
+    const link = ask(() => world.poll_guests());
+    if (link <= 0) return link === 0 ? undefined : { kind: "closed", link: -link };
+    const data = fromOutbox().slice();
+    return data.length > 0 ? { kind: "data", link, data } : { kind: "connected", link };
+  }
+
+  /** Lets `least` microseconds pass, and up to `most` more while guests wait for the world. Says whether they still wait. */
+  serveGuests(least = 0, most: number = SECOND): boolean {
+    const world = this.#handle.live;
+    checkCount(least, "least");
+    checkCount(most, "most");
+    return ask(() => world.serve_guests(least, most));
+  }
+
+  /** From now on guests are told that the machines are at these ports of 127.0.0.1. */
+  announce(ports: readonly number[]): void {
+    const world = this.#handle.live;
+    for (const port of ports) checkCount(port, "port", 0xffff);
+    ask(() => world.announce(toInbox(ports.join())));
+  }
+
+  /** Has {@link serveGuests} do an action after so many microseconds. */
+  plan(after: number, action: string): void {
+    const world = this.#handle.live;
+    checkCount(after, "after");
+    checkText(action, "action");
+    if (!ask(() => world.plan(after, toInbox(action)))) throw simError();
+  }
+
+  /** The faults of a storm, for {@link plan}. */
+  faults(seed: number): Fault[] {
+    const world = this.#handle.live;
+    checkCount(seed, "seed");
+    return shown(() => world.faults(seed));
+  }
+
+  /** The commands of guests that were lost, repeated or redirected. */
+  findings(): Findings {
+    const world = this.#handle.live;
+    return shown(() => world.findings());
   }
 
   /** Gives back the memory that the world holds. Each further use throws a {@link FreedError}; freeing twice is harmless. */

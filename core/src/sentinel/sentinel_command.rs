@@ -10,8 +10,9 @@ use super::events::EventKind;
 use super::groups::{Keep, NotMade};
 use super::instance::{FailoverState, Flags, InstanceKind, Role};
 use super::server::{ClientId, Millis, NEVER, Sentinel};
-use super::session::{bulk, glob};
+use super::session::bulk;
 use crate::resp::{Bytes, Value};
+use crate::text::glob;
 
 impl Sentinel {
     pub(super) fn sentinel_command(

@@ -9,8 +9,9 @@ use super::command::{Answer, Refusal, any_of, ok};
 use super::events::EventKind;
 use super::sentinel_command::{in_old_words, integer};
 use super::server::{ClientId, Millis, NEVER, Sentinel};
-use super::session::{bulk, glob};
+use super::session::bulk;
 use crate::resp::Value;
+use crate::text::glob;
 
 const SCRIPTS_DENIED: &str = "ERR Reconfiguration of scripts path is denied for security reasons. Check the \
                               deny-scripts-reconfig configuration directive in your Sentinel configuration";

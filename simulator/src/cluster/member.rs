@@ -19,9 +19,11 @@ use super::transfer::Transfer;
 use super::{Fact, machine, name};
 use crate::error::Error;
 use crate::event::What;
+use crate::network::GUESTS;
 use crate::network::{Address, Numbers};
 use crate::payload::Effects;
 use crate::random::Random;
+use crate::redis::gate::{self, Gate};
 use crate::redis::payload::{Body, Payload, kind_of};
 use crate::redis::{Redis, command, error, host, host_of, node_at, ok, send, text};
 use crate::time::{MILLISECOND, Time};
@@ -136,6 +138,7 @@ impl Member {
         })?;
         self.name = node.id();
         redis.follow(node.master().and_then(|master| machine(&master)));
+        redis.in_cluster = true;
         redis.start(now, effects)?;
         (self.ticked, self.awake) = (now, now);
         self.life = Some(Life {
@@ -285,7 +288,7 @@ impl Member {
             return self.go_on_with_transfer(redis, payload.body, now, effects);
         }
         match payload.body {
-            Body::Command(argv) if redis.serves(connection) => {
+            Body::Command(argv) if from != GUESTS && redis.serves(connection) => {
                 life.waiting.push_back((from, connection, argv));
             }
             Body::Close => {
@@ -329,7 +332,7 @@ impl Member {
             let Some((_, connection, argv)) = life.waiting.get(place) else {
                 return;
             };
-            let waits = life.transfer.is_some() || life.paused.is_some() && serving::writes(argv);
+            let waits = life.transfer.is_some() || life.paused.is_some() && gate::writes(argv);
             if waits || held.contains(connection) {
                 held.insert(*connection);
                 place += 1;
@@ -439,7 +442,17 @@ impl Member {
             }
             let before = self.life.as_ref().map_or(0, |life| life.waiting.len());
             self.serve(redis, now, effects);
-            if self.life.as_ref().map_or(0, |life| life.waiting.len()) == before {
+            let gate = self
+                .life
+                .as_mut()
+                .filter(|life| life.transfer.is_none())
+                .map(|life| Gate {
+                    node: &mut life.node,
+                    paused: life.paused.is_some(),
+                    allow_reads_when_down: self.config.allow_reads_when_down,
+                });
+            let served = gate.is_some() && redis.serve_guests(gate, now, effects);
+            if !served && self.life.as_ref().map_or(0, |life| life.waiting.len()) == before {
                 return;
             }
         }
@@ -504,10 +517,11 @@ impl Member {
                 self.tell(what, || name.to_string(), effects);
             }
             Output::SlotsLost { slots } => {
-                redis.drop_keys(|key| slots.contains(key_slot(key.as_bytes())), now, effects);
+                redis.drop_keys(|key| slots.contains(key_slot(key)), now, effects);
             }
             Output::DeleteAllKeys => redis.drop_keys(|_| true, now, effects),
             Output::PauseWrites { until } => life.paused = Some(until),
+            Output::Published { channel, message, .. } => _ = redis.publish(&channel, &message, effects),
             Output::ResumeWrites => life.paused = None,
             Output::Trace(trace) => self.take_trace(&trace, effects),
             _ => {}

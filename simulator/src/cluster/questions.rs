@@ -93,7 +93,7 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         }
         ["keys", node, slot] => {
             let slot = slot_of(slot)?;
-            let keys = site.server(node.parse().ok()?)?.data().keys();
+            let keys = site.server(node.parse().ok()?)?.data().keys().map(crate::redis::text);
             keys.filter(|key| key_slot(key.as_bytes()) == slot).count().to_string()
         }
         ["masters"] => list(masters(site).into_iter().map(|node| node.to_string())),

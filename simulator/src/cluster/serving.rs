@@ -1,24 +1,18 @@
 //! Whom a member serves, and with what: the slots of keys, and what it answers to a command that it does not serve.
 
 use alloc::collections::BTreeMap;
-use alloc::vec::Vec;
 
-use quorate::cluster::{Asked, CommandFlag, CommandInfo, Decision, decide, key_slot, keys_of};
+use quorate::cluster::{Asked, key_slot};
 use quorate::resp::{Bytes, Value};
 
 use super::member::Member;
-use crate::redis::{Data, Redis, bulk, error, text};
-
-/// Whether a command may change data.
-pub(super) fn writes(argv: &[Bytes]) -> bool {
-    CommandInfo::find(argv).is_some_and(|info| info.is(CommandFlag::Write))
-}
+use crate::redis::{Data, Redis, error, gate, text};
 
 /// How many keys there are in the slots that have some.
 pub(super) fn count_keys(data: &Data) -> BTreeMap<u16, u64> {
     let mut counts = BTreeMap::new();
     for key in data.keys() {
-        *counts.entry(key_slot(key.as_bytes())).or_insert(0) += 1;
+        *counts.entry(key_slot(key)).or_insert(0) += 1;
     }
     counts
 }
@@ -34,8 +28,8 @@ pub(super) fn keys_in_slot(data: &Data, argv: &[Bytes]) -> Option<Value> {
     let (Ok(slot), Ok(count)) = (text(slot).parse::<u16>(), text(count).parse::<usize>()) else {
         return Some(error("ERR Invalid slot or number of keys"));
     };
-    let keys = data.keys().filter(|key| key_slot(key.as_bytes()) == slot);
-    Some(Value::Array(keys.take(count).map(bulk).collect()))
+    let keys = data.keys().filter(|key| key_slot(key) == slot);
+    Some(Value::Array(keys.take(count).map(Value::bulk).collect()))
 }
 
 impl Member {
@@ -54,27 +48,8 @@ impl Member {
         } else {
             argv
         };
-        // What is wrong with it is said by whoever executes it.
-        let keys = keys_of(argv).unwrap_or_default();
-        let keys: Vec<&[u8]> = keys
-            .iter()
-            .filter_map(|key| Some(&argv.get(key.index as usize)?[..]))
-            .collect();
-        let Some(first) = keys.first() else {
-            return Ok(());
-        };
-        let slot = key_slot(first);
-        let mut distinct = keys.clone();
-        distinct.sort_unstable();
-        distinct.dedup();
-        let missing = keys.iter().filter(|key| !redis.data().has(&text(key)));
         #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
         let mut asked = Asked {
-            keys: keys.len() as u32,
-            distinct_keys: distinct.len() as u32,
-            missing_keys: missing.count() as u32,
-            several_slots: keys.iter().any(|key| key_slot(key) != slot),
-            write: writes(argv),
             migrate: named("MIGRATE"),
             asking,
             readonly: life.readonly.contains(&connection),
@@ -86,9 +61,6 @@ impl Member {
         if self.config.is_broken(super::config::BrokenCluster::ServeWhenDown) {
             asked.cluster_down = false;
         }
-        match decide(slot, &life.node.serving(slot), &asked) {
-            Decision::Serve => Ok(()),
-            refusal => Err(error(&alloc::format!("{refusal}"))),
-        }
+        gate::judge(&life.node, redis.data(), &[argv], asked).map_err(|refusal| error(&refusal))
     }
 }

@@ -123,6 +123,10 @@ impl Site {
 }
 
 impl Scene for Site {
+    fn servers(&self) -> &[Redis] {
+        &self.servers
+    }
+
     fn is_up(&self, node: u64) -> bool {
         self.server(node).is_some_and(|server| server.server().is_some())
     }

@@ -12,7 +12,7 @@ use super::member::Member;
 use crate::network::Address;
 use crate::payload::Effects;
 use crate::redis::payload::{Body, kind_of};
-use crate::redis::{Redis, command, error, node_at, ok, send, text};
+use crate::redis::{Redis, error, node_at, ok, send, text};
 use crate::time::Time;
 
 /// Keys on their way to another server.
@@ -24,7 +24,7 @@ pub(super) struct Transfer {
     client: (Address, u64),
     argv: alloc::vec::Vec<Bytes>,
     /// Those that the other has not answered, in order.
-    keys: VecDeque<String>,
+    keys: VecDeque<Bytes>,
     /// What the other said that it did not like.
     error: Option<String>,
     /// By the server's clock.
@@ -52,8 +52,8 @@ impl Member {
             return Some(error("ERR Invalid address or timeout"));
         };
         let keys = keys_of(argv).unwrap_or_default();
-        let keys = keys.iter().map(|key| word(key.index as usize));
-        let keys: VecDeque<String> = keys.filter(|key| redis.data().has(key)).collect();
+        let keys = keys.iter().filter_map(|key| argv.get(key.index as usize).cloned());
+        let keys: VecDeque<Bytes> = keys.filter(|key| redis.data().has(key)).collect();
         if keys.is_empty() {
             return Some(Value::SimpleString("NOKEY".into()));
         }
@@ -82,7 +82,7 @@ impl Member {
             Body::Accept => {
                 for key in &transfer.keys {
                     let (value, writes) = redis.data().dump(key);
-                    let argv = command(&["RESTORE-ASKING", key, value, &writes]);
+                    let argv = ["RESTORE-ASKING".into(), key.clone(), value.into(), writes.into()].into();
                     send(transfer.to, transfer.connection, Body::Command(argv), effects);
                 }
             }
@@ -94,7 +94,7 @@ impl Member {
                     Value::SimpleError(reason) | Value::BulkError(reason) => {
                         transfer.error.get_or_insert_with(|| text(&reason));
                     }
-                    _ => redis.drop_keys(|known| known == key, now, effects),
+                    _ => redis.drop_keys(|known| *known == key[..], now, effects),
                 }
                 if transfer.keys.is_empty() {
                     let answer = transfer.error.take().map_or_else(ok, |reason| {

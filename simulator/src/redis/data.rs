@@ -6,8 +6,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
+use super::keyspace::{Answer, Db, Table};
 use super::{Write, write_name, write_named};
 use quorate::resp::Bytes;
+use quorate::saved;
 
 /// Data is shared while nobody changes it: snapshots and checkpoints cost nothing.
 pub(crate) type Shared = Arc<Data>;
@@ -17,9 +19,51 @@ pub(crate) struct Data {
     pub(crate) keys: BTreeMap<String, String>,
     /// All writes that are in it, also those whose value is no more to be seen, and to which key they went.
     pub(crate) writes: BTreeMap<Write, Arc<str>>,
+    /// What guests store, by database.
+    pub(super) tables: BTreeMap<u8, Table>,
 }
 
+/// What replicas are sent for a guest's write, before its [`Stamp`] and the command.
+pub(super) const GUEST_WRITE: &[u8] = b"GUEST";
+
+/// All that a guest's command depends on beside the keys.
+#[derive(Clone, Copy, serde::Serialize, serde::Deserialize)]
+pub(super) struct Stamp {
+    pub(super) write: Write,
+    pub(super) database: u8,
+    pub(super) now_ms: u64,
+}
+
+/// In a snapshot or a dump, what guests store follows this byte, which no text has.
+const OF_GUESTS: u8 = 0xff;
+
 impl Data {
+    /// Carries out a guest's command. Says the keys that it changed, too.
+    pub(super) fn run(&mut self, stamp: Stamp, resp3: bool, name: &str, args: &[&[u8]]) -> (Answer, Vec<Vec<u8>>) {
+        let table = self.tables.entry(stamp.database).or_default();
+        let (answer, changed) = Db::new(table, stamp.now_ms.cast_signed(), stamp.write, resp3).run(name, args);
+        self.tables.retain(|_, table| !table.is_empty());
+        self.writes.extend(
+            changed
+                .first()
+                .map(|key| (stamp.write, String::from_utf8_lossy(key).into())),
+        );
+        (answer, changed)
+    }
+
+    /// The same on a replica, of what follows [`GUEST_WRITE`].
+    pub(super) fn repeat<T: AsRef<[u8]>>(&mut self, words: &[T]) {
+        if let [stamp, name, args @ ..] = &Vec::from_iter(words.iter().map(AsRef::as_ref))[..]
+            && let Ok(stamp) = saved::decode(stamp)
+        {
+            drop(self.run(stamp, false, &String::from_utf8_lossy(name), args));
+        }
+    }
+
+    fn len(&self) -> usize {
+        self.keys.len() + self.tables.get(&0).map_or(0, Table::len)
+    }
+
     /// Executes `SET` or `APPEND` with a key, a value, and the name of the write; `RESTORE-ASKING` with those of all that are in the value;
     /// or `DEL` with keys. Says whether there is a key more or less.
     pub(crate) fn apply<T: AsRef<[u8]>>(&mut self, args: &[T]) -> bool {
@@ -27,18 +71,25 @@ impl Data {
             args.get(place)
                 .map_or("".into(), |word| String::from_utf8_lossy(word.as_ref()))
         };
-        let before = self.keys.len();
+        let before = self.len();
         if word(0).eq_ignore_ascii_case("del") {
-            for place in 1..args.len() {
+            for (place, bytes) in args.iter().enumerate().skip(1) {
+                self.tables
+                    .entry(0)
+                    .and_modify(|table| drop(table.remove(bytes.as_ref())));
+                self.tables.retain(|_, table| !table.is_empty());
                 let key = word(place);
                 self.keys.remove(&*key);
                 self.writes.retain(|_, known| **known != *key);
             }
-            return self.keys.len() != before;
+            return self.len() != before;
         }
         let (key, value) = (word(1).into_owned(), word(2).into_owned());
         let name: Arc<str> = key.as_str().into();
-        if word(0).eq_ignore_ascii_case("append") {
+        let dumped = args.get(2).and_then(|value| value.as_ref().strip_prefix(&[OF_GUESTS]));
+        if let Some(Ok(entry)) = dumped.map(saved::decode) {
+            self.tables.entry(0).or_default().insert(args[1].as_ref().into(), entry);
+        } else if word(0).eq_ignore_ascii_case("append") {
             self.keys.entry(key).or_default().push_str(&value);
         } else {
             self.keys.insert(key, value);
@@ -46,23 +97,34 @@ impl Data {
         let names = word(3);
         let writes = names.split(',').filter_map(write_named);
         self.writes.extend(writes.map(|write| (write, name.clone())));
-        self.keys.len() != before
+        self.len() != before
     }
 
     /// The keys, in order.
-    pub(crate) fn keys(&self) -> impl Iterator<Item = &str> {
-        self.keys.keys().map(String::as_str)
+    pub(crate) fn keys(&self) -> impl Iterator<Item = &[u8]> {
+        let of_guests = self.tables.get(&0).into_iter().flat_map(Table::keys);
+        self.keys
+            .keys()
+            .map(String::as_bytes)
+            .chain(of_guests.map(|key| &**key))
     }
 
-    pub(crate) fn has(&self, key: &str) -> bool {
-        self.keys.contains_key(key)
+    pub(crate) fn has(&self, key: &[u8]) -> bool {
+        self.keys.contains_key(&*String::from_utf8_lossy(key))
+            || self.tables.get(&0).is_some_and(|table| table.contains_key(key))
     }
 
     /// What `RESTORE-ASKING` needs of a key: its value, and the names of the writes that are in it.
-    pub(crate) fn dump(&self, key: &str) -> (&str, String) {
+    pub(crate) fn dump(&self, key: &[u8]) -> (Vec<u8>, String) {
+        let entry = self.tables.get(&0).and_then(|table| table.get(key));
+        let key = &*String::from_utf8_lossy(key);
         let writes = self.writes.iter().filter(|(_, known)| ***known == *key);
         let names: Vec<String> = writes.map(|(write, _)| write_name(*write)).collect();
-        (self.get(key), names.join(","))
+        let value = entry.map_or_else(
+            || self.get(key).into(),
+            |entry| [&[OF_GUESTS][..], &saved::encode(entry)].concat(),
+        );
+        (value, names.join(","))
     }
 
     pub(crate) fn get(&self, key: &str) -> &str {
@@ -70,7 +132,19 @@ impl Data {
     }
 
     /// A snapshot of it.
-    pub(crate) fn encode(&self) -> String {
+    pub(crate) fn encode(&self) -> Vec<u8> {
+        if self
+            .writes
+            .last_key_value()
+            .is_some_and(|(write, _)| *write >= super::guest_write(0, 0))
+            || !self.tables.is_empty()
+        {
+            return [
+                &[OF_GUESTS][..],
+                &saved::encode(&(&self.keys, &self.writes, &self.tables)),
+            ]
+            .concat();
+        }
         let mut text = String::new();
         for (key, value) in &self.keys {
             let _ = writeln!(text, "{key}={value}");
@@ -78,10 +152,13 @@ impl Data {
         for (write, key) in &self.writes {
             let _ = writeln!(text, "{write} {key}");
         }
-        text
+        text.into()
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Self {
+        if let Some(Ok((keys, writes, tables))) = bytes.strip_prefix(&[OF_GUESTS]).map(saved::decode) {
+            return Self { keys, writes, tables };
+        }
         let mut data = Self::default();
         for line in String::from_utf8_lossy(bytes).lines() {
             if let Some((key, value)) = line.split_once('=') {
@@ -121,7 +198,7 @@ mod tests {
             data.apply(&words);
         }
         assert_eq!((data.get("x"), data.get("y"), data.writes.len()), ("12", "", 3));
-        assert_eq!(Data::decode(data.encode().as_bytes()), data);
-        assert_eq!(data.dump("x"), ("12", "c1#1,c2#7".into()));
+        assert_eq!(Data::decode(&data.encode()), data);
+        assert_eq!(data.dump(b"x"), ("12".into(), "c1#1,c2#7".into()));
     }
 }

@@ -3,6 +3,8 @@
 
 mod books;
 mod data;
+pub(crate) mod gate;
+mod keyspace;
 pub(crate) mod payload;
 mod questions;
 mod server;
@@ -42,6 +44,8 @@ pub(crate) enum Fact {
     },
     /// A client was told that its write is done.
     Acknowledged(Write),
+    /// A guest's command changed something.
+    GuestWrote(Write),
     /// A server's data was another before.
     Replaced(data::Shared),
     /// A server's data is that of this history now.
@@ -77,7 +81,7 @@ pub(crate) fn host(node: u64) -> String {
 pub(crate) fn node_at(host: &str) -> Option<u64> {
     let (high, low) = host.strip_prefix("10.0.")?.split_once('.')?;
     let (high, low): (u64, u64) = (high.parse().ok()?, low.parse().ok()?);
-    Some(high * 256 + low)
+    high.checked_mul(256)?.checked_add(low)
 }
 
 /// The host of whoever opens a connection.
@@ -144,4 +148,9 @@ pub(crate) fn write_named(name: &str) -> Option<Write> {
 pub(crate) fn send(to: Address, connection: u64, body: Body, effects: &mut Effects) {
     let payload = Payload::new(connection, body);
     effects.sends.push((to, crate::payload::Payload::Redis(payload)));
+}
+
+/// The name of the `nth` command of a guest's connection, from 1 on. Both ends count.
+pub(crate) fn guest_write(connection: u64, nth: u64) -> Write {
+    write_of(1_000 + u64::from(connection as u32), nth)
 }

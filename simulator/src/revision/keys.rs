@@ -99,7 +99,7 @@ fn decode(entry: &[u8]) -> Option<(u64, Request)> {
     saved::decode(&entry[text + 1..]).ok()
 }
 
-pub(super) fn send(to: Address, stream: u64, body: Body, effects: &mut Effects) {
+pub(crate) fn send(to: Address, stream: u64, body: Body, effects: &mut Effects) {
     effects
         .sends
         .push((to, payload::Payload::Revision(Payload { stream, body })));

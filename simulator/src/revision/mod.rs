@@ -6,7 +6,7 @@ mod client;
 pub(crate) mod config;
 pub(crate) mod drawing;
 pub(crate) mod invariants;
-mod keys;
+pub(crate) mod keys;
 mod late;
 mod member;
 pub(crate) mod payload;

@@ -5,7 +5,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
-use quorate::revision::{Error, Event, EventType, Request, RequestOp, Response, WatchCreateRequest, WatchResponse};
+use quorate::revision::{
+    Ask, Error, Event, EventType, Reply, Request, RequestOp, Response, WatchCreateRequest, WatchResponse,
+};
 
 use super::text;
 use crate::payload::MessageKind;
@@ -46,6 +48,26 @@ pub(crate) enum Body {
     News(WatchResponse),
     /// The end of the stream: by either side, or by the host if nobody is there.
     End,
+}
+
+impl Body {
+    pub(crate) fn of(ask: Ask, hasleader: bool) -> Self {
+        match ask {
+            Ask::Call(request) => Self::Call(request),
+            Ask::Watch(request) => Self::Watch { request, hasleader },
+            Ask::Progress => Self::Progress,
+            _ => Self::End,
+        }
+    }
+
+    pub(crate) fn into_reply(self) -> Reply {
+        match self {
+            Self::Answer(answer) => Reply::Answer(answer),
+            Self::News(news) => Reply::News(news),
+            Self::Refusal { .. } => Reply::Unreachable,
+            _ => Reply::Lost,
+        }
+    }
 }
 
 impl Payload {

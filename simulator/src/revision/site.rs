@@ -149,6 +149,11 @@ impl Site {
 }
 
 impl Scene for Site {
+    fn store(&self, node: u64) -> Option<(&quorate::revision::Store, u64)> {
+        let machine = self.machine(node)?;
+        Some((&machine.state().store, machine.node()?.soft_state().lead))
+    }
+
     fn is_up(&self, node: u64) -> bool {
         self.machine(node).is_some_and(|machine| machine.node().is_some())
     }

@@ -121,6 +121,10 @@ impl Site {
 }
 
 impl Scene for Site {
+    fn servers(&self) -> &[Redis] {
+        &self.servers
+    }
+
     fn is_up(&self, node: u64) -> bool {
         match self.server(node) {
             Some(server) => server.server().is_some(),

@@ -97,7 +97,8 @@ class Process:
             decoder = Decoder(encoding="utf-8") if arguments[0] == "INFO" else Decoder()
             while (reply := decoder.poll()) is NEED_MORE:
                 data = connection.recv(65536)
-                assert data, "the connection was closed"
+                if not data:
+                    raise ConnectionError("the connection was closed")
                 decoder.feed(data)
             return reply
 

@@ -33,6 +33,7 @@ const SUITES: &[(&str, &[Language])] = &[
     // What runs in JavaScript is WebAssembly; Python runs what Rust runs.
     ("simulator", &[Language::Rust, Language::JavaScript]),
     ("slots", &[Language::Rust, Language::Python, Language::JavaScript]),
+    ("testing", &[Language::Python]),
     ("visualizer", &[Language::JavaScript]),
 ];
 /// The suites that need a server.

@@ -242,7 +242,7 @@ impl Front {
                 self.end_if_answered();
             }
             (Pending::Request(request), Ok(response), _) => {
-                self.finish(Ok(request.write_answer(&response, self.profile)))
+                self.finish(Ok(request.write_answer(&response, self.profile)));
             }
             (_, answer, _) => self.finish(answer.map(|response| response.to_json()).map_err(Refusal::from)),
         }

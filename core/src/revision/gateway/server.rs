@@ -189,7 +189,7 @@ impl Gateway {
                 (FrontOutput::Send(bytes), _) => self.sockets.send(link, bytes),
                 (FrontOutput::Close, _) => self.sockets.outputs.push_back(Output::Close { link }),
                 (FrontOutput::Ask { stream, token, ask }, Back::Proxy(upstream)) => {
-                    upstream.proxy.ask(name(stream), &token, ask, now)
+                    upstream.proxy.ask(name(stream), &token, ask, now);
                 }
                 (FrontOutput::Ask { stream, token, ask }, Back::Store(alone)) => {
                     if let Some(reply) = alone.ask(name(stream), &token, &ask, now) {
@@ -210,7 +210,7 @@ impl Gateway {
             Back::Proxy(upstream) => upstream.poll(&mut self.sockets),
         } {
             self.tell((stream >> 32) as LinkId, now, |front| {
-                front.reply(stream as u32, reply, now)
+                front.reply(stream as u32, reply, now);
             });
         }
     }

@@ -68,7 +68,7 @@ impl Relay {
                     send(
                         Address::Node(u64::from(member) + 1),
                         self.first + stream,
-                        Body::of(ask),
+                        Body::of(ask, true),
                         effects,
                     );
                 }
@@ -84,29 +84,6 @@ impl Relay {
                     send(Numbers::owner(stream), stream, body, effects);
                 }
             }
-        }
-    }
-}
-
-impl Body {
-    fn of(ask: Ask) -> Self {
-        match ask {
-            Ask::Call(request) => Self::Call(request),
-            Ask::Watch(request) => Self::Watch {
-                request,
-                hasleader: true,
-            },
-            Ask::Progress => Self::Progress,
-            _ => Self::End,
-        }
-    }
-
-    fn into_reply(self) -> Reply {
-        match self {
-            Self::Answer(answer) => Reply::Answer(answer),
-            Self::News(news) => Reply::News(news),
-            Self::Refusal { .. } => Reply::Unreachable,
-            _ => Reply::Lost,
         }
     }
 }

@@ -210,6 +210,10 @@ fn a_cluster_that_we_make_is_content_and_is_mended() {
     drop_slot(b, last);
     mend(&cluster, false);
     holds(&cluster, last, a, 0);
+    // Redis 8.8 does not tell of keys in a slot that is not its own.
+    if quorate_live::version().contains("v=8.") {
+        return;
+    }
     let slot = slots[9];
     fill(a, slot, 0, 4);
     drop_slot(a, slot);

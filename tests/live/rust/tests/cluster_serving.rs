@@ -86,7 +86,7 @@ impl Seat<'_> {
     fn compare(&self, commands: &[Vec<&str>]) -> BTreeSet<String> {
         let mut client = self.cluster.client(self.place, 2);
         let mut kinds = BTreeSet::new();
-        let is_valkey = version().starts_with("Valkey");
+        let is_recent = !version().contains("v=7.");
         for readonly in [false, true] {
             call(&mut client, &[if readonly { "READONLY" } else { "READWRITE" }]);
             for asking in [false, true] {
@@ -99,8 +99,8 @@ impl Seat<'_> {
                         .decision(std::slice::from_ref(command), asking, readonly)
                         .to_string();
                     let place = self.place;
-                    // Valkey 9 looks for other slots before it looks for a slot's owner.
-                    if decision == Decision::SlotUnserved.to_string() && answer.starts_with("CROSSSLOT") && is_valkey {
+                    // Redis 8.8 and Valkey 9 look for other slots before they look for a slot's owner.
+                    if decision == Decision::SlotUnserved.to_string() && answer.starts_with("CROSSSLOT") && is_recent {
                         continue;
                     }
                     assert_eq!(

@@ -180,6 +180,10 @@ fn requests_are_read_and_refused_as_the_server_does() {
         if is_valkey && request.starts_with(b"ECHO 'a'b") {
             continue;
         }
+        // Redis 8.8 waits for more of a bulk length that has no end.
+        if version().contains("v=8.") && request.starts_with(b"*1\r\n$111") {
+            continue;
+        }
         let expected = answer(port, &request);
         let found = answer(proxy(port), &request);
         assert_eq!(

@@ -1,5 +1,9 @@
 //! A `redis-server` as a machine of the world: its replication is [`quorate::replication::Server`], all else is here.
 
+mod greeting;
+mod pubsub;
+mod session;
+
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -13,14 +17,12 @@ use quorate::replication::{
 };
 use quorate::resp::{Bytes, Decoder, RequestDecoder, Value};
 
-use super::data::{Data, Shared, is_write};
+use super::data::{Data, GUEST_WRITE, Shared, is_write};
 use super::payload::{self, Body};
-use super::{
-    Fact, SERVER_PORT, bulk, clock_ms, command, error, host, host_of, node_at, ok, run_id, send, text, write_named,
-};
+use super::{Fact, SERVER_PORT, bulk, clock_ms, error, host, host_of, node_at, ok, run_id, send, text, write_named};
 use crate::error::Error;
 use crate::event::What;
-use crate::network::{Address, Numbers};
+use crate::network::{Address, GUESTS, Numbers};
 use crate::payload::Effects;
 use crate::random::Random;
 use crate::time::Time;
@@ -60,6 +62,8 @@ struct Life {
     server: Server,
     run_id: String,
     peers: BTreeMap<u64, Peer>,
+    /// More of those peers that are guests.
+    guests: BTreeMap<u64, session::Session>,
     link: Option<Link>,
     /// The data of a snapshot that replicas are sent.
     frozen: Shared,
@@ -122,6 +126,10 @@ pub(crate) struct Redis {
     file: Option<String>,
     /// Whether there were other keys when it was last asked.
     keys_changed: bool,
+    /// Whether guests wrote since the last tick. Keys are not counted for each of their writes.
+    guests_wrote: bool,
+    /// Whether a node of a cluster says when guests are served.
+    pub(crate) in_cluster: bool,
     /// `replicaof` of its configuration file.
     follows: Option<u64>,
     writing: VecDeque<Writing>,
@@ -147,6 +155,8 @@ impl Redis {
             saved,
             file: settings.file.clone(),
             keys_changed: false,
+            guests_wrote: false,
+            in_cluster: false,
             follows: settings.follows,
             writing: VecDeque::new(),
             lives: 0,
@@ -226,6 +236,7 @@ impl Redis {
             server,
             run_id: run_id(self.id, self.lives),
             peers: BTreeMap::new(),
+            guests: BTreeMap::new(),
             link: None,
             frozen: Shared::default(),
             loading: Vec::new(),
@@ -282,7 +293,9 @@ impl Redis {
         let wait = self
             .server()
             .map_or(0, |server| server.next_tick_ms().saturating_sub(clock));
-        wait.clamp(1, 1_000) * 1_000
+        // Blocking commands end with a tick, as with a server's `hz`.
+        let has_guests = self.life.as_ref().is_some_and(|life| !life.guests.is_empty());
+        wait.clamp(1, if has_guests { 100 } else { 1_000 }) * 1_000
     }
 
     pub(crate) fn tick(&mut self, now: Time, effects: &mut Effects) {
@@ -292,6 +305,7 @@ impl Redis {
         };
         life.server.tick(clock);
         effects.redis.push(Fact::Ticked);
+        self.keys_changed |= core::mem::take(&mut self.guests_wrote);
         let every = self.settings.save_every;
         if every > 0 && now - life.saved_at >= every {
             life.saved_at = now;
@@ -356,18 +370,18 @@ impl Redis {
     }
 
     /// Deletes keys, whatever the rules for clients are, and tells its replicas.
-    pub(crate) fn drop_keys(&mut self, wanted: impl Fn(&str) -> bool, now: Time, effects: &mut Effects) {
-        let keys: Vec<&str> = self.data.keys().filter(|key| wanted(key)).collect();
+    pub(crate) fn drop_keys(&mut self, wanted: impl Fn(&[u8]) -> bool, now: Time, effects: &mut Effects) {
+        let keys: Vec<&[u8]> = self.data.keys().filter(|key| wanted(key)).collect();
         if keys.is_empty() {
             return;
         }
-        let argv = command(&[&["DEL"], &keys[..]].concat());
+        let argv: Vec<Bytes> = [&b"DEL"[..]].into_iter().chain(keys).map(Bytes::from).collect();
         let args: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
         let clock = self.clock_ms(now);
         if let Some(life) = &mut self.life {
             life.server.propagate(0, &args, clock);
         }
-        let writes = self.data.writes.iter().filter(|(_, key)| wanted(key));
+        let writes = self.data.writes.iter().filter(|(_, key)| wanted(key.as_bytes()));
         effects
             .redis
             .push(Fact::Dropped(writes.map(|(write, _)| *write).collect()));
@@ -381,7 +395,7 @@ impl Redis {
         let Some(life) = &mut self.life else {
             return;
         };
-        let paused = life.is_paused(now);
+        let paused = life.is_paused(now) && from != GUESTS;
         if let (Body::Command(argv), Some(peer)) = (&payload.body, life.peers.get_mut(&connection))
             && (!peer.held.is_empty() || (paused && peer.may_replicate(argv)))
         {
@@ -421,6 +435,9 @@ impl Redis {
                 Some(link) => drop(life.server.received(link.attempt, &bytes, clock)),
                 None => self.replica_says(from, connection, &bytes, now, effects),
             },
+            Body::Command(argv) if from == GUESTS && life.peers.contains_key(&connection) => {
+                life.guests.entry(connection).or_default().inbox.push_back(argv);
+            }
             Body::Command(argv) if life.peers.contains_key(&connection) => {
                 let value = self.answer(connection, &argv, now, effects);
                 send(from, connection, Body::Reply(kind, value), effects);
@@ -696,12 +713,18 @@ impl Redis {
         killed
     }
 
-    /// Tells the subscribers. All of them subscribe to one channel.
-    fn publish(&self, channel: &[u8], message: &[u8], effects: &mut Effects) -> i64 {
+    /// Tells the subscribers. Those that are no guests are sentinels, which subscribe to one channel.
+    pub(crate) fn publish(&self, channel: &[u8], message: &[u8], effects: &mut Effects) -> i64 {
         let Some(life) = &self.life else {
             return 0;
         };
-        let mut told = 0;
+        let guests = life.guests.iter();
+        let mut told = guests
+            .map(|(connection, guest)| guest.hear(*connection, channel, message, effects))
+            .sum();
+        if channel != b"__sentinel__:hello" {
+            return told;
+        }
         let parts = [b"message", channel, message].map(|part| Value::BulkString(part.into()));
         let message = Arc::new(Value::Array(Vec::from(parts).into()));
         for (connection, peer) in life.peers.iter().filter(|(_, peer)| peer.subscribed) {
@@ -713,8 +736,16 @@ impl Redis {
 
     // ---- outputs
 
-    /// Does what its replication says, and tells where it is.
     fn settle(&mut self, now: Time, effects: &mut Effects) {
+        self.replicate(now, effects);
+        self.release(now, effects);
+        if !self.in_cluster {
+            self.serve_guests(None, now, effects);
+        }
+    }
+
+    /// Does what its replication says, and tells where it is.
+    fn replicate(&mut self, now: Time, effects: &mut Effects) {
         while let Some(output) = self.life.as_mut().and_then(|life| life.server.poll()) {
             self.carry_out(output, now, effects);
         }
@@ -724,7 +755,6 @@ impl Redis {
             self.told = history;
             effects.redis.extend(history.map(Fact::At));
         }
-        self.release(now, effects);
     }
 
     /// Takes up what was held back, once the pause is over.
@@ -783,7 +813,7 @@ impl Redis {
                 effects.writes += 1;
             }
             Output::SendSnapshot { replica, framing } => {
-                let data = life.frozen.encode().into_bytes();
+                let data = life.frozen.encode();
                 let bytes = [&framing.head(data.len() as u64)[..], &data, framing.tail()].concat();
                 if let Some(peer) = life.peers.get(&replica) {
                     send(peer.address, replica, Body::Stream(bytes), effects);
@@ -841,6 +871,9 @@ impl Redis {
                     && is("PUBLISH")
                 {
                     self.publish(channel, message, effects);
+                } else if args.first().is_some_and(|name| name[..] == *GUEST_WRITE) {
+                    self.guests_wrote = true;
+                    Arc::make_mut(&mut self.data).repeat(&args[1..]);
                 } else if ["SET", "APPEND", "DEL", "RESTORE-ASKING"].into_iter().any(is) {
                     self.keys_changed |= Arc::make_mut(&mut self.data).apply(&args);
                 }
@@ -874,7 +907,7 @@ impl Redis {
             self.ahead_ms,
             self.writing.len(),
             self.refused,
-            crate::hash::hash(self.data.encode().as_bytes())
+            crate::hash::hash(&self.data.encode())
         );
     }
 }

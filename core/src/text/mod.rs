@@ -6,7 +6,11 @@
 //! assert_eq!(lines, [(3, "sentinel monitor m 10.0.0.1 6379 2")]);
 //! ```
 
+mod glob;
+
 use alloc::borrow::Cow;
+
+pub use glob::glob;
 
 /// The lines that say something, each with its number from 1 on, and as [`content`] leaves it. A line ends with LF, CRLF or CR.
 pub fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {

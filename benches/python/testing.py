@@ -1,0 +1,41 @@
+"""The door of `quorate.testing`, beside the TCP server of fakeredis. Both run on a thread of the client's process."""
+
+import sys
+import threading
+import time
+from collections.abc import Callable
+from functools import partial
+
+import redis
+from fakeredis import TcpFakeServer
+from quorate.testing import Servers
+from redis.backoff import NoBackoff
+from redis.retry import Retry
+
+
+def pipeline(client: redis.Redis) -> object:
+    pipe = client.pipeline(transaction=False)
+    for _ in range(100):
+        pipe.incr("n")
+    return pipe.execute()
+
+
+class Peer(TcpFakeServer):
+    daemon_threads = True
+
+
+def testing(line: Callable[..., None]) -> None:
+    with Servers("sentinel") as servers:
+        sentinels = redis.Sentinel(servers.sentinels)
+        client = sentinels.master_for("m1", retry=Retry(NoBackoff(), 100))
+        client.incr("n")
+        began = time.process_time()
+        servers.act("crash 1")
+        client.incr("n")
+        print(f"a failover under redis-py takes {(time.process_time() - began) * 1e3:.0f} ms of CPU time", file=sys.stderr)
+    with Servers("redis") as servers, Peer(("127.0.0.1", 0)) as peer:
+        threading.Thread(target=peer.serve_forever, daemon=True).start()
+        clients = [redis.Redis(port=port) for port in (servers.port, peer.server_address[1])]
+        line("testing", "INCR", "command", 1, "fakeredis", *(partial(client.incr, "n") for client in clients))
+        line("testing", "pipelines of 100", "command", 100, "fakeredis", *(partial(pipeline, client) for client in clients))
+        peer.shutdown()

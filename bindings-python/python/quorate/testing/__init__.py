@@ -1,0 +1,16 @@
+"""Simulated Redis and etcd on ports of 127.0.0.1, for tests of programs that must live through failovers.
+
+>>> import socket
+>>> from quorate.testing import Servers
+>>> with Servers("redis") as servers, socket.create_connection((servers.host, servers.port)) as link:
+...     link.sendall(b"INCR visits\\r\\n")
+...     link.recv(64)
+b':1\\r\\n'
+
+pytest has them as the fixtures ``redis_server``, ``redis_sentinel``, ``redis_cluster`` and ``etcd_cluster``.
+"""
+
+from ._servers import Servers, System
+from ._storm import Trouble, storm
+
+__all__ = ["Servers", "System", "Trouble", "storm"]

@@ -1,0 +1,52 @@
+"""The fixtures. pytest finds them by the package's entry point."""
+
+from collections.abc import Iterator
+
+import pytest
+
+from ._servers import Servers, System
+
+STARTED = pytest.StashKey[list[Servers]]()
+
+
+def serve(system: System, request: pytest.FixtureRequest) -> Iterator[Servers]:
+    marker = request.node.get_closest_marker("quorate")
+    with Servers(system, **(marker.kwargs if marker else {})) as servers:
+        request.node.stash.setdefault(STARTED, []).append(servers)
+        yield servers
+        request.node.stash[STARTED].remove(servers)
+
+
+@pytest.fixture
+def redis_server(request: pytest.FixtureRequest) -> Iterator[Servers]:
+    """One simulated Redis server."""
+    yield from serve("redis", request)
+
+
+@pytest.fixture
+def redis_sentinel(request: pytest.FixtureRequest) -> Iterator[Servers]:
+    """Three simulated Redis servers and three sentinels."""
+    yield from serve("sentinel", request)
+
+
+@pytest.fixture
+def redis_cluster(request: pytest.FixtureRequest) -> Iterator[Servers]:
+    """A simulated Redis Cluster: three masters with a replica each."""
+    yield from serve("cluster", request)
+
+
+@pytest.fixture
+def etcd_cluster(request: pytest.FixtureRequest) -> Iterator[Servers]:
+    """Three simulated members of etcd."""
+    yield from serve("etcd", request)
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    config.addinivalue_line("markers", "quorate(**settings): the settings of simulated servers")
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) -> None:
+    if call.excinfo and not call.excinfo.errisinstance(pytest.skip.Exception):
+        for servers in item.stash.get(STARTED, []):
+            item.add_report_section(call.when, "quorate", servers.report())

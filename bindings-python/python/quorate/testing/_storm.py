@@ -1,0 +1,88 @@
+"""A search for faults under which a scenario fails."""
+
+import contextlib
+import sys
+import traceback
+from collections.abc import Callable
+from concurrent.futures import Executor, ThreadPoolExecutor
+from dataclasses import dataclass
+from functools import cached_property, partial
+from itertools import chain
+from typing import Any
+
+from ..sim import World
+from ._report import report
+from ._servers import Servers, System
+
+Scenario = Callable[[Servers], object]
+Faults = list[list[tuple[int, str]]]
+
+
+@dataclass(frozen=True, repr=False)
+class Trouble:
+    """A run that failed."""
+
+    seed: int
+    faults: Faults
+    """Each as arguments for `Servers.after`. Without any one of them, the scenario passed."""
+    error: str
+    """What the scenario raised, with its traceback."""
+    script: str
+    """Repeats the run without the program."""
+
+    @cached_property
+    def report(self) -> str:
+        """The error, and what `Servers.report` tells."""
+        world = World.from_script(self.script)
+        world.run()
+        return f"seed {self.seed}: {self.error}{report(world)}"
+
+    def __repr__(self) -> str:
+        return f"<Trouble seed={self.seed} faults={self.faults}>"
+
+
+def count(done: int, seeds: int) -> None:
+    if sys.stderr.isatty():
+        print(f"storm {done} of {seeds}", end="\r", file=sys.stderr)
+
+
+def storm(
+    system: System,
+    scenario: Scenario,
+    *,
+    seeds: int = 1000,
+    pool: Executor | None = None,
+    progress: Callable[[int, int], object] = count,
+    **settings: bool | float | str,
+) -> Trouble | None:
+    """Runs a scenario under storms until it raises, and leaves out the faults that it does not need for that.
+
+    They run on four threads; a `ProcessPoolExecutor` as `pool` uses all cores. `settings` are those of `Servers`.
+    """
+    if seeds < 1:
+        raise ValueError(f"seeds must be at least 1, found {seeds}")
+    run, trouble = partial(attempt, system, scenario, settings), None
+    with contextlib.nullcontext(pool) if pool else ThreadPoolExecutor(4) as workers:
+        for done, trouble in enumerate(workers.map(run, range(1, seeds + 1)), 1):
+            progress(done, seeds)
+            if trouble:
+                break
+    place = 0
+    while trouble and place < len(trouble.faults):
+        fewer = run(trouble.seed, trouble.faults[:place] + trouble.faults[place + 1 :])
+        trouble, place = (fewer, 0) if fewer else (trouble, place + 1)
+    return trouble
+
+
+def attempt(
+    system: System, scenario: Scenario, settings: dict[str, Any], seed: int, faults: Faults | None = None
+) -> Trouble | None:
+    with Servers(system, **{**settings, "seed": seed}) as servers:
+        faults = servers.world.faults(seed) if faults is None else faults
+        for after, action in chain(*faults):
+            servers.after(after, action)
+        try:
+            scenario(servers)
+        except Exception:
+            return Trouble(seed, faults, traceback.format_exc(), servers.world.to_script())
+    return None

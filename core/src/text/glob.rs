@@ -1,0 +1,88 @@
+//! The patterns of `PSUBSCRIBE`, `KEYS` and `SCAN`.
+
+/// Whether the text fits the pattern, as the server's `stringmatch` has it: `*`, `?`, `[a-z]`, `[^a]` and `\`.
+pub fn glob(pattern: &[u8], text: &[u8]) -> bool {
+    let (mut p, mut t) = (0, 0);
+    // Where to go on when what follows a star does not fit: one byte further.
+    let mut star: Option<(usize, usize)> = None;
+    while t < text.len() {
+        if pattern.get(p) == Some(&b'*') {
+            p += 1;
+            star = Some((p, t));
+            continue;
+        }
+        if let Some(next) = one(pattern, p, text[t]) {
+            p = next;
+            t += 1;
+            continue;
+        }
+        let Some((after, from)) = star else { return false };
+        star = Some((after, from + 1));
+        (p, t) = (after, from + 1);
+    }
+    pattern[p.min(pattern.len())..].iter().all(|&byte| byte == b'*')
+}
+
+/// Where the pattern goes on if what stands at `p` fits the byte.
+fn one(pattern: &[u8], p: usize, byte: u8) -> Option<usize> {
+    match *pattern.get(p)? {
+        b'?' => Some(p + 1),
+        b'[' => class(pattern, p + 1, byte),
+        b'\\' if p + 1 < pattern.len() => (pattern[p + 1] == byte).then_some(p + 2),
+        other => (other == byte).then_some(p + 1),
+    }
+}
+
+fn class(pattern: &[u8], mut p: usize, byte: u8) -> Option<usize> {
+    let negated = pattern.get(p) == Some(&b'^');
+    p += usize::from(negated);
+    let mut fits = false;
+    while let Some(&first) = pattern.get(p) {
+        match first {
+            b']' => break,
+            b'\\' if p + 1 < pattern.len() => {
+                fits |= pattern[p + 1] == byte;
+                p += 2;
+            }
+            _ if pattern.get(p + 1) == Some(&b'-') && p + 2 < pattern.len() => {
+                let (low, high) = (first.min(pattern[p + 2]), first.max(pattern[p + 2]));
+                fits |= (low..=high).contains(&byte);
+                p += 3;
+            }
+            _ => {
+                fits |= first == byte;
+                p += 1;
+            }
+        }
+    }
+    (fits != negated).then_some((p + 1).min(pattern.len()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::glob;
+
+    #[test]
+    fn patterns_are_the_servers() {
+        let fits = [
+            "*",
+            "+s*",
+            "+*down",
+            "?sdown",
+            "[-+]sdown",
+            "+[a-t]down",
+            "\\+sdown",
+            "+sdown*",
+            "[^-]sdown",
+        ];
+        for pattern in fits {
+            assert!(glob(pattern.as_bytes(), b"+sdown"), "{pattern}");
+        }
+        for pattern in ["", "sdown", "+s", "[^+]sdown", "+sdown?", "+[a-c]down", "*x*"] {
+            assert!(!glob(pattern.as_bytes(), b"+sdown"), "{pattern}");
+        }
+        assert!(glob(b"", b"") && glob(b"**", b""));
+        let many = [b'*'; 64];
+        assert!(!glob(&[&many[..], b"x"].concat(), &[b'a'; 4096]));
+    }
+}

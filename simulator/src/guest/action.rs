@@ -1,0 +1,66 @@
+//! What a guest does, as a line of a script: so a run is repeated without the program.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt::{self, Write as _};
+
+/// What a guest does with a connection. As text: `guest 1 connect 4`, `guest 1 write PING%0d%0a`, `guest 1 close`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum GuestAction {
+    /// Opens it, to the machine of that number.
+    Connect(u64),
+    /// Writes.
+    Write(Vec<u8>),
+    /// Closes it.
+    Close,
+}
+
+impl GuestAction {
+    pub(crate) fn parse(words: &[&str]) -> Result<Self, String> {
+        match words {
+            ["connect", node] => crate::action::node(node).map(Self::Connect),
+            ["write", text] => unescape(text)
+                .map(Self::Write)
+                .ok_or_else(|| "expected two hex digits behind %".into()),
+            ["close"] => Ok(Self::Close),
+            _ => Err(format!("expected connect, write or close, found {words:?}")),
+        }
+    }
+}
+
+impl fmt::Display for GuestAction {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Connect(node) => write!(f, "connect {node}"),
+            Self::Write(bytes) => write!(f, "write {}", Escaped(bytes)),
+            Self::Close => f.write_str("close"),
+        }
+    }
+}
+
+/// Any bytes as one word.
+pub(super) struct Escaped<'a>(pub(super) &'a [u8]);
+
+impl fmt::Display for Escaped<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0
+            .iter()
+            .try_for_each(|byte| match byte.is_ascii_graphic() && !b"%#".contains(byte) {
+                true => f.write_char(char::from(*byte)),
+                false => write!(f, "%{byte:02x}"),
+            })
+    }
+}
+
+fn unescape(text: &str) -> Option<Vec<u8>> {
+    let mut parts = text.split('%');
+    let mut bytes = Vec::from(parts.next()?);
+    for part in parts {
+        let (digits, rest) = part.split_at_checked(2)?;
+        bytes.push(u8::from_str_radix(digits, 16).ok()?);
+        bytes.extend(rest.bytes());
+    }
+    Some(bytes)
+}

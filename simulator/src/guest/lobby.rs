@@ -1,0 +1,216 @@
+//! The guests' ends of their connections.
+
+use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, VecDeque};
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::action::GuestAction;
+use super::addresses::Ports;
+use super::etcd::EtcdEnd;
+use super::journal::Journal;
+use super::redis::RedisEnd;
+use crate::error::Error;
+use crate::kind::Kind;
+use crate::network::{Address, GUESTS, Numbers};
+use crate::payload::{Effects, Payload};
+use crate::scene::{Here, Scene};
+use crate::time::{MILLISECOND, Time};
+
+/// How long a guest is taken to wait before it tries again.
+const BACKOFF: Time = 500 * MILLISECOND;
+
+/// What comes to a guest.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum GuestOutput {
+    /// The connection of that number stands.
+    Connected(u64),
+    /// Bytes came over it.
+    Data(u64, Vec<u8>),
+    /// The machine has closed or refused it.
+    Closed(u64),
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Lobby {
+    /// By their numbers, each with its machine.
+    ends: BTreeMap<u64, (u64, End)>,
+    pub(super) last: u64,
+    pub(super) shared: Shared,
+    /// What is to be done later, by its time.
+    pub(super) planned: VecDeque<(Time, crate::action::Action)>,
+}
+
+#[derive(Clone, Debug)]
+enum End {
+    Redis(Box<RedisEnd>),
+    Etcd(Box<EtcdEnd>),
+}
+
+/// What all ends have in common.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Shared {
+    /// `None` in a run that is only repeated: nobody would take them.
+    pub(super) outputs: Option<VecDeque<GuestOutput>>,
+    pub(super) ports: Ports,
+    pub(super) journal: Journal,
+    /// Until when time passes at once, although no answer is owed.
+    pub(super) busy_until: Time,
+    /// The connection of each stream to etcd, and the number of the last.
+    pub(super) streams: BTreeMap<u64, u64>,
+    pub(super) last_stream: u64,
+}
+
+/// An end's turn.
+pub(super) struct Visit<'a> {
+    pub(super) number: u64,
+    pub(super) node: u64,
+    pub(super) shared: &'a mut Shared,
+    pub(super) scene: &'a dyn Scene,
+    pub(super) here: Here<'a>,
+    pub(super) effects: &'a mut Effects,
+}
+
+impl Visit<'_> {
+    pub(super) fn say(&mut self, output: GuestOutput) {
+        let Some(outputs) = &mut self.shared.outputs else {
+            return;
+        };
+        match (outputs.back_mut(), output) {
+            (Some(GuestOutput::Data(last, before)), GuestOutput::Data(number, bytes)) if *last == number => {
+                before.extend(bytes)
+            }
+            (_, output) => outputs.push_back(output),
+        }
+    }
+
+    /// The guest has met trouble that only time mends.
+    pub(super) fn back_off(&mut self) {
+        self.shared.busy_until = self.here.now + BACKOFF;
+    }
+}
+
+/// What the network calls a guest's connection or stream.
+pub(super) fn in_network(number: u64) -> u64 {
+    Numbers::of(GUESTS).last + number
+}
+
+impl Lobby {
+    pub(crate) fn check(&self, number: u64, action: &GuestAction, config: &crate::config::Config) -> Result<(), Error> {
+        match action {
+            _ if config.kind() == Kind::Raft => Err(Error::InvalidAction(
+                "guests need a world of sentinel, cluster or revision".into(),
+            )),
+            GuestAction::Connect(node) if !(1..=config.setup.machines()).contains(node) => {
+                Err(Error::UnknownNode(*node))
+            }
+            GuestAction::Connect(_) if number == self.last + 1 => Ok(()),
+            GuestAction::Write(_) | GuestAction::Close if (1..=self.last).contains(&number) => Ok(()),
+            _ => Err(Error::InvalidAction(format!(
+                "guests have made {} connections, found number {number}",
+                self.last
+            ))),
+        }
+    }
+
+    pub(crate) fn act(
+        &mut self,
+        number: u64,
+        action: &GuestAction,
+        scene: &dyn Scene,
+        here: Here<'_>,
+        effects: &mut Effects,
+    ) {
+        if let GuestAction::Connect(node) = *action {
+            let end = match here.config.kind() {
+                Kind::Revision => End::Etcd(Box::default()),
+                _ => End::Redis(Box::new(RedisEnd::new())),
+            };
+            self.ends.insert(number, (node, end));
+            self.last = number;
+        }
+        // There and back.
+        self.shared.busy_until = self
+            .shared
+            .busy_until
+            .max(here.now + 2 * (here.config.latency + here.config.jitter));
+        self.visit(number, scene, here, effects, |end, visit| match end {
+            End::Redis(end) => end.act(action, visit),
+            End::Etcd(end) => end.act(action, visit),
+        });
+    }
+
+    pub(crate) fn answer(&mut self, payload: Payload, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
+        let named = payload.connection().unwrap_or(0).wrapping_sub(in_network(0));
+        let number = match payload {
+            Payload::Revision(_) => self.shared.streams.get(&named).copied().unwrap_or(0),
+            _ => named,
+        };
+        self.visit(number, scene, here, effects, |end, visit| match (end, payload) {
+            (End::Redis(end), Payload::Redis(payload)) => end.answer(payload.body, visit),
+            (End::Etcd(end), Payload::Revision(payload)) => end.answer(named, payload.body, visit),
+            _ => true,
+        });
+    }
+
+    /// A machine has ticked or crashed. The gateways of etcd are a part of their member.
+    pub(crate) fn follow(&mut self, node: u64, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
+        let at_node = self
+            .ends
+            .iter()
+            .filter(|(_, (at, end))| *at == node && matches!(end, End::Etcd(_)));
+        for number in Vec::from_iter(at_node.map(|(number, _)| *number)) {
+            self.visit(number, scene, here, effects, |end, visit| {
+                if let End::Etcd(end) = end {
+                    end.follow(visit)
+                } else {
+                    true
+                }
+            });
+        }
+    }
+
+    pub(crate) fn look(&mut self, who: Address, effects: &Effects) {
+        for fact in effects.redis.iter().filter(|_| who != GUESTS && self.last > 0) {
+            if let crate::redis::Fact::GuestWrote(write) = fact {
+                self.shared.journal.executed(*write);
+            }
+        }
+    }
+
+    /// Whether some guest is owed an answer that does not depend on another guest.
+    pub(super) fn is_owed(&self) -> bool {
+        self.ends.values().any(|(_, end)| match end {
+            End::Redis(end) => end.is_owed(),
+            End::Etcd(end) => end.is_owed(),
+        })
+    }
+
+    /// `turn` says whether the end stays.
+    fn visit(
+        &mut self,
+        number: u64,
+        scene: &dyn Scene,
+        here: Here<'_>,
+        effects: &mut Effects,
+        turn: impl FnOnce(&mut End, &mut Visit<'_>) -> bool,
+    ) {
+        let Some((node, end)) = self.ends.get_mut(&number) else {
+            return;
+        };
+        if !turn(
+            end,
+            &mut Visit {
+                number,
+                node: *node,
+                shared: &mut self.shared,
+                scene,
+                here,
+                effects,
+            },
+        ) {
+            self.ends.remove(&number);
+            self.shared.streams.retain(|_, of| *of != number);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+//! Programs from outside in a world: their bytes become its messages, and back.
+
+pub(crate) mod action;
+#[cfg(feature = "all-kinds")]
+mod addresses;
+#[cfg(feature = "all-kinds")]
+mod door;
+#[cfg(feature = "all-kinds")]
+mod etcd;
+#[cfg(feature = "all-kinds")]
+pub(crate) mod faults;
+#[cfg(feature = "all-kinds")]
+pub(crate) mod journal;
+#[cfg(feature = "all-kinds")]
+pub(crate) mod lobby;
+#[cfg(feature = "all-kinds")]
+mod redis;

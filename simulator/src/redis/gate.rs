@@ -1,0 +1,63 @@
+//! Whether a node of a cluster serves commands, or sends their client elsewhere.
+
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use quorate::cluster::node::{ClusterState, Node};
+use quorate::cluster::{Asked, CommandFlag, CommandInfo, Decision, decide, key_slot, keys_of};
+use quorate::resp::Bytes;
+
+use super::Data;
+
+/// The node of a server that is in a cluster.
+pub(crate) struct Gate<'a> {
+    pub(crate) node: &'a mut Node,
+    /// Whether writes wait for a manual failover.
+    pub(crate) paused: bool,
+    pub(crate) allow_reads_when_down: bool,
+}
+
+impl Gate<'_> {
+    pub(super) fn asked(&self, asking: bool, readonly: bool) -> Asked {
+        Asked {
+            asking,
+            readonly,
+            cluster_down: self.node.state() == ClusterState::Fail,
+            allow_reads_when_down: self.allow_reads_when_down,
+            ..Asked::default()
+        }
+    }
+}
+
+/// Judges commands that are done as one. `asked` has what does not follow from their keys.
+pub(crate) fn judge(node: &Node, data: &Data, commands: &[&[Bytes]], asked: Asked) -> Result<(), String> {
+    let keys = commands.iter().flat_map(|argv| {
+        keys_of(argv)
+            .unwrap_or_default()
+            .into_iter()
+            .filter_map(|key| Some(&argv.get(key.index as usize)?[..]))
+    });
+    let keys: Vec<&[u8]> = keys.collect();
+    let Some(slot) = keys.first().map(|first| key_slot(first)) else {
+        return Ok(());
+    };
+    let mut distinct = keys.clone();
+    distinct.sort_unstable();
+    distinct.dedup();
+    let asked = Asked {
+        keys: keys.len() as u32,
+        distinct_keys: distinct.len() as u32,
+        missing_keys: keys.iter().filter(|key| !data.has(key)).count() as u32,
+        several_slots: keys.iter().any(|key| key_slot(key) != slot),
+        write: commands.iter().any(|argv| writes(argv)),
+        ..asked
+    };
+    match decide(slot, &node.serving(slot), &asked) {
+        Decision::Serve => Ok(()),
+        refusal => Err(refusal.to_string()),
+    }
+}
+
+pub(crate) fn writes(argv: &[Bytes]) -> bool {
+    CommandInfo::find(argv).is_some_and(|info| info.is(CommandFlag::Write))
+}

@@ -1,0 +1,220 @@
+//! What guests store, and the commands on it. The answers are a `redis-server`'s; `tests/live/python/test_guest_commands.py` holds them together.
+//!
+//! A command depends on nothing but the keys, a time and a seed. So a replica that is told those two does what its master did.
+
+mod hashes;
+mod keys;
+mod lists;
+mod scan;
+mod sets;
+mod sorted_sets;
+mod strings;
+mod words;
+
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use quorate::resp::Value;
+use serde::{Deserialize, Serialize};
+
+use sorted_sets::SortedSet;
+pub(super) use words::{array, count, float, int, is, wrong_arity};
+
+/// A reply, or the text of an error.
+pub(super) type Answer = Result<Value, String>;
+
+type Text = Vec<u8>;
+type Hash = BTreeMap<Text, Text>;
+type List = VecDeque<Text>;
+type Set = BTreeSet<Text>;
+
+/// The keys of one database. Those whose time is over stay until they are written to, and nobody sees them.
+pub(super) type Table = BTreeMap<Arc<[u8]>, Entry>;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Entry {
+    object: Arc<Object>,
+    expires_ms: Option<i64>,
+}
+
+/// One of the types of values.
+trait Type: Default {
+    fn of(object: &Object) -> Option<&Self>;
+    fn of_mut(object: &mut Object) -> Option<&mut Self>;
+    fn into_object(self) -> Object;
+}
+
+macro_rules! types {
+    ($($type:ident = $name:literal),+) => {
+        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        enum Object { $($type($type)),+ }
+
+        impl Object {
+            fn type_name(&self) -> &'static str {
+                match self { $(Self::$type(_) => $name),+ }
+            }
+
+            fn is_empty(&self) -> bool {
+                match self { $(Self::$type(value) => value.is_empty()),+ }
+            }
+        }
+
+        $(impl Type for $type {
+            fn of(object: &Object) -> Option<&Self> {
+                if let Object::$type(value) = object { Some(value) } else { None }
+            }
+
+            fn of_mut(object: &mut Object) -> Option<&mut Self> {
+                if let Object::$type(value) = object { Some(value) } else { None }
+            }
+
+            fn into_object(self) -> Object {
+                Object::$type(self)
+            }
+        })+
+    };
+}
+
+types!(
+    Text = "string",
+    Hash = "hash",
+    List = "list",
+    Set = "set",
+    SortedSet = "zset"
+);
+
+const WRONG_TYPE: &str = "WRONGTYPE Operation against a key holding the wrong kind of value";
+
+/// A database, for the time of one command.
+pub(super) struct Db<'a> {
+    table: &'a mut Table,
+    now_ms: i64,
+    seed: u64,
+    resp3: bool,
+    /// The keys that were opened for writing, and whether anything changed.
+    opened: Vec<Text>,
+    changed: bool,
+}
+
+impl<'a> Db<'a> {
+    pub(super) fn new(table: &'a mut Table, now_ms: i64, seed: u64, resp3: bool) -> Self {
+        Self {
+            table,
+            now_ms,
+            seed,
+            resp3,
+            opened: Vec::new(),
+            changed: false,
+        }
+    }
+
+    /// Carries out a command, by its name in small letters. Says the keys that it changed, too.
+    pub(super) fn run(mut self, name: &str, args: &[&[u8]]) -> (Answer, Vec<Text>) {
+        let families = [
+            strings::run,
+            keys::run,
+            hashes::run,
+            lists::run,
+            sets::run,
+            sorted_sets::run,
+            scan::run,
+        ];
+        let answer = families.iter().find_map(|run| run(&mut self, name, args).transpose());
+        for key in &self.opened {
+            if self
+                .entry(key)
+                .is_some_and(|entry| entry.object.is_empty() && Text::of(&entry.object).is_none())
+            {
+                self.table.remove(&key[..]);
+            }
+        }
+        self.opened.retain(|_| self.changed);
+        (answer.unwrap_or_else(|| Err(absent(name))), self.opened)
+    }
+
+    fn entry(&self, key: &[u8]) -> Option<&Entry> {
+        self.table.get(key).filter(|entry| entry.lives(self.now_ms))
+    }
+
+    fn entries(&self) -> impl Iterator<Item = (&[u8], &Entry)> {
+        self.table
+            .iter()
+            .filter(|(_, entry)| entry.lives(self.now_ms))
+            .map(|(key, entry)| (&**key, entry))
+    }
+
+    fn get<T: Type>(&self, key: &[u8]) -> Result<Option<&T>, &'static str> {
+        self.entry(key)
+            .map(|entry| T::of(&entry.object).ok_or(WRONG_TYPE))
+            .transpose()
+    }
+
+    /// A value to be changed, which is made if there is none. Whoever changes it says so.
+    fn open<T: Type>(&mut self, key: &[u8]) -> Result<&mut T, &'static str> {
+        if self.get::<T>(key)?.is_none() {
+            self.table.insert(key.into(), Entry::of(T::default(), None));
+        }
+        self.opened.push(key.into());
+        self.table
+            .get_mut(key)
+            .and_then(|entry| T::of_mut(Arc::make_mut(&mut entry.object)))
+            .ok_or(WRONG_TYPE)
+    }
+
+    /// The same, for who surely changes it.
+    fn change<T: Type>(&mut self, key: &[u8]) -> Result<&mut T, &'static str> {
+        self.get::<T>(key)?;
+        self.changed = true;
+        self.open(key)
+    }
+
+    /// The reply that so many things changed.
+    fn changes(&mut self, so_many: usize) -> Value {
+        self.changed |= so_many > 0;
+        count(so_many)
+    }
+
+    fn put(&mut self, key: &[u8], entry: Entry) {
+        self.table.insert(key.into(), entry);
+        self.opened.push(key.into());
+        self.changed = true;
+    }
+
+    fn remove(&mut self, key: &[u8]) -> Option<Entry> {
+        self.entry(key)?;
+        self.opened.push(key.into());
+        self.changed = true;
+        self.table.remove(key)
+    }
+
+    fn set_expiry(&mut self, key: &[u8], expires_ms: Option<i64>) {
+        if let Some(entry) = self.remove(key) {
+            self.put(key, Entry { expires_ms, ..entry });
+        }
+    }
+
+    /// One of so many, by chance.
+    fn any(&self, of: usize) -> usize {
+        crate::random::Random::new(self.seed, 0).below(of.max(1) as u64) as usize
+    }
+}
+
+impl Entry {
+    fn of(value: impl Type, expires_ms: Option<i64>) -> Self {
+        Self {
+            object: Arc::new(value.into_object()),
+            expires_ms,
+        }
+    }
+
+    pub(super) fn lives(&self, now_ms: i64) -> bool {
+        self.expires_ms.is_none_or(|at| now_ms < at)
+    }
+}
+
+/// The error for what a real server has, and a simulated one has not.
+pub(super) fn absent(name: &str) -> String {
+    alloc::format!("ERR unknown command '{name}': a simulated server does not have it, or not with these arguments")
+}

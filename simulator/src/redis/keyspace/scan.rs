@@ -1,0 +1,70 @@
+//! `SCAN` and its like. A cursor is a place in the order of hashes, so what is there all the time comes once, whatever else changes.
+
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use quorate::resp::Value;
+use quorate::text::glob;
+
+use super::words::*;
+use super::{Db, Hash, Set, SortedSet};
+
+/// Each page looks at everything, so there are few.
+const PAGES: usize = 16;
+
+pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {
+    let (key, cursor, options) = match (name, args) {
+        ("scan", [cursor, options @ ..]) => (&[][..], cursor, options),
+        ("hscan" | "sscan" | "zscan", [key, cursor, options @ ..]) => (*key, cursor, options),
+        _ => return Ok(None),
+    };
+    let (cursor, mut pattern, mut most, mut kind) = (int(cursor).or(Err("ERR invalid cursor"))?, &b"*"[..], 10, None);
+    for [option, value] in pairs(name, options).or(Err(SYNTAX))? {
+        match &option.to_ascii_lowercase()[..] {
+            b"match" => pattern = value,
+            b"count" if int(value)? > 0 => most = amount(value)?,
+            b"type" if name == "scan" => kind = Some(value),
+            _ => return Err(SYNTAX.into()),
+        }
+    }
+    let all: Vec<(&[u8], Option<Value>)> = match name {
+        "hscan" => db
+            .get::<Hash>(key)?
+            .into_iter()
+            .flatten()
+            .map(|(field, value)| (&field[..], Some(bulk(value))))
+            .collect(),
+        "sscan" => db
+            .get::<Set>(key)?
+            .into_iter()
+            .flatten()
+            .map(|member| (&member[..], None))
+            .collect(),
+        "zscan" => {
+            let members = db.get(key)?.into_iter().flat_map(SortedSet::iter);
+            members
+                .map(|(member, score)| (&member[..], Some(bulk(score.to_string()))))
+                .collect()
+        }
+        _ => {
+            let wanted = db
+                .entries()
+                .filter(|(_, entry)| kind.is_none_or(|kind| is(kind, entry.object.type_name())));
+            wanted.map(|(key, _)| (key, None)).collect()
+        }
+    };
+    let place = |name: &[u8]| i64::from(crate::hash::hash(name) as u32);
+    let mut places: Vec<i64> = all
+        .iter()
+        .map(|(name, _)| place(name))
+        .filter(|place| *place >= cursor)
+        .collect();
+    places.sort_unstable();
+    places.dedup();
+    let next = places.get(most.max(all.len() / PAGES)).copied();
+    let page = all
+        .into_iter()
+        .filter(|(name, _)| (cursor..next.unwrap_or(i64::MAX)).contains(&place(name)) && glob(pattern, name));
+    let page = page.flat_map(|(name, value)| [Some(bulk(name)), value]).flatten();
+    Ok(Some(array([bulk(next.unwrap_or(0).to_string()), array(page)])))
+}

@@ -1,0 +1,78 @@
+//! Channels and patterns of guests (`pubsub.c`).
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use quorate::resp::Value;
+use quorate::text::glob;
+
+use super::session::{Session, Turn};
+use crate::network::GUESTS;
+use crate::payload::Effects;
+use crate::redis::keyspace::count;
+use crate::redis::payload::Body;
+use crate::redis::{bulk, send};
+
+impl Session {
+    /// Sends a message for each subscription that it fits. Says how many.
+    pub(super) fn hear(&self, connection: u64, channel: &[u8], message: &[u8], effects: &mut Effects) -> i64 {
+        let [channels, patterns] = &self.subscribed;
+        let direct = channels.get(channel).map(|_| Vec::from([b"message", channel, message]));
+        let fitting = patterns.iter().filter(|pattern| glob(pattern, channel));
+        let mut sent = 0;
+        for parts in direct
+            .into_iter()
+            .chain(fitting.map(|pattern| [b"pmessage", &pattern[..], channel, message].into()))
+        {
+            let push = Value::Push(parts.into_iter().map(Value::bulk).collect());
+            send(GUESTS, connection, Body::Message(Arc::new(push)), effects);
+            sent += 1;
+        }
+        sent
+    }
+
+    fn subscriptions(&self) -> usize {
+        self.subscribed.iter().map(|some| some.len()).sum()
+    }
+}
+
+impl Turn<'_, '_> {
+    pub(super) fn only_listens(&self) -> bool {
+        !self.session.resp3 && self.session.subscriptions() > 0
+    }
+
+    pub(super) fn publish(&mut self, channel: &[u8], message: &[u8]) -> Value {
+        let clock = self.redis.clock_ms(self.now);
+        match (&mut self.gate, &mut self.redis.life) {
+            (Some(gate), _) => gate.node.publish(channel, message, false, clock),
+            (_, Some(life)) if life.server.is_primary() => {
+                _ = life.server.propagate(0, &[b"PUBLISH", channel, message], clock)
+            }
+            _ => {}
+        }
+        let own = self.session.hear(self.connection, channel, message, self.effects);
+        Value::Integer(own + self.redis.publish(channel, message, self.effects))
+    }
+
+    /// Subscribes or unsubscribes. Each channel is confirmed; the last confirmation is the reply.
+    pub(super) fn subscribe(&mut self, name: &str, channels: &[&[u8]]) -> Value {
+        let kind = usize::from(name.starts_with('p'));
+        let channels: Vec<Vec<u8>> = match channels {
+            [] => self.session.subscribed[kind].iter().cloned().collect(),
+            _ => channels.iter().map(|channel| channel.to_vec()).collect(),
+        };
+        let confirm =
+            |channel, session: &Session| Value::Push([bulk(name), channel, count(session.subscriptions())].into());
+        let mut last = None;
+        for channel in channels {
+            match name.contains("un") {
+                true => self.session.subscribed[kind].remove(&channel),
+                false => self.session.subscribed[kind].insert(channel.clone()),
+            };
+            if let Some(before) = last.replace(confirm(Value::bulk(channel), &self.session)) {
+                send(GUESTS, self.connection, Body::Message(Arc::new(before)), self.effects);
+            }
+        }
+        last.unwrap_or_else(|| confirm(Value::Null, &self.session))
+    }
+}

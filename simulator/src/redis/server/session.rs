@@ -1,0 +1,345 @@
+//! A guest's connection at a server: the order of its commands, transactions, and waiting (`processCommand`, `multi.c`, `blocked.c`).
+
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use quorate::cluster::{CommandFlag, CommandInfo};
+use quorate::replication::Access;
+use quorate::resp::{Bytes, Value};
+use quorate::saved;
+
+use super::Redis;
+use crate::network::GUESTS;
+use crate::payload::Effects;
+use crate::redis::data::{GUEST_WRITE, Stamp};
+use crate::redis::gate::{Gate, judge, writes};
+use crate::redis::keyspace::{Answer, array, float, int, wrong_arity};
+use crate::redis::payload::{Body, kind_of};
+use crate::redis::{Fact, Write, error, guest_write, ok, send, text};
+use crate::time::Time;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Session {
+    pub(super) inbox: VecDeque<Vec<Bytes>>,
+    /// How many commands were answered.
+    pub(super) answered: u64,
+    pub(super) resp3: bool,
+    pub(super) database: u8,
+    pub(super) name: Bytes,
+    pub(super) asking: bool,
+    pub(super) readonly: bool,
+    /// Its channels, and its patterns.
+    pub(super) subscribed: [BTreeSet<Vec<u8>>; 2],
+    /// What was said since `MULTI`, and whether some of it was refused.
+    queued: Option<(Vec<Vec<Bytes>>, bool)>,
+    /// Each with its database, and whether it was there.
+    watched: BTreeMap<(u8, Vec<u8>), bool>,
+    is_touched: bool,
+    /// Since when its first command waits.
+    blocked: Option<Time>,
+    /// Where its last write ends in the stream.
+    offset: u64,
+}
+
+/// A command that is being carried out. Its session is not among the server's meanwhile.
+pub(super) struct Turn<'a, 'b> {
+    pub(super) redis: &'a mut Redis,
+    pub(super) gate: Option<&'a mut Gate<'b>>,
+    pub(super) session: Session,
+    pub(super) connection: u64,
+    pub(super) now: Time,
+    pub(super) effects: &'a mut Effects,
+    /// Whether it wrote something, and whether the connection ends with it.
+    wrote: bool,
+    pub(super) quits: bool,
+}
+
+impl Redis {
+    /// Carries out what guests have sent, as far as nothing has to wait. Says whether there was anything.
+    pub(crate) fn serve_guests(&mut self, mut gate: Option<Gate<'_>>, now: Time, effects: &mut Effects) -> bool {
+        let mut any = false;
+        while let Some(life) = self.life.as_mut().filter(|life| !life.guests.is_empty()) {
+            life.guests.retain(|connection, _| life.peers.contains_key(connection));
+            // Who has waited longest is first.
+            let asking = life.guests.iter().filter(|(_, session)| !session.inbox.is_empty());
+            let asking: BTreeSet<_> = asking
+                .map(|(connection, session)| (session.blocked.unwrap_or(Time::MAX), *connection))
+                .collect();
+            let served = asking
+                .iter()
+                .any(|&(_, connection)| self.serve_guest(connection, gate.as_mut(), now, effects).is_some());
+            self.replicate(now, effects);
+            if !served {
+                break;
+            }
+            any = true;
+        }
+        any
+    }
+
+    fn serve_guest(
+        &mut self,
+        connection: u64,
+        gate: Option<&mut Gate<'_>>,
+        now: Time,
+        effects: &mut Effects,
+    ) -> Option<()> {
+        let mut session = self.life.as_mut()?.guests.remove(&connection)?;
+        let argv = session.inbox.pop_front()?;
+        let mut turn = Turn {
+            redis: self,
+            gate,
+            session,
+            connection,
+            now,
+            effects,
+            wrote: false,
+            quits: false,
+        };
+        let reply = turn.process(&argv).unwrap_or_else(|refusal| Some(error(&refusal)));
+        let (
+            write,
+            Turn {
+                mut session,
+                wrote,
+                quits,
+                ..
+            },
+        ) = (turn.write(), turn);
+        let life = self.life.as_mut()?;
+        let Some(reply) = reply else {
+            session.inbox.push_front(argv);
+            life.guests.insert(connection, session);
+            return None;
+        };
+        if wrote {
+            let (id, offset) = (life.server.history().id, session.offset);
+            effects.redis.push(Fact::GuestWrote(write));
+            effects
+                .redis
+                .extend(life.server.backlog().map(|_| Fact::Executed { write, id, offset }));
+        }
+        (session.answered, session.blocked) = (session.answered + 1, None);
+        send(GUESTS, connection, Body::Reply(kind_of(&argv), reply), effects);
+        life.guests.insert(connection, session);
+        if quits {
+            life.peers.remove(&connection);
+            send(GUESTS, connection, Body::Close, effects);
+        }
+        Some(())
+    }
+}
+
+impl Turn<'_, '_> {
+    fn write(&self) -> Write {
+        guest_write(self.connection, self.session.answered + 1)
+    }
+
+    /// The reply; `None` if the command has to wait.
+    fn process(&mut self, argv: &[Bytes]) -> Result<Option<Value>, String> {
+        let info = self
+            .admit(argv)
+            .inspect_err(|_| match argv[0].eq_ignore_ascii_case(b"exec") {
+                true => drop(self.end_transaction()),
+                false => self.session.queued.iter_mut().for_each(|(_, refused)| *refused = true),
+            });
+        let is_paused = self.gate.as_ref().is_some_and(|gate| gate.paused)
+            || self.redis.life.as_ref().is_some_and(|life| life.is_paused(self.now));
+        if is_paused
+            && info
+                .as_ref()
+                .is_ok_and(|info| writes(argv) || matches!(info.name, "exec" | "publish"))
+        {
+            return Ok(None);
+        }
+        let reply = info.and_then(|info| self.carry_out(info, argv));
+        if reply != Ok(None) && self.session.queued.is_none() {
+            self.session.asking = argv[0].eq_ignore_ascii_case(b"asking");
+        }
+        reply
+    }
+
+    /// What is checked before a command is even queued.
+    fn admit(&self, argv: &[Bytes]) -> Result<&'static CommandInfo, String> {
+        let info = CommandInfo::find(argv).ok_or_else(|| {
+            let args: String = argv[1..]
+                .iter()
+                .take(8)
+                .map(|word| format!("'{:.64}' ", text(word)))
+                .collect();
+            format!(
+                "ERR unknown command '{:.128}', with args beginning with: {args}",
+                text(&argv[0])
+            )
+        })?;
+        let least = usize::from(info.arity.unsigned_abs());
+        if argv.len() < least || (info.arity > 0 && argv.len() > least) {
+            return Err(wrong_arity(info.name));
+        }
+        let commands: Vec<&[Bytes]> = match (&self.session.queued, info.name) {
+            (Some((queued, _)), "exec") => queued.iter().map(Vec::as_slice).collect(),
+            _ => [argv].into(),
+        };
+        if let Some(gate) = &self.gate {
+            judge(
+                gate.node,
+                self.redis.data(),
+                &commands,
+                gate.asked(self.session.asking, self.session.readonly),
+            )?;
+        }
+        let access = if commands.iter().any(|argv| writes(argv)) {
+            Access::Write
+        } else {
+            Access::Read
+        };
+        match self
+            .redis
+            .server()
+            .map(|server| (server.check(access), server.is_primary()))
+        {
+            Some((_, false)) if self.session.blocked.is_some() => Err(
+                "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)".into(),
+            ),
+            Some((Err(refusal), _)) => Err(refusal.reply().into()),
+            _ if self.only_listens()
+                && !info.name.ends_with("subscribe")
+                && !matches!(info.name, "ping" | "quit" | "reset") =>
+            {
+                Err(format!(
+                    "ERR Can't execute '{}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context",
+                    info.name
+                ))
+            }
+            _ => Ok(info),
+        }
+    }
+
+    fn carry_out(&mut self, info: &CommandInfo, argv: &[Bytes]) -> Result<Option<Value>, String> {
+        match (info.name, &mut self.session.queued) {
+            ("multi", None) => self.session.queued = Some(Default::default()),
+            ("multi", _) => return Err("ERR MULTI calls can not be nested".into()),
+            ("watch", Some(_)) => return Err("ERR WATCH inside MULTI is not allowed".into()),
+            ("exec" | "discard", None) => return Err(format!("ERR {} without MULTI", info.name.to_uppercase())),
+            ("discard", _) => drop(self.end_transaction()),
+            ("exec", _) => return self.exec().map(Some),
+            ("reset", _) => {
+                let Session { inbox, answered, .. } = core::mem::take(&mut self.session);
+                self.session = Session {
+                    inbox,
+                    answered,
+                    ..Session::default()
+                };
+                return Ok(Some(Value::SimpleString("RESET".into())));
+            }
+            (name, Some((queued, _))) if name != "quit" => {
+                queued.push(argv.into());
+                return Ok(Some(Value::SimpleString("QUEUED".into())));
+            }
+            ("watch", _) => {
+                for key in &argv[1..] {
+                    let key = (self.session.database, key.to_vec());
+                    let exists = self.exists(&key);
+                    self.session.watched.entry(key).or_insert(exists);
+                }
+            }
+            ("wait", _) => return self.wait(int(&argv[1])?, int(&argv[2])?),
+            (name, _) if info.is(CommandFlag::Blocking) && name.starts_with('b') && !name.ends_with("mpop") => {
+                return self.block(argv);
+            }
+            _ => return self.execute(argv).map(Some),
+        }
+        Ok(Some(ok()))
+    }
+
+    fn exists(&self, (database, key): &(u8, Vec<u8>)) -> bool {
+        let entry = self
+            .redis
+            .data
+            .tables
+            .get(database)
+            .and_then(|table| table.get(&key[..]));
+        entry.is_some_and(|entry| entry.lives(self.redis.clock_ms(self.now).cast_signed()))
+    }
+
+    pub(super) fn end_transaction(&mut self) -> (Vec<Vec<Bytes>>, bool) {
+        (self.session.watched, self.session.is_touched) = Default::default();
+        self.session.queued.take().unwrap_or_default()
+    }
+
+    fn exec(&mut self) -> Answer {
+        let is_touched =
+            self.session.is_touched || self.session.watched.iter().any(|(key, was)| self.exists(key) != *was);
+        match self.end_transaction() {
+            (_, true) => Err("EXECABORT Transaction discarded because of previous errors.".into()),
+            _ if is_touched => Ok(Value::NullArray),
+            (queued, _) => {
+                Ok(array(queued.iter().map(|argv| {
+                    self.execute(argv).unwrap_or_else(|refusal| error(&refusal))
+                })))
+            }
+        }
+    }
+
+    /// Whether a command has waited for so many seconds; 0 is for ever.
+    fn has_waited(&mut self, seconds: f64) -> Result<bool, &'static str> {
+        let waited = self.now - *self.session.blocked.get_or_insert(self.now);
+        (seconds >= 0.0)
+            .then_some(seconds > 0.0 && waited as f64 >= seconds * 1e6)
+            .ok_or("ERR timeout is negative")
+    }
+
+    fn block(&mut self, argv: &[Bytes]) -> Result<Option<Value>, String> {
+        let is_over =
+            self.has_waited(float(&argv[argv.len() - 1]).or(Err("ERR timeout is not a float or out of range"))?)?;
+        Ok(match self.execute(argv)? {
+            Value::Null | Value::NullArray => is_over.then_some(Value::NullArray),
+            reply => Some(reply),
+        })
+    }
+
+    fn wait(&mut self, replicas: i64, timeout_ms: i64) -> Result<Option<Value>, String> {
+        let (is_new, is_over) = (
+            self.session.blocked.is_none(),
+            self.has_waited(timeout_ms as f64 / 1e3)?,
+        );
+        let clock = self.redis.clock_ms(self.now);
+        let primary = self
+            .redis
+            .life
+            .as_mut()
+            .map(|life| &mut life.server)
+            .filter(|server| server.is_primary());
+        let server = primary.ok_or("ERR WAIT cannot be used with replica instances.")?;
+        let have = server.count_acknowledged(self.session.offset).cast_signed();
+        if is_new && have < replicas {
+            server.propagate(0, &[b"REPLCONF", b"GETACK", b"*"], clock);
+        }
+        Ok((have >= replicas || is_over).then_some(Value::Integer(have)))
+    }
+
+    /// A command about keys. What it changes goes to replicas, and ends the transactions that watch it.
+    pub(super) fn on_keys(&mut self, database: u8, name: &str, args: &[&[u8]]) -> Answer {
+        let stamp = Stamp {
+            write: self.write(),
+            database,
+            now_ms: self.redis.clock_ms(self.now),
+        };
+        let (answer, changed) = Arc::make_mut(&mut self.redis.data).run(stamp, self.session.resp3, name, args);
+        if let Some(life) = self.redis.life.as_mut().filter(|_| !changed.is_empty()) {
+            let head = [GUEST_WRITE, &saved::encode(&stamp), name.as_bytes()];
+            self.session.offset = life.server.propagate(0, &[&head, args].concat(), stamp.now_ms);
+            (self.wrote, self.redis.guests_wrote) = (true, true);
+            for session in life.guests.values_mut().chain([&mut self.session]) {
+                session.is_touched |= session
+                    .watched
+                    .keys()
+                    .any(|(of, key)| *of == database && changed.contains(key));
+            }
+        }
+        answer
+    }
+}

@@ -1,0 +1,84 @@
+//! Whatever a guest writes, the world goes on, and its script repeats the run.
+
+use quorate::cluster::CommandInfo;
+use quorate_simulator::{GuestOutput, SECOND, World};
+
+#[test]
+fn every_command_with_extreme_arguments_is_answered_or_waits() {
+    let words = [
+        "s",
+        "l",
+        "z",
+        "t",
+        "h",
+        "0",
+        "1",
+        "-1",
+        "9223372036854775807",
+        "-9223372036854775808",
+        "nan",
+        "\"\"",
+        "\"\\xff\\r\\n\"",
+        "EX",
+        "COUNT",
+    ];
+    let mut state = 1_u64;
+    let mut draw = |below: usize| {
+        state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
+        (state >> 33) as usize % below
+    };
+    for script in ["sentinel", "cluster\nmasters 1"] {
+        let mut start = World::from_script(script).unwrap();
+        assert!(start.until("converged == yes", 60 * SECOND).unwrap());
+        let link = start.connect("1").unwrap();
+        start
+            .write(
+                link,
+                b"SET s 1\r\nRPUSH l 0 1\r\nZADD z 1 1\r\nSADD t 1\r\nHSET h 1 1\r\n",
+            )
+            .unwrap();
+        start.serve_guests(0, SECOND);
+        while start.poll_guests().is_some() {}
+        for info in CommandInfo::ALL {
+            let mut world = start.branch();
+            for _ in 0..200 {
+                let count = usize::from(info.arity.unsigned_abs()) - 1 + draw(3) * draw(2);
+                let args =
+                    Vec::from_iter((0..count).map(|place| words[draw(if place == 0 { 10 } else { words.len() })]));
+                world
+                    .write(
+                        link,
+                        format!("{} {}\r\n", info.name.replace('|', " "), args.join(" ")).as_bytes(),
+                    )
+                    .unwrap();
+            }
+            world.serve_guests(0, SECOND);
+            let may_wait = info.name.starts_with(['b', 'w']);
+            assert!(world.poll_guests().is_some() || may_wait, "{}", info.name);
+        }
+    }
+}
+
+#[test]
+fn bytes_that_are_no_request_end_the_connection_after_the_answers_before_them() {
+    let mut world = World::from_script("sentinel").unwrap();
+    let link = world.connect("10.0.0.1:6379").unwrap();
+    for byte in b"ECHO \"# %\"\r\n*1\r\n:" {
+        world.write(link, &[*byte]).unwrap();
+    }
+    world.serve_guests(0, SECOND);
+    let said = b"$3\r\n# %\r\n-ERR Protocol error: expected '$', got ':'\r\n";
+    assert_eq!(
+        Vec::from_iter(std::iter::from_fn(|| world.poll_guests())),
+        [
+            GuestOutput::Connected(link),
+            GuestOutput::Data(link, said.into()),
+            GuestOutput::Closed(link)
+        ]
+    );
+    assert_eq!(
+        World::from_script(&world.to_script()).unwrap().run().hash,
+        world.state_hash()
+    );
+    assert!(world.connect("7").is_err() && world.write(2, b"x").is_err());
+}
