@@ -18,6 +18,15 @@
  *     quorate_sim_world_until - Goes on until a predicate holds, such as "commit 1 == 3", for `within` microseconds
  *         at the most.
  *     quorate_sim_world_act - Does something to the world, now, such as "crash 3".
+ *     quorate_sim_world_connect - Connects a program of yours to a machine, "1" or "10.0.0.1:6379", and says what the
+ *         connection is called.
+ *     quorate_sim_world_write - Writes to a connection: RESP, or HTTP to etcd.
+ *     quorate_sim_world_disconnect - Closes a connection.
+ *     quorate_sim_world_serve_guests - Lets `least` microseconds pass, and up to `most` more while guests wait for
+ *         the world.
+ *     quorate_sim_world_poll_guests - The next thing that has come to a guest, or QUORATE_NEED_MORE.
+ *     quorate_sim_world_findings - The commands of guests that went wrong, as JSON: arrays of sentences named "lost",
+ *         "repeated" and "redirected".
  *     quorate_sim_world_seek - Goes to a time, back or on: everything that was due by then has happened, and every
  *         action until then was done.
  *     quorate_sim_world_seek_event - Goes to where so many events were processed, back or on, and every action until
@@ -57,6 +66,21 @@
  * A second.
  */
 #define QUORATE_SIM_SECOND 1000000
+
+/**
+ * The connection stands.
+ */
+#define QUORATE_SIM_CONNECTED 1
+
+/**
+ * Bytes came over it.
+ */
+#define QUORATE_SIM_DATA 2
+
+/**
+ * The machine has closed or refused it.
+ */
+#define QUORATE_SIM_CLOSED 3
 
 /**
  * A seeded world of many machines: their disks, a network, clients and a virtual clock. Nothing in it is left to chance but what
@@ -133,6 +157,28 @@ typedef struct quorate_sim_report {
      */
     bool ok;
 } quorate_sim_report;
+
+/**
+ * What comes to a guest.
+ */
+typedef struct quorate_sim_guest_output {
+    /**
+     * The connection.
+     */
+    uint64_t link;
+    /**
+     * The bytes, valid until the next quorate_sim_world_poll_guests.
+     */
+    const uint8_t *data;
+    /**
+     * How many.
+     */
+    size_t len;
+    /**
+     * QUORATE_SIM_CONNECTED, QUORATE_SIM_DATA or QUORATE_SIM_CLOSED.
+     */
+    uint32_t kind;
+} quorate_sim_guest_output;
 
 /**
  * A moment of a world. Several may share a time.
@@ -234,6 +280,42 @@ enum quorate_status quorate_sim_world_until(struct quorate_sim_world *world,
  */
 enum quorate_status quorate_sim_world_act(struct quorate_sim_world *world,
                                           const char *action);
+
+/**
+ * Connects a program of yours to a machine, "1" or "10.0.0.1:6379", and says what the connection is called.
+ */
+enum quorate_status quorate_sim_world_connect(struct quorate_sim_world *world, const char *address, uint64_t *link);
+
+/**
+ * Writes to a connection: RESP, or HTTP to etcd.
+ */
+enum quorate_status quorate_sim_world_write(struct quorate_sim_world *world,
+                                            uint64_t link,
+                                            const uint8_t *data,
+                                            size_t data_len);
+
+/**
+ * Closes a connection.
+ */
+enum quorate_status quorate_sim_world_disconnect(struct quorate_sim_world *world, uint64_t link);
+
+/**
+ * Lets `least` microseconds pass, and up to `most` more while guests wait for the world. QUORATE_NEED_MORE if they still wait.
+ */
+enum quorate_status quorate_sim_world_serve_guests(struct quorate_sim_world *world,
+                                                   uint64_t least,
+                                                   uint64_t most);
+
+/**
+ * The next thing that has come to a guest, or QUORATE_NEED_MORE.
+ */
+enum quorate_status quorate_sim_world_poll_guests(struct quorate_sim_world *world,
+                                                  struct quorate_sim_guest_output *output);
+
+/**
+ * The commands of guests that went wrong, as JSON: arrays of sentences named "lost", "repeated" and "redirected".
+ */
+enum quorate_status quorate_sim_world_findings(struct quorate_sim_world *world, const char **findings);
 
 /**
  * Goes to a time, back or on: everything that was due by then has happened, and every action until then was done.

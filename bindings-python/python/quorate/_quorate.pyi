@@ -3219,6 +3219,10 @@ class World:
         If the world went back in time, the future that it came from is gone; a `branch` keeps it. Raises `SimError`; its code is
         ``refused`` where a machine refused, which is part of the run.
         """
+    def announce(self, /, ports: SupportsGetItem[int, SupportsIndex]) -> None:
+        """
+        From now on guests are told that the machines are at these ports of 127.0.0.1.
+        """
     def ask(self, /, question: str) -> str:
         """
         Answers what scripts ask: ``"leader"``, ``"commit 1"``, ``"value 3 x"``. Raises `SimError` (code ``invalid_question``).
@@ -3227,11 +3231,20 @@ class World:
         """
         Another world that is the same up to here and knows of no future.
         """
+    def connect(self, /, address: str) -> int:
+        """
+        Connects a program of yours to a machine, ``"1"`` or ``"10.0.0.1:6379"``, and returns the number of the connection.
+        `quorate.testing` does this for sockets. Raises `SimError`.
+        """
     def diagram(self, /, start: SupportsIndex = 0, end: SupportsIndex | None = None) -> str:
         """
         What happened between two times, as a space-time diagram in text; by default all of it.
 
         Time runs down, each machine is a lane, an arrow is a message that arrives. Heartbeats are counted, not drawn.
+        """
+    def disconnect(self, /, link: SupportsIndex) -> None:
+        """
+        Closes a connection.
         """
     @property
     def event_count(self, /) -> int:
@@ -3241,6 +3254,14 @@ class World:
     def events(self, /, start: SupportsIndex = 0) -> list[Event]:
         """
         What happened, from that many events of the list on; see `Event`. Going back in time makes the list shorter.
+        """
+    def faults(self, /, seed: SupportsIndex) -> list[list[tuple[int, str]]]:
+        """
+        The faults of a storm, each as arguments for `plan`.
+        """
+    def findings(self, /) -> dict[str, list[str]]:
+        """
+        The commands of guests that were ``"lost"``, ``"repeated"`` and ``"redirected"``, as sentences.
         """
     @staticmethod
     def from_script(text: str) -> World:
@@ -3261,6 +3282,14 @@ class World:
     def now(self, /) -> int:
         """
         Microseconds since the world began.
+        """
+    def plan(self, /, after: SupportsIndex, action: str) -> None:
+        """
+        Has `serve_guests` do an action after so many microseconds. Raises `SimError`.
+        """
+    def poll_guests(self, /) -> tuple[str, int, bytes] | None:
+        """
+        The next thing for a guest: ``"connected"``, ``"data"`` or ``"closed"``, the connection, and the bytes.
         """
     def report(self, /) -> Report:
         """
@@ -3296,6 +3325,10 @@ class World:
         """
         Goes to a moment that was, as `moment` named it. Raises `SimError` (code ``no_such_moment``) for one of another branch.
         """
+    def serve_guests(self, /, least: SupportsIndex = 0, most: SupportsIndex = ...) -> bool:
+        """
+        Lets `least` microseconds pass, and up to `most` more while guests wait for the world. Says whether they still wait.
+        """
     def state_hash(self, /) -> str:
         """
         A hash of all that can be seen of the world, as 16 hexadecimal digits, the same on every platform and in every language.
@@ -3322,6 +3355,10 @@ class World:
     def violations(self, /) -> list[Violation]:
         """
         What does not hold: the first `Violation` of each invariant.
+        """
+    def write(self, /, link: SupportsIndex, data: Buffer | str) -> None:
+        """
+        Writes to a connection: RESP, or HTTP to etcd.
         """
 
 def command_info(argv: Iterable[Any]) -> CommandInfo | None:
