@@ -63,7 +63,7 @@ fn every_command_with_extreme_arguments_is_answered_or_waits() {
 fn bytes_that_are_no_request_end_the_connection_after_the_answers_before_them() {
     let mut world = World::from_script("sentinel").unwrap();
     let link = world.connect("10.0.0.1:6379").unwrap();
-    for byte in b"ECHO \"# %\"\r\n*1\r\n:" {
+    for byte in b"ECHO \"# %\"\r\n*1\r\n:1\r\n" {
         world.write(link, &[*byte]).unwrap();
     }
     world.serve_guests(0, SECOND);

@@ -36,7 +36,7 @@ export class Servers {
   static async start(system: System, { realTime = false, ...settings }: ServersOptions = {}): Promise<Servers> {
     if (!Object.hasOwn(WORLDS, system)) throw new ArgumentError(`system must be one of ${Object.keys(WORLDS).join(", ")}, found ${describe(system)}`);
     const [kind, defaults] = WORLDS[system];
-    const world = new World(kind, { ...defaults, ...settings });
+    const world = new World(kind as "revision", { ...defaults, ...settings });
     world.until("converged == yes", 60 * SECOND);
     const door = new Door(world, realTime);
     await door.open().catch((error) => (door.close(), Promise.reject(error)));

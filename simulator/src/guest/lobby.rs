@@ -155,6 +155,13 @@ impl Lobby {
 
     /// A machine has ticked or crashed. The gateways of etcd are a part of their member.
     pub(crate) fn follow(&mut self, node: u64, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
+        if !scene.is_up(node) {
+            // Guests hear of a crash before they do anything else.
+            self.shared.busy_until = self
+                .shared
+                .busy_until
+                .max(here.now + here.config.latency + here.config.jitter);
+        }
         let at_node = self
             .ends
             .iter()

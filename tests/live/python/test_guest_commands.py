@@ -17,16 +17,19 @@ WORDS = {
     "side": "LEFT RIGHT",
     "if": "NX XX GT LT",
 }
-COMMANDS = """GET k, SET k v, SET k v NX, SET k v XX GET, SET k v EXAT t, SET k v KEEPTTL, SET k v EX 0, SETNX k v, GETSET k v, GETDEL k,
-GETEX k PERSIST, MGET k k, MSET k v k v, MSETNX k v k v, APPEND k v, STRLEN k, GETRANGE k i i, INCR k, DECR k, INCRBY k i, DECRBY k i,
-DEL k k, UNLINK k, EXISTS k k, TYPE k, RENAME k k, RENAMENX k k, EXPIREAT k t, EXPIREAT k t if, EXPIRETIME k, PERSIST k, KEYS [ab]*,
-HSET k v v, HSET k v v v v, HSETNX k v v, HGET k v, HMGET k v v, HDEL k v v, HLEN k, HEXISTS k v, HGETALL k, HKEYS k, HVALS k, HINCRBY k v i,
-LPUSH k v v, RPUSH k v v v, LPUSHX k v, LPOP k, RPOP k i, LLEN k, LRANGE k i i, LINDEX k i, LSET k i v, LREM k i v, LTRIM k i i,
-LINSERT k BEFORE v v, LMOVE k k side side, RPOPLPUSH k k, SADD k v v, SREM k v, SCARD k, SISMEMBER k v, SMISMEMBER k v v, SMEMBERS k,
-SINTER k k, SUNION k k, SDIFF k k, SUNIONSTORE k k k, SMOVE k k v, ZADD k f v f v, ZADD k if CH f v, ZADD k INCR f v, ZINCRBY k f v, ZSCORE k v,
-ZREM k v, ZCARD k, ZCOUNT k r r, ZRANK k v, ZREVRANK k v, ZRANGE k i i, ZRANGE k i i REV WITHSCORES, ZRANGE k r r BYSCORE LIMIT 1 i,
-ZRANGEBYSCORE k r r WITHSCORES, ZREVRANGEBYSCORE k r r, ZREVRANGE k i i, ZPOPMIN k, ZPOPMAX k i, ZREMRANGEBYSCORE k r r, ZREMRANGEBYRANK k i i,
-SSCAN k 0, HSCAN k 0 MATCH x, SCAN 0 COUNT 1000 TYPE hash, GET, ECHO v, PING, WATCH k, UNWATCH""".split(",")  # noqa: SIM905
+COMMANDS = """
+GET k, SET k v, SET k v NX, SET k v XX GET, SET k v EXAT t, SET k v KEEPTTL, SET k v EX 0, SETNX k v, GETSET k v, GETDEL k,
+GETEX k PERSIST, MGET k k, MSET k v k v, MSETNX k v k v, APPEND k v, STRLEN k, GETRANGE k i i, INCR k, DECR k, INCRBY k i,
+DECRBY k i, DEL k k, UNLINK k, EXISTS k k, TYPE k, RENAME k k, RENAMENX k k, EXPIREAT k t, EXPIREAT k t if, EXPIRETIME k,
+PERSIST k, KEYS [ab]*, HSET k v v, HSET k v v v v, HSETNX k v v, HGET k v, HMGET k v v, HDEL k v v, HLEN k, HEXISTS k v,
+HGETALL k, HKEYS k, HVALS k, HINCRBY k v i, LPUSH k v v, RPUSH k v v v, LPUSHX k v, LPOP k, RPOP k i, LLEN k, LRANGE k i i,
+LINDEX k i, LSET k i v, LREM k i v, LTRIM k i i, LINSERT k BEFORE v v, LMOVE k k side side, RPOPLPUSH k k, SADD k v v,
+SREM k v, SCARD k, SISMEMBER k v, SMISMEMBER k v v, SMEMBERS k, SINTER k k, SUNION k k, SDIFF k k, SUNIONSTORE k k k,
+SMOVE k k v, ZADD k f v f v, ZADD k if CH f v, ZADD k INCR f v, ZINCRBY k f v, ZSCORE k v, ZREM k v, ZCARD k, ZCOUNT k r r,
+ZRANK k v, ZREVRANK k v, ZRANGE k i i, ZRANGE k i i REV WITHSCORES, ZRANGE k r r BYSCORE LIMIT 1 i,
+ZRANGEBYSCORE k r r WITHSCORES, ZREVRANGEBYSCORE k r r, ZREVRANGE k i i, ZPOPMIN k, ZPOPMAX k i, ZREMRANGEBYSCORE k r r,
+ZREMRANGEBYRANK k i i, SSCAN k 0, HSCAN k 0 MATCH x, SCAN 0 COUNT 1000 TYPE hash, GET, ECHO v, PING, WATCH k, UNWATCH
+""".split(",")  # noqa: SIM905
 UNORDERED = ("KEYS", "HGETALL", "HKEYS", "HVALS", "SMEMBERS", "SINTER", "SUNION ", "SDIFF", "SSCAN", "SCAN")
 
 

@@ -41,12 +41,14 @@ class Door:
 
     @contextlib.contextmanager
     def turn(self) -> Iterator[World]:
-        """Lets time pass as is due, lends the world, and hands out what came of it."""
+        """Lets time pass as is due, takes in what guests did, lends the world, and hands out what came of it."""
         with self._lock:
             passed = time.monotonic() - self._last
             self._last += passed
             if self._is_open and (self._real_time or passed >= IDLE):
                 self._world.serve_guests(round(passed * SECOND), 0)
+            for key, _ in self._selector.select(0) if self._is_open else ():
+                key.data()
             yield self._world
             if self._is_open:
                 if not self._real_time:
@@ -66,9 +68,9 @@ class Door:
                 ready = self._selector.select(0.001 if self._waits or self._unsent else IDLE)
                 if ready or self._waits or self._unsent or time.monotonic() - self._last >= IDLE:
                     with self.turn():
-                        for key, _ in ready:
-                            key.data()
+                        pass
         finally:
+            self._is_open = False
             for guest in self._sockets.values():
                 guest.close()
             self._owned.close()
