@@ -3,8 +3,7 @@ import { fileURLToPath } from "node:url";
 import { type Plugin, defineConfig } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 
-/** The tour that the page begins with: `src/main.ts`. */
-const WELCOME = "r01-first-election";
+
 const CORPUS = new URL("../tests/corpus/", import.meta.url);
 /** Where the packages are, and the visualizer is to be. */
 const DIST = process.env["QUORATE_DIST"] ?? fileURLToPath(new URL("../dist", import.meta.url));
@@ -26,8 +25,8 @@ export default defineConfig(({ mode }) => {
       modulePreload: { polyfill: false },
       reportCompressedSize: false,
       chunkSizeWarningLimit: 4_000,
-      // The tours of a kind of world come together, when one of them is chosen; the one that the page begins with by itself.
-      ...(single ? {} : { rolldownOptions: { output: { manualChunks: (id: string) => (id.includes(WELCOME) ? undefined : /corpus\/(\w+)\//.exec(id)?.[1]?.concat("-tours")) } } }),
+      // The tours of a kind of world come together, when one of them is chosen. Other pages load the script by its name.
+      ...(single ? {} : { rolldownOptions: { output: { entryFileNames: "quorum-lab.js", manualChunks: (id: string) => /corpus\/(\w+)\//.exec(id)?.[1]?.concat("-tours") } } }),
     },
   };
 });
@@ -37,7 +36,7 @@ function styles(): Plugin {
   return {
     name: "styles",
     transform(code, id) {
-      if (!id.endsWith("/src/style.ts")) return undefined;
+      if (!id.includes("/src/style/")) return undefined;
       return { code: code.replace(/css`[^`]*`/g, (text) => text.replace(/\/\*.*?\*\//gs, "").replace(/\s+/g, " ").replace(/ ?([{};,]) ?/g, "$1")), map: null };
     },
   };

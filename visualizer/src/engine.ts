@@ -26,7 +26,7 @@ let turn: Promise<unknown> = Promise.resolve();
 
 /** The kind of a script's world: its first line that says anything. */
 export function kindOf(script: string): string {
-  return script.split("\n").find((line) => /^\s*[^#\s]/.test(line))?.trim() ?? "";
+  return /^[ \t\ufeff]*([^#\s]+)/m.exec(script)?.[1]?.toLowerCase() ?? "";
 }
 
 /** Which engine a script needs. */

@@ -2,9 +2,11 @@
 import { lookOf } from "./look.js";
 import type { Session } from "./session.js";
 import { paint } from "./spacetime.js";
-import { UNITS } from "./stage.js";
+
 import { element, SvgPen, traced } from "./svg.js";
 
+/** How wide and high the stage is in the picture. */
+const UNITS = 700;
 /** How wide the space-time diagram is, beside a stage of `UNITS`. */
 const WIDE = 560;
 /** How many pixels a unit is. */
@@ -58,7 +60,7 @@ function drawing(session: Session, lab: HTMLElement, theme: string): string {
 }
 
 /** What is written down of how things look. */
-const LOOKS = ["fill", "stroke", "stroke-width", "stroke-dasharray", "font-size", "font-weight", "font-family", "text-anchor", "dominant-baseline", "opacity", "display", "visibility"];
+const LOOKS = ["fill", "stroke", "stroke-width", "stroke-dasharray", "font-size", "font-weight", "font-family", "text-anchor", "dominant-baseline", "opacity", "paint-order", "stroke-linejoin", "stroke-linecap", "display", "visibility"];
 
 /** The stage, looking as it does now without the page's styles. */
 function stage(shown: SVGSVGElement): SVGSVGElement {

@@ -2,7 +2,7 @@
 import type { Event } from "quorate/sim/slim";
 import { type TemplateResult, html, nothing } from "lit";
 import type { KindOfWorld, Scene } from "./kinds/kind.js";
-import { addressName } from "./stage.js";
+import { addressName } from "./stage/figures.js";
 import { type Language, time } from "./texts.js";
 import type { Words } from "./words.js";
 
@@ -83,15 +83,13 @@ export function drawFeed(w: Words, scene: Scene, kind: KindOfWorld, isPlaying: b
     const text = tell(events, at, kind, w, scene);
     if (text) lines.push({ event, text });
   }
-  return html`<section class="panel feed" aria-label=${w.feed}><h2>${w.feed}</h2>
-    <ol tabindex="0" aria-live="off">${lines.map(({ event, text }) => html`<li class=${kind.rank(event) ?? event.what}><button class="plain" @click=${() => scene.seek(event.at)}><time>${time(event.at)}</time> ${text}</button></li>`)}</ol>
-    <p class="unseen" aria-live="polite">${isPlaying ? "" : lines[0]?.text}</p>
-  </section>`;
+  return html`<ol aria-live="off">${lines.map(({ event, text }) => html`<li class=${kind.rank(event) ?? event.what}><button class="plain" @click=${() => scene.seek(event.at)}><time>${time(event.at)}</time> ${text}</button></li>`)}</ol>
+    <p class="unseen" aria-live="polite">${isPlaying ? "" : lines[0]?.text}</p>`;
 }
 
 export function drawLamps(w: Words, scene: Scene, kind: KindOfWorld): TemplateResult {
   const { run, view, language } = scene;
-  return html`<section class="panel lamps" aria-label=${w.invariants} tabindex="-1"><h2>${w.invariants}</h2><ul>
+  return html`<h2>${w.invariants}</h2><ul>
     ${Object.entries(kind.invariants(language)).map(([name, text]) => {
       const broke = view.violations.find(({ invariant }) => invariant === name);
       const at = broke && run.events.find((event) => event.what === "violated" && event.invariant === name);
@@ -104,17 +102,13 @@ export function drawLamps(w: Words, scene: Scene, kind: KindOfWorld): TemplateRe
       return html`<li class=${broke ? "broke" : "holds"}><span aria-hidden="true">${broke ? "✗" : "✓"}</span> ${text}<span class="unseen">: ${broke ? w.broke : w.holds}</span>
         ${broke ? html`<p>${inWords(broke.text, "sentence", language, scene.refresh)} ${at ? html`<button @click=${see}>${w.see}</button>` : nothing}</p>` : nothing}</li>`;
     })}
-  </ul></section>`;
+  </ul>`;
 }
 
 /** All lamps as one, beside the picture: it leads to them. */
-export function drawLamp(w: Words, { view }: Scene, kind: KindOfWorld): TemplateResult {
+export function drawLamp(w: Words, { view }: Scene, kind: KindOfWorld, show: () => void): TemplateResult {
   const broke = view.violations.length;
   const count = Object.keys(kind.invariants("en")).length;
-  const show = (event: globalThis.Event) => {
-    const lamps = ((event.target as Element).getRootNode() as ShadowRoot).querySelector<HTMLElement>(".lamps");
-    lamps?.scrollIntoView({ block: "center" });
-    lamps?.focus({ preventScroll: true });
-  };
+
   return html`<button class="plain lamp ${broke ? "broke" : "holds"}" @click=${show}><span aria-hidden="true">${broke ? "✗" : "✓"}</span> ${broke ? w.someBroke(broke) : w.allHold(count)}</button>`;
 }

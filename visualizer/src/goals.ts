@@ -12,24 +12,30 @@ export interface Goal {
 }
 
 const say = texts(
-  { title: "Break it", hint: "Crash machines, cut links, let clients write, and go back when it went wrong.", met: "Done:", give: "Can it be done?", no: "It cannot be done." },
-  { title: "试着弄坏它", hint: "让机器宕机，切断链路，让客户端写入；不对就退回去重来。", met: "做到了：", give: "做得到吗？", no: "做不到。" },
+  { hint: "Click a machine for its menu. Draw a line to split the network. Go back in time and try again.", met: "Done:", give: "Can it be done?", no: "It cannot be done." },
+  { hint: "点击机器打开菜单，画一条线分割网络；不对就退回去重来。", met: "做到了：", give: "做得到吗？", no: "做不到。" },
 );
 
 /** What was brought about so far, in each run. */
 const reached = new WeakMap<Run, Set<string>>();
 
-export function drawGoals(goals: readonly Goal[], run: Run, language: Language): TemplateResult | typeof nothing {
-  if (goals.length === 0) return nothing;
-  const t = say(language);
+/** Looks what is reached now, and announces the latest. */
+export function drawSuccess(goals: readonly Goal[], run: Run, language: Language, show: () => void): TemplateResult | typeof nothing {
   const done = reached.get(run) ?? new Set();
   reached.set(run, done);
-  for (const [at, goal] of goals.entries()) if (goal.met?.(run)) done.add(String(at));
-  return html`<section class="panel goals" aria-label=${t.title}><h2>${t.title}</h2><p class="hint">${t.hint}</p><ul>
+  for (const [at, goal] of goals.entries()) if (run.isTouched && goal.met?.(run)) done.add(String(at));
+  const latest = goals[Number([...done].at(-1))];
+  return latest ? html`<p class="success" role="status"><button class="plain" @click=${show}>★ ${say(language).met} ${latest.text}</button></p>` : nothing;
+}
+
+export function drawGoals(goals: readonly Goal[], run: Run, language: Language): TemplateResult {
+  const t = say(language);
+  const done = reached.get(run) ?? new Set();
+  return html`<p class="hint">${t.hint}</p><ul>
     ${goals.map(({ text, met, why }, at) =>
       done.has(String(at))
         ? html`<li><p class="met">✓ ${t.met} ${text}</p><p>${why}</p></li>`
         : html`<li><p>${text}</p><details><summary>${t.give}</summary><p>${met ? nothing : t.no} ${why}</p></details></li>`,
     )}
-  </ul></section>`;
+  </ul>`;
 }

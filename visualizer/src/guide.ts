@@ -21,12 +21,17 @@ export function drawGuide(w: Words, language: Language, view: string, open: stri
 
 /** The settings of another world, and what begins it with those that were chosen. */
 export function drawSettings(w: Words, language: Language, kind: KindOfWorld, chosen: Readonly<Record<string, string>>, begin: (settings: Record<string, string>) => void): TemplateResult {
+  const usual = Object.fromEntries(kind.dials(language).map(({ name, values }) => [name, chosen[name] ?? values[0]!]));
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     const fields = new FormData(event.target as HTMLFormElement);
     begin(Object.fromEntries([...fields].map(([name, value]) => [name, String(value)])));
   };
-  return html`<details class="dials"><summary>${w.settings}</summary><form @submit=${submit}>
+  const size = kind.dials(language)[0]!;
+  const sizes = size.values.filter((value) => value > "1" && value < "8").sort();
+  return html`<div class="sizes" role="group" aria-label=${size.label}>${size.label}
+    ${sizes.map((value) => html`<button aria-pressed=${(chosen[size.name] ?? size.values[0]) === value} @click=${() => begin({ ...usual, [size.name]: value })}>${value}</button>`)}
+  </div><details class="dials"><summary>${w.settings}</summary><form @submit=${submit}>
     <label>${w.seed}<input name="seed" type="number" min="0" max="4294967295" .value=${chosen.seed ?? "7"} required /></label>
     ${kind.dials(language).map(
       ({ name, label, values }) =>

@@ -18,6 +18,7 @@ export interface Opened {
   opened(): Session | RespView | undefined;
   show(view: ViewName): void;
   open(files: readonly File[]): void;
+  lecture(): void;
 }
 
 export class Header {
@@ -64,6 +65,7 @@ export class Header {
       <nav aria-label=${w.views}>
         ${VIEWS.map((view) => html`<button aria-current=${lab.view === view ? "page" : "false"} @click=${() => this.#page.show(view)}>${w[view]}</button>`)}
       </nav>
+      <label class="file logs-file">${w.openLogs}<input class="unseen" type="file" multiple @change=${this.#picked} /></label>
       <button class="menu" aria-expanded=${this.#isOpen} @click=${() => { this.#isOpen = !this.#isOpen; lab.requestUpdate(); }}>${w.menu}</button>
       <div class="tools${this.#isOpen ? " open" : ""}">
         <select aria-label=${w.language} @change=${(event: Event) => { lab.lang = (event.target as HTMLSelectElement).value; }}>
@@ -73,6 +75,7 @@ export class Header {
         <select aria-label=${w.theme} @change=${(event: Event) => { lab.theme = (event.target as HTMLSelectElement).value as "auto"; }}>
           ${Object.entries(themes).map(([value, name]) => html`<option value=${value} .selected=${live(lab.theme === value)}>${name}</option>`)}
         </select>
+        <button @click=${() => this.#page.lecture()}>${w.lecture}</button>
         <button @click=${() => this.#share(w)}>${w.share}</button>
         ${lab.view === "resp" ? nothing : html`<button aria-expanded=${this.#sheet === "save"} @click=${() => this.toggle("save")}>${w.save}</button>`}
         <button aria-expanded=${this.#sheet === "keys"} @click=${() => this.toggle("keys")}>${w.help}</button>
@@ -82,6 +85,12 @@ export class Header {
       ${this.#said ? html`<p class="said" role="status">${this.#said}</p>` : nothing}
     </header>`;
   }
+
+  #picked = (event: Event) => {
+    const input = event.target as HTMLInputElement;
+    this.#page.open([...(input.files ?? [])]);
+    input.value = "";
+  };
 
   #drawSaving(w: Words): TemplateResult {
     const save = (what: "script" | "events" | "svg" | "png") => async () => {
@@ -95,7 +104,7 @@ export class Header {
       <button @click=${save("svg")}>${w.saveSvg}</button>
       <button @click=${save("png")}>${w.savePng}</button>
       <button @click=${() => this.#copyFrame(w)}>${w.frame}</button>
-      <label class="file">${w.open}<input type="file" multiple accept=".txt,.log,text/plain" @change=${(event: Event) => this.#page.open([...((event.target as HTMLInputElement).files ?? [])])} /></label>
+      <label class="file">${w.open}<input class="unseen" type="file" multiple @change=${this.#picked} /></label>
     </div>`;
   }
 

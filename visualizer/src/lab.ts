@@ -3,11 +3,10 @@ import { LitElement, type TemplateResult, html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { type Card, drawCard } from "./card.js";
 import { isBroken, kindOf, withEngine } from "./engine.js";
-import { drawFeed, drawLamp, drawLamps, inWords } from "./feed.js";
-import { drawGoals } from "./goals.js";
+import { inWords } from "./feed.js";
 import { drawGuide, drawSettings } from "./guide.js";
 import { Header } from "./header.js";
-import { inspect } from "./inspector.js";
+
 import { actionOf } from "./keys.js";
 import type { Scene } from "./kinds/kind.js";
 import { type Linked, fromLink, frameOf, toLink } from "./link.js";
@@ -17,9 +16,11 @@ import type { RespView } from "./resp.js";
 import type { Lived, Run } from "./run.js";
 import { Pace, type Page, Session, type Stride } from "./session.js";
 import { drawDiagram, messageAt, timeAt } from "./spacetime.js";
-import { UNITS, addressName, drawStage } from "./stage.js";
-import { drawComparison, drawState } from "./state.js";
-import { style } from "./style.js";
+import { addressName } from "./stage/figures.js";
+import { Stage } from "./stage/stage.js";
+import { style } from "./style/index.js";
+import { drawBelow, drawHeadline } from "./surround.js";
+import { drawTabs } from "./tabs.js";
 import type { Sweeping } from "./sweep.js";
 import { type Language, languageOf, time } from "./texts.js";
 import { drawTimeline, overview } from "./timeline.js";
@@ -65,7 +66,9 @@ export class QuorumLab extends LitElement {
     opened: () => this.#session ?? this.#resp,
     show: (view) => this.#show(view),
     open: (files) => void this.#openFiles(files),
+    lecture: () => this.#lecture(true),
   });
+  readonly #stage = new Stage(() => this.requestUpdate());
 
   /** Changes when panels of text are to be drawn anew. */
   #calm = 0;
@@ -73,8 +76,7 @@ export class QuorumLab extends LitElement {
   #sweeping: Sweeping | undefined;
   /** The settings of the world that is open: the next one begins with them. */
   #dials: Record<string, string> = {};
-  /** Whether the tables are open. */
-  #isReading = false;
+  #isLecture = false;
   /** Whether it stands in a frame of somebody's page, as its address says. */
   #isFramed = false;
   #hadFocus = false;
@@ -96,6 +98,7 @@ export class QuorumLab extends LitElement {
     this.nodes = null;
     this.paused = false;
     this.watch = false;
+    this.addEventListener("fullscreenchange", () => this.matches(":fullscreen") || this.#lecture(false));
   }
 
   // ---- for pages that hold it
@@ -180,10 +183,10 @@ export class QuorumLab extends LitElement {
   override updated(): void {
     // What had the focus may be gone. Keys go on to work all the same.
     if (this.#hadFocus && !this.shadowRoot!.activeElement) this.renderRoot.querySelector<HTMLElement>(".lab")?.focus({ preventScroll: true });
-    const stage = this.renderRoot.querySelector<SVGSVGElement>("svg.stage");
+    const floor = this.renderRoot.querySelector(".floor");
     const redraw = () => this.requestUpdate();
-    const { width, height } = stage ? sizeOf(stage, redraw) : { width: 0, height: 0 };
-    if (width) stage!.style.setProperty("--unit", (UNITS / Math.min(width, height)).toFixed(2));
+    const room = floor && sizeOf(floor, redraw);
+    if (room?.height && room.width && room !== this.#stage.size) (this.#stage.size = room), redraw();
     const session = this.#session;
     if (!session) return;
     const { run, kind, seen, compared } = session;
@@ -194,7 +197,7 @@ export class QuorumLab extends LitElement {
       if (size?.height) drawDiagram(canvas!, size, session.diagram(look, branch));
     };
     draw("diagram");
-    if (compared !== undefined && !session.isForeseeing) {
+    if (compared !== undefined && session.tab === "comparison") {
       draw("one", run);
       draw("two", run.peek(compared));
     }
@@ -368,14 +371,16 @@ export class QuorumLab extends LitElement {
     if (event.ctrlKey || event.metaKey || event.altKey || /^(INPUT|SELECT|TEXTAREA)$/.test(target.tagName)) return;
     if (event.key === " " && /^(BUTTON|SUMMARY)$/.test(target.tagName)) return;
     // What can be scrolled is, by the keys for that.
-    if (/^(Arrow|Page|Home)/.test(event.key) && target.matches(".scroll, ol")) return;
+    if (/^(Arrow|Page|Home)/.test(event.key) && target.matches(".scroll, .leaf") && !this.#isLecture) return;
+    if (event.key === "Escape") this.#lecture(false);
     const { id } = target.dataset;
     if (id && event.key === "Enter") {
       event.preventDefault();
       return this.#choose(id);
     }
-    const page = { PageDown: 1, PageUp: -1 }[event.key] as 1 | -1 | undefined;
-    if (page && this.#resp) return event.preventDefault(), this.#resp.page(page);
+    const page = { PageDown: 1, PageUp: -1, ...(this.#isLecture && { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }) }[event.key] as 1 | -1 | undefined;
+    const paged = this.#resp ?? this.#session;
+    if (page && paged) return event.preventDefault(), paged.page(page);
     if (event.key === "?") return event.preventDefault(), this.#header.toggle("keys");
     const session = this.#session;
     if (!session) return;
@@ -383,6 +388,7 @@ export class QuorumLab extends LitElement {
       const action = actionOf(event.key, session);
       if (action) return this.act(action), true;
       switch (event.key) {
+        case "b":
         case " ": return session.toggle(), true;
         case ".": return this.step(), true;
         case ",": return this.step(-1), true;
@@ -394,8 +400,7 @@ export class QuorumLab extends LitElement {
         case "Escape": return this.#header.toggle(), this.#choose(undefined), true;
         case "ArrowRight": return this.#walk(1), true;
         case "ArrowLeft": return this.#walk(-1), true;
-        case "PageDown": return session.tour.chapters.length && (session.next(), true);
-        case "PageUp": return session.tour.chapters.length && (session.tell(session.place - 1), true);
+
         case "m":
         case "M": return session.walkMessages(), true;
       }
@@ -406,8 +411,19 @@ export class QuorumLab extends LitElement {
 
   #choose(id: string | undefined): void {
     this.#session?.choose(id);
-    // On small screens what is known of it is further down.
-    if (this.#session?.chosen && matchMedia("(max-width: 1080px)").matches) void this.updateComplete.then(() => this.renderRoot.querySelector(".inspector")?.scrollIntoView({ block: "nearest" }));
+  }
+
+  /** A button that was clicked gives the focus back, so that Space plays and pauses. */
+  #unfocus = ({ detail, target, currentTarget }: MouseEvent) => {
+    if (detail > 0 && (target as Element).closest("button, summary, [type=range]")) (currentTarget as HTMLElement).focus({ preventScroll: true });
+  };
+
+  #lecture(isOn: boolean): void {
+    this.#isLecture = isOn;
+    // Where the screen is not to be had, large type still is.
+    if (isOn) this.requestFullscreen?.().catch(() => {});
+    else if (this.matches(":fullscreen")) void document.exitFullscreen();
+    this.#refresh();
   }
 
   #walk(by: number): void {
@@ -419,8 +435,8 @@ export class QuorumLab extends LitElement {
 
   override render(): TemplateResult {
     const w = this.#words;
-    return html`<div class="lab ${this.theme}" lang=${this.#language} tabindex="-1">
-      ${this.#isBare ? nothing : this.#header.draw()}
+    return html`<div class="lab ${this.theme}${this.#isLecture ? " lecture" : ""}" lang=${this.#language} tabindex="-1" @click=${this.#unfocus}>
+      ${this.#isLecture ? html`<button class="leave" @click=${() => this.#lecture(false)}>${w.endLecture}</button>` : this.#isBare ? nothing : this.#header.draw()}
       ${this.#wrong ? html`<p class="wrong" role="alert"><b>${w.failed}:</b> ${inWords(this.#wrong, "sentence", this.#language, () => this.requestUpdate())} <button @click=${() => { this.#wrong = ""; this.requestUpdate(); }}>${w.close}</button></p>` : nothing}
       ${this.#instead ? this.#instead() : this.#session ? this.#world(w, this.#session) : this.#wrong ? nothing : html`<p class="loading" role="status">${w.loading}</p>`}
     </div>`;
@@ -433,18 +449,23 @@ export class QuorumLab extends LitElement {
 
   /** Opens what was saved: a run, or the logs of real servers. */
   async #openFiles(files: readonly File[]): Promise<void> {
-    const texts = await Promise.all(files.map(async (file) => ({ name: file.name, text: await file.text() })));
-    const { drawRecording, readLogs } = await import("./recording.js");
-    const noted = readLogs(texts);
-    if (!noted?.length) return texts[0] && this.load(texts[0].text);
-    this.#claim();
-    this.#leave();
-    this.#instead = () => drawRecording(noted, this.#language, () => this.#show(this.view));
-    this.#refresh();
+    const isLatest = this.#claim();
+    try {
+      const { openFiles } = await import("./logs/open.js");
+      const opened = await openFiles(files, this.#language);
+      if (!isLatest()) return;
+      if (typeof opened === "string") return await this.load(opened);
+      this.#leave();
+      this.#instead = () => opened({ language: this.#language, close: () => this.#show(this.view), simulate: (script) => void this.load(script) });
+      this.#refresh();
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   #world(w: Words, session: Session): TemplateResult {
     const { run, kind } = session;
+    const calmly = (draw: () => unknown) => guard([this.#calm, this.lang], draw);
     const scene: Scene = {
       run,
       view: run.view,
@@ -455,62 +476,17 @@ export class QuorumLab extends LitElement {
       seek: (at) => this.seek(at),
       refresh: () => this.#refresh(),
     };
-    const others = run.branches.filter(({ id }) => id !== run.branch);
-    if (!others.some(({ id }) => id === session.compared)) session.compared = others.at(-1)?.id;
-    const compare = (branch: number) => {
-      session.compared = branch;
-      this.#refresh();
-    };
-    const [wide, narrow] = [true, false].map((isWide) => kind.panels(scene.language).filter((panel) => Boolean(panel.wide) === isWide)) as [ReturnType<typeof kind.panels>, ReturnType<typeof kind.panels>];
-    const inspector = html`<section class="panel inspector" aria-label=${w.machine}>${inspect(scene, kind, w)}</section>`;
-    const panel = ({ id, title, wide, draw }: (typeof narrow)[number]) => html`<section class="panel ${wide ? "wide " : ""}${id}" aria-label=${title}><h2>${title}</h2>${draw(scene)}</section>`;
+    const space = () => html`<canvas class="diagram" role="img" aria-label=${w.diagramHint} title=${w.diagramHint} @click=${this.#clicked} @pointermove=${this.#pointed} @pointerleave=${this.#pointed}></canvas>`;
+    const sweeps = () => this.#sweeping?.draw(kind.kind, scene.language) ?? void this.#sweep();
     return html`
       ${this.#isBare ? nothing : this.#guideBar(w, session)}
       ${isBroken() ? html`<p class="broken" role="note">${w.broken}</p>` : nothing}
-      <main class=${session.tour.chapters.length ? "told" : ""}>
+      <main class="world${session.chapter ? " told" : ""}">
         ${this.#card(w, session)}
-        <div class="work">
         <section class="panel scene" aria-label=${w.stage}>
-          <svg class="stage" viewBox="${-UNITS / 2} ${-UNITS / 2} ${UNITS} ${UNITS}" role="group" aria-label=${w.stage}>${drawStage({
-            kind,
-            view: scene.view,
-            events: run.events,
-            linger: session.linger,
-            language: scene.language,
-            chosen: session.chosen,
-            hovered: session.hovered,
-            isPlaying: session.isPlaying,
-            moves: !isCalm(),
-            choose: (id) => this.#choose(id),
-            act: (action) => this.act(action),
-            hover: (id) => {
-              session.hovered = id;
-              this.requestUpdate();
-            },
-          })}</svg>
-          <div class="below">${drawLamp(w, scene, kind)}<details class="legend"><summary>${w.legend}</summary><ul>${kind.legend(scene.language).map((line) => html`<li>${line}</li>`)}</ul></details></div>
+          ${calmly(() => drawHeadline(session, scene))} ${this.#stage.draw(session, scene, w)} ${calmly(() => drawBelow(w, session, scene, this.#dials))}
         </section>
-        <section class="panel space" aria-label=${w.diagram}>
-          <h2>${w.diagram}</h2>
-          <canvas class="diagram" role="img" aria-label=${w.diagramHint} title=${w.diagramHint} @click=${this.#clicked} @pointermove=${this.#pointed} @pointerleave=${this.#pointed}></canvas>
-        </section>
-        ${guard([this.#calm, this.lang], () => html`${wide.map(panel)}${drawComparison(w, scene, kind, session.isForeseeing ? undefined : session.compared, compare)}
-          <div class="more">
-            ${drawLamps(w, scene, kind)}
-            ${drawGoals(kind.goals(scene.language), run, scene.language)}
-            <details class="panel sweeps" @toggle=${this.#sweep}><summary>${w.sweeps}</summary>${this.#sweeping?.draw(kind.kind, scene.language) ?? nothing}</details>
-          </div>
-          ${drawState(w, scene, kind, this.#isReading, (isOpen) => {
-            if (isOpen === this.#isReading) return;
-            this.#isReading = isOpen;
-            this.#refresh();
-          })}`)}
-        </div>
-        <div class="side">
-          ${guard([this.#calm, this.lang], () => html`
-            ${session.tour.chapters.length && !session.chosen ? [narrow.map(panel), inspector] : [inspector, narrow.map(panel)]}
-            ${drawFeed(w, scene, kind, session.isPlaying)}`)}
-        </div>
+        ${calmly(() => drawTabs(w, session, scene, space, sweeps))}
       </main>
       ${drawTimeline(w, session, this.#page, (count) => this.step(count), this.#isFramed)}
     `;

@@ -1,4 +1,4 @@
-/** The page: one lab, which shows what the address says. Who comes without a wish is told how a leader is elected. */
+/** The page: one lab, which shows what the address says. Who comes without a wish sees an election. */
 import { QuorumLab } from "./lab.js";
 import { languageOf } from "./texts.js";
 
@@ -8,8 +8,5 @@ if (lab instanceof QuorumLab && lab.attributes.length === 0) {
   lab.lang = document.documentElement.lang = languageOf(navigator.language);
   // So that keys work from the start.
   void lab.updateComplete.then(() => lab.renderRoot.querySelector<HTMLElement>(".lab")?.focus({ preventScroll: true }));
-  if (location.hash === "") {
-    lab.scenario = "raft/r01-first-election";
-    lab.watch = !matchMedia("(prefers-reduced-motion: reduce)").matches;
-  }
+
 }

@@ -39,6 +39,8 @@ interface Line extends Branch {
   saved?: { script: string; at: Moment };
 }
 
+/** The client that stands for programs from outside. */
+export const GUESTS = 200;
 /** How many milliseconds another branch may go on at once. */
 const PEEK = 8;
 /** The most branches that are kept. */
@@ -75,6 +77,7 @@ export class Run implements Holder {
   readonly #lines: Line[];
   #line: Line;
   #next = 0;
+  readonly #hasGuests: boolean;
   /** Whether anything was done to it. */
   isTouched = false;
   #view: View | undefined;
@@ -82,7 +85,9 @@ export class Run implements Holder {
   /** Takes the world over, at whatever moment it is. */
   constructor(way: Way) {
     this.kind = way.world.view().kind;
-    this.needs = engineOf(way.world.toScript());
+    const script = way.world.toScript();
+    this.needs = engineOf(script);
+    this.#hasGuests = /^at \S+ guest /m.test(script);
     this.#line = this.#lineOf(way, false);
     this.#lines = [this.#line];
     hold(this);
@@ -105,7 +110,10 @@ export class Run implements Holder {
   }
 
   get view(): View {
-    return (this.#view ??= this.#line.world.view());
+    if (this.#view) return this.#view;
+    const view = this.#line.world.view();
+    const guests = { client: GUESTS, busy: true, target: 0, attempts: 0, last: null, doing: "" };
+    return (this.#view = this.#hasGuests ? { ...view, clients: [...view.clients, guests] } : view);
   }
 
   /** What happened in this branch, its known future too, in order. */

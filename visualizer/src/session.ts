@@ -5,7 +5,8 @@ import type { Look } from "./look.js";
 import { isCalm } from "./motion.js";
 import { type Lived, type Run, indexOf } from "./run.js";
 import type { Diagram } from "./spacetime.js";
-import { figuresOf } from "./stage.js";
+import { figuresOf } from "./stage/figures.js";
+import { Tempo } from "./tempo.js";
 import type { Language } from "./texts.js";
 import { type Chapter, type Tour, inLanguage } from "./tour.js";
 
@@ -16,10 +17,7 @@ export const STRIDES = ["message", "event", "turn"] as const;
 export type Stride = (typeof STRIDES)[number];
 /** How many milliseconds it takes to read a letter. */
 const READING: Record<Language, number> = { en: 50, "zh-CN": 160 };
-/** How many seconds the way from one text of a tour to the next takes at the most. */
-const LONGEST_WAY = 7;
-/** How many milliseconds of a frame the world may take. */
-const BUDGET = 8;
+
 /** How many seconds of playing the diagram holds. */
 const PICTURE = 4;
 /** The least time that it holds, in microseconds. */
@@ -69,6 +67,9 @@ export class Session {
   /** The branch that is shown beside the present one. */
   compared: number | undefined;
 
+  /** The panel that somebody has opened. Without one, it is that which the text speaks of. */
+  tab: string | undefined;
+
   readonly #page: Page;
   /** How far somebody has been in each branch of a tour. */
   readonly #been = new Map<number, number>();
@@ -79,8 +80,7 @@ export class Session {
   #drawn = 0;
   /** What ends the time for reading. */
   #reading = 0;
-  /** How much faster it goes, so that nobody waits long for the next text. */
-  #haste = 1;
+  readonly #tempo: Tempo;
 
   /** Takes over the tour's run. */
   constructor(
@@ -90,6 +90,7 @@ export class Session {
   ) {
     this.run = tour.run;
     this.#page = page;
+    this.#tempo = new Tempo(kind, this.run);
   }
 
   close(): void {
@@ -118,7 +119,7 @@ export class Session {
     if (this.#isPlaying) return;
     this.#isPlaying = true;
     this.#last = 0;
-    this.#haste = 1;
+    this.#tempo.begin(this.tour.chapters[this.#ahead() ?? -1]?.moment.at);
     this.#waiting = requestAnimationFrame(this.#frame);
     this.#page.redraw();
   }
@@ -138,10 +139,10 @@ export class Session {
     const { run } = this;
     const passed = this.#last ? Math.min(real - this.#last, 100) : 16;
     this.#last = real;
-    const target = run.now + (passed / 1000) * this.kind.pace * this.#page.pace.factor * this.#haste;
-    const next = this.#ahead();
-    if (next !== undefined && this.tour.chapters[next]!.moment.at <= target) return this.tell(next);
-    run.seek(Math.round(target), BUDGET);
+    const next = this.#ahead() ?? -1;
+    const end = this.tour.chapters[next]?.moment.at ?? Infinity;
+    this.#tempo.play((passed / 1000) * this.#page.pace.factor, end);
+    if (run.now >= end) return this.tell(next);
     this.#waiting = requestAnimationFrame(this.#frame);
     if (real - this.#drawn > CALM) {
       this.#drawn = real;
@@ -188,7 +189,7 @@ export class Session {
    */
   act(action: string): void {
     this.#takeOver();
-    this.run.act(action);
+    for (const line of action.trim().split("\n")) this.run.act(line);
     // What comes of it at once does so, also while nothing else goes on.
     this.run.seek(this.run.now);
     this.#page.refresh();
@@ -236,6 +237,7 @@ export class Session {
 
   /** For how long a message is drawn at least. From close by, what happened a while ago is out of sight there too. */
   get linger(): number {
+    if (this.#isPlaying) return this.#tempo.linger(this.#page.pace.factor);
     return this.kind.linger * this.#page.pace.factor * (this.span / PICTURE);
   }
 
@@ -285,7 +287,7 @@ export class Session {
     if (!chapter) return;
     this.#stop();
     this.place = place;
-    this.answer = undefined;
+    this.answer = this.tab = undefined;
     this.run.switchTo(chapter.branch);
     this.run.seekMoment(chapter.moment);
     this.#page.refresh();
@@ -321,13 +323,27 @@ export class Session {
     const { run } = this;
     const next = this.tour.chapters[this.place + 1];
     if (!next || this.isAsked) return;
-    // What lies between is played; where nothing does, or nothing is to move, it is there at once.
-    if (isCalm() || next.branch !== run.branch || next.moment.at - run.now < 1_000) return this.tell(this.place + 1);
+    // What lies between is played; where nothing does, nothing is to move, or somebody does not want to wait, it is there at once.
+    if (this.#isPlaying || isCalm() || next.branch !== run.branch || next.moment.at - run.now < 1_000) return this.tell(this.place + 1);
     this.play();
-    this.#haste = Math.max((next.moment.at - run.now) / this.kind.pace / LONGEST_WAY, 1);
+  }
+
+  /** What a presenter's clicker does: it also answers questions, and without a tour goes from turn to turn. */
+  page(by: 1 | -1): void {
+    if (!this.chapter) return void this.step(by, "turn");
+    if (by < 0) return this.tell(this.place - 1);
+    if (!this.isAsked) return this.next();
+    this.answer = this.chapter.question?.answer;
+    this.#page.refresh();
   }
 
   // ---- what is chosen
+
+  /** Opens a panel. */
+  open(tab: string): void {
+    this.tab = tab;
+    this.choose(undefined);
+  }
 
   /** Chooses something, or nothing if it was chosen already. */
   choose(id: string | undefined): void {

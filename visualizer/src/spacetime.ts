@@ -3,11 +3,13 @@ import type { Event } from "quorate/sim/slim";
 import type { KindOfWorld } from "./kinds/kind.js";
 import type { Look, Size } from "./look.js";
 import { type Lived, indexOf } from "./run.js";
-import { FATES, addressName } from "./stage.js";
+import { FATES, addressName } from "./stage/figures.js";
 
 export interface Diagram {
   readonly run: Lived;
-  readonly kind: KindOfWorld;
+  readonly kind: Pick<KindOfWorld, "isQuiet" | "holds">;
+  /** Of real servers: what their lanes and rows are called. What they told is written out, and there is no present. */
+  readonly real?: { name(lane: string): string; clock(at: number): string; readonly row: number };
   /** The machines and clients, in the order of their lanes. */
   readonly lanes: readonly string[];
   /** How much time the picture holds. */
@@ -19,7 +21,7 @@ export interface Diagram {
 const TOP = 26;
 const LEFT = 52;
 /** Where the present is, from the top. */
-const PRESENT = 0.72;
+export const PRESENT = 0.72;
 /** Up to how much time in a picture heartbeats do not fill it. */
 const ROOMY = 200_000;
 /** Up to how much time in a picture arrows say what they carry, and in how many letters. */
@@ -109,7 +111,8 @@ export function paint(pen: Pen, { width, height }: Size, diagram: Diagram): void
   pen.fillRect(0, 0, width, TOP - 4);
   pen.fillStyle = look.color("ink");
   pen.textAlign = "center";
-  for (const [lane, x] of places) pen.fillText(addressName(lane), x, 16);
+  for (const [lane, x] of places) pen.fillText((diagram.real?.name ?? addressName)(lane), x, 16);
+  if (diagram.real) return;
   pen.strokeStyle = look.color("accent");
   pen.lineWidth = 2;
   line(pen, LEFT, y(run.now), width, y(run.now));
@@ -124,21 +127,21 @@ interface Sheet extends Diagram, ReturnType<typeof measure> {
   readonly last: number;
 }
 
-function drawTimes({ pen, span, from, to, y, look }: Sheet, width: number): void {
+function drawTimes({ pen, span, from, to, y, look, real }: Sheet, width: number): void {
   pen.fillStyle = pen.strokeStyle = look.color("faint");
   pen.lineWidth = 1;
   pen.textAlign = "right";
-  const grid = 10 ** Math.floor(Math.log10(span / 2));
+  const grid = real?.row ?? 10 ** Math.floor(Math.log10(span / 2));
   for (let at = Math.ceil(Math.max(from, 0) / grid) * grid; at < to; at += grid) {
     pen.globalAlpha = 0.25;
     line(pen, LEFT, y(at), width, y(at));
     pen.globalAlpha = 1;
-    pen.fillText(mark(at, grid), LEFT - 4, y(at) + 4, LEFT - 6);
+    pen.fillText(real?.clock(at) ?? mark(at, grid), LEFT - 4, y(at) + 4, LEFT - 6);
   }
 }
 
 /** How each machine was since when. */
-function drawMachines({ pen, run, lanes, to, y, places, height, first, last, look }: Sheet): void {
+function drawMachines({ pen, run, lanes, to, y, places, height, first, last, look, real }: Sheet): void {
   const { events } = run;
   const [ink, faint] = [look.color("ink"), look.color("faint")];
   const states = before(events, first, lanes);
@@ -158,6 +161,7 @@ function drawMachines({ pen, run, lanes, to, y, places, height, first, last, loo
   for (let at = first; at < last; at++) {
     const event = events[at]!;
     const lane = "node" in event ? String(event.node) : "";
+    if (real && event.what === "told") pen.fillText(`● ${event.text}`, places.get(lane)! - 5, y(event.at) + 4);
     const state = states.get(lane);
     const changed = state && stateOf(event);
     if (!changed) continue;
@@ -188,7 +192,7 @@ interface Turn {
   readonly sign?: string;
 }
 
-function drawBars({ pen, run, kind, lanes, to, y, step, places, height, first, last, look }: Sheet, turnOf: (event: Event, kind: KindOfWorld) => Turn | undefined): void {
+function drawBars({ pen, run, kind, lanes, to, y, step, places, height, first, last, look }: Sheet, turnOf: (event: Event, kind: Diagram["kind"]) => Turn | undefined): void {
   const { events } = run;
   const clients = lanes.filter((lane) => lane.startsWith("c"));
   pen.textAlign = "left";
@@ -228,7 +232,7 @@ function asking(event: Event): Turn | undefined {
   return killed(event, FATES.unknown);
 }
 
-function holding(event: Event, { holds }: KindOfWorld): Turn | undefined {
+function holding(event: Event, { holds }: Diagram["kind"]): Turn | undefined {
   if (event.what !== "learned") return killed(event, FATES.refused);
   const isHeld = holds![event.channel];
   return isHeld === undefined ? undefined : { lane: `c${event.client}`, ...(isHeld && { begins: event.text }) };

@@ -2,7 +2,7 @@
 import { type TemplateResult, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import type { KindOfWorld, Scene } from "./kinds/kind.js";
-import { addressName } from "./stage.js";
+import { addressName } from "./stage/figures.js";
 import { time } from "./texts.js";
 import { nameOf } from "./timeline.js";
 import type { Words } from "./words.js";
@@ -10,12 +10,7 @@ import type { Words } from "./words.js";
 /** How many messages are listed: those that arrive first. */
 const MESSAGES = 100;
 
-/** The tables, if they are open: they take longer to make than all else. */
-export function drawState(w: Words, scene: Scene, kind: KindOfWorld, isOpen: boolean, open: (isOpen: boolean) => void): TemplateResult {
-  return html`<details class="panel state" .open=${isOpen} @toggle=${(event: Event) => open((event.target as HTMLDetailsElement).open)}><summary>${w.machines}</summary>${isOpen ? drawTables(w, scene, kind) : nothing}</details>`;
-}
-
-function drawTables(w: Words, scene: Scene, kind: KindOfWorld): TemplateResult {
+export function drawTables(w: Words, scene: Scene, kind: KindOfWorld): TemplateResult {
   const { view, run, language } = scene;
   const machines = view.machines.map((machine) => ({ machine, facts: kind.facts(machine, run, language) }));
   const names = [...new Set(machines.flatMap(({ facts }) => facts.map(([name]) => name)))];
@@ -47,11 +42,10 @@ export function drawComparison(w: Words, { run, language, refresh }: Scene, kind
       return passes || their === value ? [] : [html`<tr><th scope="row">S${machine.node}</th><td>${name}</td><td>${value}</td><td class="differs">${their}</td></tr>`];
     });
   });
-  return html`<section class="panel comparison" aria-label=${w.compare}><h2>${w.compare}</h2>
+  return html`<h2>${w.compare}</h2>
     <label>${w.other}<select @change=${(event: Event) => compare(Number((event.target as HTMLSelectElement).value))}>
       ${others.map(({ id, why, from }) => html`<option value=${id} .selected=${live(id === other.id)}>${nameOf({ why, from }, w, language, refresh)}</option>`)}
     </select></label>
     <div class="compare"><canvas class="one" role="img" aria-label=${w.diagram}></canvas><canvas class="two" role="img" aria-label="${w.diagram}, ${w.other}"></canvas></div>
-    ${rows.length ? html`<div class="scroll" tabindex="0" role="group" aria-label=${w.compare}><table class="facts"><thead><tr><td></td><td></td><th scope="col">${w.thisOne}</th><th scope="col">${w.other}</th></tr></thead><tbody>${rows}</tbody></table></div>` : html`<p class="hint">${w.same}</p>`}
-  </section>`;
+    ${rows.length ? html`<div class="scroll" tabindex="0" role="group" aria-label=${w.compare}><table class="facts"><thead><tr><td></td><td></td><th scope="col">${w.thisOne}</th><th scope="col">${w.other}</th></tr></thead><tbody>${rows}</tbody></table></div>` : html`<p class="hint">${w.same}</p>`}`;
 }

@@ -63,6 +63,7 @@ export function traced(shown: HTMLElement, width: number): { readonly drawn: SVG
   const marks = document.createNodeIterator(copy, NodeFilter.SHOW_COMMENT);
   for (let mark = marks.nextNode(); mark; mark = marks.nextNode()) (mark as Comment).remove();
   copy.normalize();
+  copy.hidden = false;
   shown.after(copy);
   lay(width);
   // In a picture nothing can be scrolled.

@@ -5,6 +5,7 @@ import { ref } from "lit/directives/ref.js";
 import type { Run } from "../run.js";
 import { texts } from "../texts.js";
 import type { Deed, Figure, KindOfWorld, MessageLook, Scene } from "./kind.js";
+import { onRing } from "./kind.js";
 import { drawLedger, lostWrite, sentinel, serverFacts } from "./sentinel.js";
 
 const say = texts(
@@ -161,28 +162,22 @@ export const cluster: KindOfWorld = {
   kind: "cluster",
   story: "cluster\nseed 7\nclients 2\nuntil converged == yes within 15s",
   pace: 1_000_000,
+  slow: 8_000,
   linger: 0.45,
   figures(view, language): Figure[] {
     const t = say(language);
     const members = membersOf(view);
-    // Each group has its direction, for as long as the world lasts: whoever leads it stands further out.
-    const groups = groupsOf(members);
+    // A master and its replicas are neighbours.
+    const ring = groupsOf(members).flat();
     return members.map((machine): Figure => {
-      const own = groups.find((group) => group.includes(machine))!;
-      const place = own.indexOf(machine);
-      const angle = (groups.indexOf(own) / groups.length) * 2 * Math.PI - Math.PI / 2;
-      const away = own.length === 1 ? 0.6 : 0.36 + (0.42 * (own.length - 1 - place)) / (own.length - 1);
-      const aside = (place % 2 ? 1 : -1) * (own.length > 1 ? 0.06 : 0);
       return {
+        ...onRing(ring.indexOf(machine) - 0.5, ring.length),
         id: String(machine.node),
-        name: `S${machine.node}`,
-        x: away * Math.cos(angle) - aside * Math.sin(angle),
-        y: away * Math.sin(angle) + aside * Math.cos(angle),
         shape: "circle",
         tone: machine.slotCount > 0 ? machine.node : null,
-        text: machine.role === "master" ? "M" : machine.role === "slave" ? "R" : "×",
-        role: String(machine.configEpoch),
-        edge: machine.slotCount > 0 ? "double" : "plain",
+        epoch: machine.configEpoch,
+        role: t[machine.role],
+        standing: machine.slotCount > 0 ? "leads" : "follows",
         state: machine.up ? (machine.paused ? "paused" : "up") : "down",
         note: machine.follows ? t.follows(machine.follows) : t.count(machine.slotCount),
         says: t.member(`S${machine.node}`, t[machine.role], machine.slotCount, machine.configEpoch, machine.state),
@@ -255,14 +250,14 @@ export const cluster: KindOfWorld = {
   panels(language) {
     const t = say(language);
     return [
-      { id: "slots", title: t.slots, draw: drawSlots },
-      { id: "ledger", title: t.ledger, wide: true, draw: drawLedger },
+      { id: "ledger", title: t.ledger, about: /\b(writes|lost)\b/i, wide: true, draw: drawLedger },
+      { id: "slots", title: t.slots, about: /\bslots?\b/i, draw: drawSlots },
     ];
   },
   legend: (language) =>
     language === "en"
-      ? ["M is a master, R a replica. The number is the epoch since which it has its slots; a master with slots has a colour, and a double edge.", "◆ asks for votes, ● answers, ■ tells of a failure or of newer slots, ⬢ carries keys, ▲ is a client's request. Gossip is left out."]
-      : ["M 是主节点，R 是副本。数字是它从哪个纪元起拥有槽；拥有槽的主节点有颜色和双线边框。", "◆ 请求投票，● 是回复，■ 通知节点失效或槽的新归属，⬢ 搬运键，▲ 是客户端的请求。Gossip 消息不画出。"],
+      ? ["The badge is the config epoch. A master has the colour of its slots.", "◆ asks for votes, ● answers, ■ tells of a failure or of newer slots, ⬢ carries keys, ▲ is a client's request. Gossip is left out."]
+      : ["角标是配置纪元。主节点与它的槽颜色相同。", "◆ 请求投票，● 是回复，■ 通知节点失效或槽的新归属，⬢ 搬运键，▲ 是客户端的请求。Gossip 消息不画出。"],
   goals: (language) =>
     language === "en"
       ? [

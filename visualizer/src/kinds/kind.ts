@@ -8,27 +8,24 @@ import type { Goal } from "../goals.js";
 import type { Asked, Run } from "../run.js";
 import type { Language } from "../texts.js";
 
-/** How a machine or a client is drawn. Places are between -1 and 1 on both axes. */
+/** How a machine or a client is drawn. The places of machines give a shape, which is stretched over the stage. */
 export interface Figure {
   /** By which actions and messages name it: `3`, `c1`. */
   readonly id: string;
-  /** What people call it: `S3`. */
-  readonly name: string;
-  readonly x: number;
-  readonly y: number;
+  readonly x?: number;
+  readonly y?: number;
   readonly shape: "circle" | "square" | "hexagon";
   /** What colours it, a term or an epoch; `null` for grey. */
   readonly tone: number | null;
-  /** What stands in it, large, and below that, small. */
-  readonly text: string;
+  /** Its term or epoch: the one number that a figure has. */
+  readonly epoch?: number;
+  /** In a word. */
   readonly role: string;
-  /** How its edge is drawn: of who leads, who is about to, and all others. */
-  readonly edge: "double" | "dashed" | "plain";
+  readonly standing: "leads" | "asks" | "follows";
   readonly state: "up" | "down" | "paused";
   /** How much is left of its timer: 1 to 0. */
   readonly timer?: number;
-  /** Marks around it: votes that it has, lacks, or was refused. */
-  readonly pips?: readonly ("yes" | "no" | "open")[];
+  readonly votes?: readonly { readonly voter: number; readonly granted: boolean }[];
   /** A few words below it. */
   readonly note?: string;
   /** All of that as a sentence. */
@@ -82,7 +79,9 @@ export interface Scene {
 export interface Panel {
   readonly id: string;
   readonly title: string;
-  /** Whether it wants the whole width below the stage. */
+  /** What the English text of a tour says when it speaks of this panel. */
+  readonly about: RegExp;
+  /** Whether a saved picture has it below the stage. */
   readonly wide?: boolean;
   draw(scene: Scene): TemplateResult;
 }
@@ -95,6 +94,8 @@ export interface KindOfWorld {
   readonly story: string;
   /** How much time of the world passes in a second, at the usual speed. */
   readonly pace: number;
+  /** And while something happens. */
+  readonly slow: number;
   /**
    * For how many seconds a message is drawn at least. Where messages are a thousand times faster than what happens, nobody would see them.
    */

@@ -8,7 +8,7 @@ import { type Deed, type Fact, type Figure, type KindOfWorld, type MessageLook, 
 const say = texts(
   {
     follower: "follower",
-    "pre-candidate": "asks whether it could win",
+    "pre-candidate": "pre-candidate",
     candidate: "candidate",
     leader: "leader",
     down: "down",
@@ -132,7 +132,7 @@ const REFUSALS: { readonly [why: string]: readonly [english: string, chinese: st
 };
 
 const QUIET = new Set(["Heartbeat", "HeartbeatResp"]);
-const LETTER = { follower: "F", "pre-candidate": "P", candidate: "C", leader: "L", down: "×" } as const;
+
 
 type Node = MachineView & (RaftView | StoreView);
 
@@ -153,21 +153,22 @@ export function raftFigures(view: View, language: Parameters<typeof say>[0]): Fi
   const nodes = nodesOf(view);
   return nodes.map((node, place) => {
     const name = `S${node.node}`;
-    const voters = node.members.voters;
+
     const isAsking = node.role === "candidate" || node.role === "pre-candidate";
-    const vote = (voter: number) => node.votes.find((vote) => vote.voter === voter);
+
     return {
       ...onRing(place, nodes.length),
       id: String(node.node),
-      name,
+
       shape: "circle",
       tone: node.up ? node.term : null,
-      text: String(node.term),
-      role: LETTER[node.role],
-      edge: node.role === "leader" ? "double" : isAsking ? "dashed" : "plain",
+      epoch: node.term,
+      role: t[node.role],
+      note: node.paused ? t.paused : "",
+      standing: node.role === "leader" ? "leads" : isAsking ? "asks" : "follows",
       state: !node.up ? "down" : node.paused ? "paused" : "up",
       ...(node.up && node.role !== "leader" ? { timer: 1 - Math.min(node.electionElapsed / Math.max(node.electionTimeout, 1), 1) } : {}),
-      ...(isAsking ? { pips: voters.map((voter) => (vote(voter) ? (vote(voter)!.granted ? "yes" : "no") : "open")) } : {}),
+      ...(isAsking ? { votes: node.votes } : {}),
       says: t.machine(name, node.up ? (node.paused ? t.paused : t[node.role]) : t.down, node.term, node.last, node.commit),
     };
   });
@@ -176,8 +177,9 @@ export function raftFigures(view: View, language: Parameters<typeof say>[0]): Fi
 export const raft: KindOfWorld = {
   kind: "raft",
   // Just before its first election, with a client that takes its time.
-  story: "raft\nseed 7\nclients 1\nthink 400ms\nat 120ms",
+  story: "raft\nseed 7\nclients 1\nthink 400ms\nat 150ms",
   pace: 30_000,
+  slow: 16_000,
   linger: 0,
   figures: raftFigures,
   look: raftLook,
@@ -204,7 +206,7 @@ export const raft: KindOfWorld = {
       { name: "snapshot-every", label: t.snapshotEvery, values: ["0", "5", "10", "50"] },
     ];
   },
-  panels: (language) => [{ id: "log", title: say(language).log, wide: true, draw: drawLogs }],
+  panels: (language) => [{ id: "log", title: say(language).log, about: /\b(logs?|entry|entries|commit\w*|snapshot)\b/i, wide: true, draw: drawLogs }],
   legend: raftLegend,
   goals: (language) =>
     language === "en"
@@ -351,8 +353,8 @@ function cell(node: Node, index: number, leader: Node | undefined, snapshot: str
 
 export function raftLegend(language: Parameters<typeof say>[0]): string[] {
   return language === "en"
-    ? ["L leads, C stands for election, P asks whether it could win, F follows. The number is the term, and so is the colour.", "The ring around a machine is the time until it stands for election. ✓ ✗ ○: a vote that it has, that was refused, that is still to come.", "◆ asks for a vote, ■ carries entries, □ is a heartbeat or carries none, ● answers: + agrees, − refuses. ⬢ is a snapshot, ▲ is of a client.", "A client shows what it was told: ✓ done, ✗ refused, … waits, ? does not know."]
-    : ["L 是领导者，C 是候选者，P 在预先询问，F 是跟随者。数字是任期，颜色也代表任期。", "机器外圈是离参选还剩的时间。✓ ✗ ○：已得到、被拒绝、还没有回复的选票。", "◆ 请求投票，■ 带有日志条目，□ 是心跳或不带条目，● 是回复：+ 同意，− 拒绝。⬢ 是快照，▲ 属于客户端。", "客户端显示它得到的回复：✓ 完成，✗ 被拒绝，… 等待中，? 不知道结果。"];
+    ? ["The badge is the term, and so is the colour.", "The ring around a machine is the time until it stands for election. ✓ ✗: who gave it a vote, and who refused.", "◆ asks for a vote, ■ carries entries, □ is a heartbeat or carries none, ● answers: + agrees, − refuses. ⬢ is a snapshot, ▲ is of a client.", "A client shows what it was told: ✓ done, ✗ refused, … waits, ? does not know."]
+    : ["角标是任期，颜色也代表任期。", "机器外圈是离参选还剩的时间。✓ ✗：谁投了票，谁拒绝了。", "◆ 请求投票，■ 带有日志条目，□ 是心跳或不带条目，● 是回复：+ 同意，− 拒绝。⬢ 是快照，▲ 属于客户端。", "客户端显示它得到的回复：✓ 完成，✗ 被拒绝，… 等待中，? 不知道结果。"];
 }
 
 export function raftInvariants(language: Parameters<typeof say>[0]): { readonly [name: string]: string } {

@@ -15,6 +15,8 @@ const say = texts(
     lockHint: "Whoever's key was created first has it. The revision of that key is the token: storage that knows a later one refuses the write.",
     holder: "has the lock",
     waits: "waits",
+    dead: "is dead, and its lease is running out",
+    roles: { dead: "dead", asleep: "asleep", told: "watches", proxy: "proxy", waits: "waits", holds: "token", leads: "leads", worker: "worker" } as { readonly [doing: string]: string },
     token: "token",
     free: "Nobody has the lock.",
     left: (seconds: number) => `${seconds} s left`,
@@ -62,6 +64,8 @@ const say = texts(
     lockHint: "谁的键最先创建，谁就持有锁。那个键的修订就是令牌：存储若见过更大的令牌，就拒绝写入。",
     holder: "持有锁",
     waits: "等待中",
+    dead: "已终止，等待租约到期",
+    roles: { dead: "已终止", asleep: "停顿", told: "监听", proxy: "代理", waits: "等待", holds: "令牌", leads: "领导", worker: "编号" },
     token: "令牌",
     free: "没有人持有锁。",
     left: (seconds) => `剩余 ${seconds} 秒`,
@@ -115,25 +119,21 @@ export const revision: KindOfWorld = {
   kind: "revision",
   story: "revision\nseed 4\nconsumers 5\nttl 5s\nuntil holder != none within 5s",
   pace: 500_000,
+  slow: 60_000,
   linger: 0.35,
   figures(view, language): Figure[] {
     const clients = view.clients.filter(({ doing }) => doing !== "");
     return [
-      ...raftFigures(view, language).map((figure) => ({ ...figure, x: figure.x * 0.72, y: figure.y * 0.72 })),
-      ...clients.map((client, place): Figure => {
-        const angle = ((place + 0.5) / clients.length) * 2 * Math.PI - Math.PI / 2;
+      ...raftFigures(view, language),
+      ...clients.map((client): Figure => {
         const token = /(?:holds|worker) (\d+)/.exec(client.doing)?.[1];
         const isDead = client.doing === "dead";
         return {
           id: `c${client.client}`,
-          name: `c${client.client}`,
-          x: 0.9 * Math.cos(angle),
-          y: 0.9 * Math.sin(angle),
           shape: "square",
           tone: token ? Number(token) : null,
-          text: token ?? (isDead ? "×" : client.doing.startsWith("told") ? "◉" : client.doing.startsWith("proxy") ? "⇄" : "…"),
-          role: "",
-          edge: token ? "double" : "plain",
+          role: `${say(language).roles[client.doing.split(/\W/)[0]!] ?? ""} ${token ?? ""}`,
+          standing: token ? "leads" : "follows",
           state: isDead ? "down" : client.doing.startsWith("asleep") ? "paused" : "up",
           says: `c${client.client}: ${say(language).doing(client.doing)}`,
         };
@@ -183,14 +183,14 @@ export const revision: KindOfWorld = {
   panels(language) {
     const t = say(language);
     return [
-      { id: "lock", title: t.lock, draw: drawLock },
-      { id: "history", title: t.history, wide: true, draw: drawHistory },
-      { id: "log", title: t.logs, wide: true, draw: drawLogs },
+      { id: "lock", title: t.lock, about: /\b(lock|queue)\b/i, draw: drawLock },
+      { id: "history", title: t.history, about: /\b(revisions?|history)\b/i, wide: true, draw: drawHistory },
+      { id: "log", title: t.logs, about: /\blogs?\b/i, wide: true, draw: drawLogs },
     ];
   },
   legend: (language) => [
     ...raftLegend(language),
-    language === "en" ? "A client with a number has the lock, and that is its token. ◉ watches, … waits, × is dead. In space and time a bar is the lock, for as long as its holder believes in it; it is hollow while that stands still." : "带数字的客户端持有锁，数字就是它的令牌。◉ 在监听，… 在等待，× 已死。时空图中的粗条表示客户端认为自己持有锁的时间；空心表示它正在停顿。",
+    language === "en" ? "A client with a token has the lock. In space and time a bar is the lock, for as long as its holder believes in it; it is hollow while that stands still." : "带令牌的客户端持有锁。时空图中的粗条表示客户端认为自己持有锁的时间；空心表示它正在停顿。",
   ],
   goals: (language) =>
     language === "en"
@@ -271,7 +271,7 @@ function drawLock({ run, view, language, choose }: Scene) {
     ${places.length
       ? html`<ol class="queue">${places.map(([client, token]) => {
           const lease = leases.find(({ owner }) => `c${owner}` === client);
-          return html`<li class=${client === holder ? "holder" : ""}><button class="plain" @click=${() => choose(client)}><b>${client}</b> ${client === holder ? t.holder : t.waits}, ${t.token} ${token}</button>
+          return html`<li class=${client === holder ? "holder" : ""}><button class="plain" @click=${() => choose(client)}><b>${client}</b> ${client === holder ? t.holder : view.clients.some((one) => `c${one.client}` === client && one.doing === "dead") ? t.dead : t.waits}, ${t.token} ${token}</button>
             ${lease ? html`<small>${t.left(lease.leftS)}</small>` : nothing}</li>`;
         })}</ol>`
       : html`<p>${t.free}</p>`}`;

@@ -1,4 +1,4 @@
-/** Redis Sentinel: who holds the master for down, who votes for whom, and what becomes of writes that were acknowledged. */
+/** Redis Sentinel: who thinks that the master is down, who votes for whom, and what becomes of writes that were acknowledged. */
 import type { Event, MachineView, SentinelView, ServerView } from "quorate/sim/slim";
 import { html, nothing } from "lit";
 import type { Goal } from "../goals.js";
@@ -10,20 +10,22 @@ import type { Deed, Figure, KindOfWorld, MessageLook, Scene } from "./kind.js";
 const say = texts(
   {
     master: "master",
+    sentinel: "sentinel",
+    watches: (master: string, isDown: boolean) => (isDown ? `“${master} is down”` : `watches ${master}`),
     slave: "replica",
     down: "down",
     follows: (node: number) => `copies S${node}`,
     server: (name: string, role: string, writes: number) => `${name}: ${role}, has ${writes} writes`,
-    watcher: (name: string, epoch: number, master: string, isDown: boolean) => `${name}: sentinel in epoch ${epoch}; its master is ${master}${isDown ? ", which it holds for down" : ""}`,
+    watcher: (name: string, epoch: number, master: string, isDown: boolean) => `${name}: sentinel in epoch ${epoch}; its master is ${master}${isDown ? ", which it thinks is down" : ""}`,
     votes: "Quorum and majority",
     votesHint: "To call a master down takes the quorum. To replace it takes the votes of a majority of all sentinels, and at least of the quorum.",
-    heldDown: "hold the master for down",
+    heldDown: "think the master is down",
     quorum: "quorum",
     voted: "vote for one of them to lead",
     majority: "majority",
     epoch: "Epoch",
     itsMaster: "Its master",
-    isDown: "Holds it for down",
+    isDown: "Thinks it is down",
     vote: "Votes for",
     failover: "Failover",
     yes: "yes",
@@ -65,6 +67,8 @@ const say = texts(
   },
   {
     master: "主节点",
+    sentinel: "哨兵",
+    watches: (master, isDown) => (isDown ? `“${master} 已下线”` : `监视 ${master}`),
     slave: "副本",
     down: "已宕机",
     follows: (node) => `复制 S${node}`,
@@ -149,6 +153,7 @@ export const sentinel: KindOfWorld = {
   kind: "sentinel",
   story: "sentinel\nseed 7\nclients 2\nuntil converged == yes within 15s",
   pace: 1_000_000,
+  slow: 12_000,
   linger: 0.45,
   figures(view, language): Figure[] {
     const t = say(language);
@@ -161,28 +166,26 @@ export const sentinel: KindOfWorld = {
         const epoch = machine.status?.currentEpoch ?? 0;
         return {
           id: String(machine.node),
-          name: `S${machine.node}`,
           x: across(place, sentinels.length),
           y: sentinels.length > 2 && place % 2 ? -0.72 : -0.5,
           shape: "hexagon",
           tone: machine.up ? epoch : null,
-          text: String(epoch),
-          role: nodeAt(master?.currentAddress),
-          edge: isDown ? "dashed" : "plain",
+          epoch,
+          role: machine.up ? t.sentinel : t.down,
+          note: machine.up ? t.watches(nodeAt(master?.currentAddress), isDown) : "",
+          standing: isDown ? "asks" : "follows",
           state: machine.up ? (machine.paused ? "paused" : "up") : "down",
           says: machine.up ? t.watcher(`S${machine.node}`, epoch, nodeAt(master?.currentAddress), isDown) : `S${machine.node}: ${t.down}`,
         };
       }),
       ...servers.map((machine, place): Figure => ({
         id: String(machine.node),
-        name: `S${machine.node}`,
         x: across(place % 9, Math.min(servers.length, 9)),
         y: 0.35 + 0.3 * Math.floor(place / 9) + (servers.length > 2 && place % 2 ? 0.2 : 0),
         shape: "circle",
         tone: null,
-        text: machine.role === "master" ? "M" : machine.role === "slave" ? "R" : "×",
-        role: String(machine.writeCount),
-        edge: machine.role === "master" ? "double" : "plain",
+        role: t[machine.role],
+        standing: machine.role === "master" ? "leads" : "follows",
         state: machine.up ? (machine.paused ? "paused" : "up") : "down",
         ...(machine.follows ? { note: t.follows(machine.follows) } : {}),
         says: t.server(`S${machine.node}`, t[machine.role], machine.writeCount),
@@ -230,14 +233,14 @@ export const sentinel: KindOfWorld = {
   panels(language) {
     const t = say(language);
     return [
-      { id: "votes", title: t.votes, draw: drawVotes },
-      { id: "ledger", title: t.ledger, wide: true, draw: drawLedger },
+      { id: "votes", title: t.votes, about: /\b(quorum|majority)\b/i, draw: drawVotes },
+      { id: "ledger", title: t.ledger, about: /\b(writes|lost)\b/i, wide: true, draw: drawLedger },
     ];
   },
   legend: (language) =>
     language === "en"
-      ? ["Hexagons are sentinels: the number is the epoch, below it the server that they take for the master. A dashed edge: it holds that master for down.", "Circles are servers: M is a master, R a replica, the number says how many writes it has.", "◇ asks whether the master is down, ◆ asks for a vote, ● answers, ⬢ tells a server whom to copy, ▲ is a client's request."]
-      : ["六边形是哨兵：数字是纪元，下面是它认为的主节点。虚线边框：它认为那个主节点已下线。", "圆形是服务器：M 是主节点，R 是副本，数字是它拥有的写入数。", "◇ 询问主节点是否下线，◆ 请求投票，● 是回复，⬢ 告诉服务器该复制谁，▲ 是客户端的请求。"],
+      ? ["Hexagons are sentinels: the badge is the epoch. Circles are servers.", "◇ asks whether the master is down, ◆ asks for a vote, ● answers, ⬢ tells a server whom to copy, ▲ is a client's request."]
+      : ["六边形是哨兵：角标是纪元。圆形是服务器。", "◇ 询问主节点是否下线，◆ 请求投票，● 是回复，⬢ 告诉服务器该复制谁，▲ 是客户端的请求。"],
   goals: (language) =>
     language === "en"
       ? [

@@ -2,25 +2,23 @@
 import type { Event, InFlight, View } from "quorate/sim/slim";
 import { type TemplateResult, nothing, svg } from "lit";
 import { repeat } from "lit/directives/repeat.js";
-import type { Figure, KindOfWorld, MessageLook, Sign } from "./kinds/kind.js";
-import { indexOf } from "./run.js";
-import type { Language } from "./texts.js";
+import type { Figure, KindOfWorld, MessageLook, Sign } from "../kinds/kind.js";
+import { indexOf } from "../run.js";
+import { addressName, isClient } from "./figures.js";
+import type { Layout, Place } from "./layout.js";
 
-/** The width and height of the picture, in its own units. */
-export const UNITS = 700;
-/** How far out places may be, and half the width of a machine and of a client. */
-const HALF = 340;
-const RADIUS = 38;
-const CLIENT = 22;
+type Places = Layout["places"];
 
 export interface StageState {
+  readonly figures: readonly Figure[];
+  readonly layout: Layout;
   readonly kind: KindOfWorld;
   readonly view: View;
   /** What happened, and what is known to come. */
   readonly events: readonly Event[];
   /** How long a message is drawn at least, in time of the world. */
   readonly linger: number;
-  readonly language: Language;
+
   readonly chosen: string | undefined;
   readonly hovered: string | undefined;
   /** Whether the world goes on: else what has arrived is where it went to. */
@@ -32,84 +30,23 @@ export interface StageState {
   act(action: string): void;
 }
 
-export interface Place {
-  readonly x: number;
-  readonly y: number;
-  readonly size: number;
-}
-
-/** Where clients are: in the corners, where no ring of machines is, and then beside those. */
-const CORNERS = [[-0.86, 0.8], [0.86, 0.8], [-0.86, -0.8], [0.86, -0.8], [-0.5, 0.93], [0.5, 0.93], [-0.5, -0.84], [0.5, -0.84], [0, 0]] as const;
-
-/** What became of what a client asked. */
-export const FATES = { pending: "…", ok: "✓", refused: "✗", unknown: "?" } as const;
-
-/** How many of them are none of the corners. */
-const BESIDE = 5;
-
-/** The figures of a moment, clients included. */
-export function figuresOf(kind: KindOfWorld, view: View, language: Language): Figure[] {
-  const machines = kind.figures(view, language);
-  const known = new Set(machines.map(({ id }) => id));
-  // Who is on one side of a partition has a place, even before it asks anything.
-  const cut = view.cuts.flatMap(({ from }) => (/^c\d+$/.test(from) ? [Number(from.slice(1))] : []));
-  const idle = [...new Set(cut)].filter((id) => !view.clients.some(({ client }) => client === id));
-  const clients = [...view.clients, ...idle.map((client) => ({ client, last: null, doing: "" }))]
-    .filter(({ client }) => !known.has(`c${client}`))
-    .sort((a, b) => a.client - b.client);
-  const free = [...CORNERS];
-  return [
-    ...machines,
-    ...clients.map((client): Figure => {
-      const [x, y] = cornerOf(`c${client.client}`, free, machines, view) ?? CORNERS[0];
-      const last = client.last;
-      const fate = last ? FATES[last.fate] : "";
-      return {
-        id: `c${client.client}`,
-        name: `c${client.client}`,
-        x,
-        y,
-        shape: "square",
-        tone: null,
-        text: fate,
-        role: "",
-        edge: "plain",
-        state: "up",
-        note: last ? last.op : client.doing,
-        says: `c${client.client}: ${client.doing || (last ? `${last.op} ${last.fate}` : "-")}`,
-      };
-    }),
-  ];
-}
-
-/** Takes a free corner for a client: the next, or if it is cut off from some machines, one beside the others. */
-function cornerOf(id: string, free: (readonly [number, number])[], machines: readonly Figure[], view: View): readonly [number, number] | undefined {
-  const reached = machines.filter((machine) => !view.cuts.some(({ from, to }) => from === id && to === machine.id));
-  const place = reached.length % machines.length === 0 ? 0 : nearest(free.slice(0, Math.max(free.length - BESIDE, 1)), ([x, y]) => reached.reduce((sum, machine) => sum + Math.hypot(machine.x - x, machine.y - y), 0));
-  return free.splice(place, 1)[0];
-}
-
 /** The place of what is nearest. */
 function nearest<T>(all: readonly T[], distance: (one: T) => number): number {
   const distances = all.map(distance);
   return distances.indexOf(Math.min(...distances));
 }
 
-/** What people call whoever the engine names `3` or `c1`. */
-export function addressName(id: string): string {
-  return /^\d/.test(id) ? `S${id}` : id;
-}
-
-export function placesOf(figures: readonly Figure[]): Map<string, Place> {
-  return new Map(figures.map(({ id, x, y, shape }) => [id, { x: x * HALF, y: y * HALF, size: shape === "square" && id.startsWith("c") ? CLIENT : RADIUS }]));
-}
-
 export function drawStage(state: StageState): TemplateResult {
-  const { kind, view, language } = state;
-  const figures = figuresOf(kind, view, language);
-  const places = placesOf(figures);
-  return svg`<g class="links">
-      ${figures.filter(({ id }) => !id.startsWith("c")).map((from, at, all) => all.slice(at + 1).map((to) => link(from.id, to.id, places, state, all.length)))}
+  const { kind, view, figures } = state;
+  const { places, islands, height } = state.layout;
+  const groups = islands.length ? islands.map(({ ids }) => ids) : [[...places.keys()].filter((id) => !isClient(id))];
+  return svg`${islands.map(({ x, width }) => svg`<rect class="island" x=${x + 2} y="2" width=${Math.max(width - 4, 0)} height=${height - 4} rx="44" />`)}
+    <g class="links">
+      ${groups.map((ids) => ids.map((from, at) => ids.slice(at + 1).map((to) => link(from, to, places, state, ids.length))))}
+      ${view.clients.map(({ client, target }) => {
+        const [from, to] = [places.get(`c${client}`), places.get(String(target))];
+        return from && to ? svg`<path class="tie" d="M${from.x} ${from.y}L${to.x} ${to.y}" />` : nothing;
+      })}
     </g>
     <g class="flights" @click=${(event: MouseEvent) => state.choose(messageOf(event))} @pointerover=${(event: PointerEvent) => state.hover(messageOf(event))}
       @pointerout=${() => state.hover(undefined)}>${repeat(
@@ -136,7 +73,7 @@ function* lingering({ events, linger, view, kind }: StageState): Generator<InFli
 /** The most machines whose links are all drawn. */
 const LINKED = 9;
 
-function link(a: string, b: string, places: Map<string, Place>, { view, act }: StageState, machines: number) {
+function link(a: string, b: string, places: Places, { view, act }: StageState, machines: number) {
   const [from, to] = [places.get(a)!, places.get(b)!];
   const cuts = view.cuts.filter((cut) => (cut.from === a && cut.to === b) || (cut.from === b && cut.to === a));
   const cut = cuts.length === 0 ? "" : cuts.length === 2 ? " cut" : " half-cut";
@@ -152,12 +89,13 @@ function link(a: string, b: string, places: Map<string, Place>, { view, act }: S
 }
 
 function machine(figure: Figure, { x, y, size }: Place, state: StageState) {
-  const { id, tone, edge, timer, pips } = figure;
+  const { id, tone, standing, timer, votes = [], epoch } = figure;
   const classes = [
     "figure",
     figure.state,
-    edge,
-    tone === null ? "no-tone" : `tone-${tone % 7}${tone % 14 >= 7 ? " striped" : ""}`,
+    standing,
+    isClient(id) ? "client" : "",
+    tone === null ? "no-tone" : `tone-${tone % 7}`,
     state.chosen === id ? "chosen" : "",
     state.hovered === id ? "hovered" : "",
   ].join(" ");
@@ -169,25 +107,21 @@ function machine(figure: Figure, { x, y, size }: Place, state: StageState) {
       @click=${() => state.choose(id)} @pointerenter=${() => state.hover(id)} @pointerleave=${() => state.hover(undefined)}>
     <circle class="reach" r=${Math.max(around, 24)} />
     ${timer === undefined ? nothing : svg`<circle class="timer" r=${around} stroke-dasharray="${(length * timer).toFixed(1)} ${length.toFixed(1)}" transform="rotate(-90)" />`}
+    ${standing === "leads" && figure.state === "up" ? outline(figure, around + 2, "halo") : nothing}
     ${outline(figure, size, "body")}
-    ${edge === "double" ? outline(figure, size - 5, "inner") : nothing}
-    ${figure.state === "down" ? svg`<path class="cross" d="M${-size * 0.6} ${-size * 0.6}L${size * 0.6} ${size * 0.6}M${size * 0.6} ${-size * 0.6}L${-size * 0.6} ${size * 0.6}" />` : nothing}
+    ${figure.state === "down" ? svg`<path class="cross" d="M${-size * 0.7} ${-size * 0.7}L${size * 0.7} ${size * 0.7}M${size * 0.7} ${-size * 0.7}L${-size * 0.7} ${size * 0.7}" />` : nothing}
     </g>
-    <text aria-hidden="true" class="big" y=${figure.role ? -10 : 0}>${figure.text}</text>
-    ${figure.role ? svg`<text aria-hidden="true" class="role" y="18">${figure.role}</text>` : nothing}
-    ${(pips ?? []).map((pip, at, all) => {
-      const angle = ((at - (all.length - 1) / 2) * 22 * Math.PI) / 180 + Math.PI / 2;
-      const px = (around + 10) * Math.cos(angle);
-      const py = (around + 10) * Math.sin(angle);
-      return svg`<text aria-hidden="true" class="pip ${pip}" x=${px.toFixed(1)} y=${(py + 4).toFixed(1)}>${pip === "yes" ? "✓" : pip === "no" ? "✗" : "○"}</text>`;
-    })}
-    <text aria-hidden="true" class="name" y=${-size - 15}>${figure.name}</text>
-    ${figure.note ? svg`<text aria-hidden="true" class="note" y=${size + 22}>${figure.note}</text>` : nothing}
+    <g aria-hidden="true" class="words">
+      <text class="name" font-size=${size * (isClient(id) ? 0.85 : 0.68)}>${addressName(id)}</text>
+      ${epoch === undefined ? nothing : svg`<g class="badge" transform="translate(${size * 0.85} ${-size * 0.85})"><circle r="16" /><text>${epoch}</text></g>`}
+      <text class="role" y=${size + (isClient(id) ? 18 : 26)}>${figure.role}</text>
+      <text class="note" y=${size + 50}>${votes.map(({ voter, granted }) => svg`<tspan class=${granted ? "yes" : "no"}>${granted ? "✓" : "✗"}S${voter} </tspan>`)}${state.layout.scale > 0.85 ? figure.note : nothing}</text>
+    </g>
   </g>`;
 }
 
 function outline({ shape }: Figure, size: number, part: string) {
-  if (shape === "square") return svg`<rect class=${part} x=${-size} y=${-size} width=${2 * size} height=${2 * size} rx="6" />`;
+  if (shape === "square") return svg`<rect class=${part} x=${-size} y=${-size} width=${2 * size} height=${2 * size} rx="10" />`;
   if (shape === "hexagon") return svg`<path class=${part} d=${polygon(6, size * 1.08)} />`;
   return svg`<circle class=${part} r=${size} />`;
 }
@@ -202,7 +136,7 @@ function messageOf(event: MouseEvent): string | undefined {
   return messages[place]?.dataset.id;
 }
 
-function message(flight: InFlight, places: Map<string, Place>, state: StageState) {
+function message(flight: InFlight, places: Places, state: StageState) {
   const [from, to] = [places.get(flight.from), places.get(flight.to)];
   if (!from || !to) return nothing;
   const { kind, view } = state;
@@ -221,7 +155,7 @@ function message(flight: InFlight, places: Map<string, Place>, state: StageState
     <title>${flight.kind} ${addressName(flight.from)} → ${addressName(flight.to)}: ${flight.text}</title>
     ${state.moves ? nothing : svg`<line class="trace" x1=${(from.x + ux * from.size - x).toFixed(1)} y1=${(from.y + uy * from.size - y).toFixed(1)} x2="0" y2="0" />`}
     <circle class="reach" r="13" />
-    ${sign(look)}
+    <g class="sign" transform="scale(${kind.isQuiet(flight.kind) ? 1 : 1.7})">${sign(look)}</g>
   </g>`;
 }
 

@@ -1,0 +1,35 @@
+/** Files as people bring them: packed or not, in UTF-8 or UTF-16. */
+import { kindOf } from "../engine.js";
+import type { Language } from "../texts.js";
+import { VIEWS } from "../views.js";
+import { record } from "./recording.js";
+import { reportOf } from "./report.js";
+import { say } from "./words.js";
+
+const LARGEST = 100_000_000;
+
+/**
+ * The script of a saved run, or what draws the report of logs.
+ *
+ * @throws {Error} if they are neither, or too large.
+ */
+export async function openFiles(files: readonly File[], language: Language): Promise<string | ReturnType<typeof reportOf>> {
+  const texts = [];
+  let size = 0;
+  for (const file of files) {
+    const [a, b] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
+    const reader = (a === 0x1f && b === 0x8b ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream()).getReader();
+    let [text, decoder]: [string, TextDecoder?] = [""];
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      if ((size += part.value.length) > LARGEST) throw new RangeError(say(language).tooLarge);
+      decoder ??= new TextDecoder(part.value[0] === 0xff ? "utf-16le" : part.value[0] === 0xfe ? "utf-16be" : "utf-8");
+      text += decoder.decode(part.value, { stream: true });
+    }
+    texts.push({ name: file.name, text });
+  }
+  const recording = record(texts);
+  if (recording.servers.length) return reportOf(recording);
+  const script = texts[0]?.text ?? "";
+  if (!VIEWS.some((view) => view === kindOf(script))) throw new Error(say(language).noLog);
+  return script;
+}

@@ -1,0 +1,28 @@
+/** Who is on the stage: the kind's machines, and clients. */
+import type { View } from "quorate/sim/slim";
+import type { Figure, KindOfWorld } from "../kinds/kind.js";
+import { GUESTS } from "../run.js";
+import type { Language } from "../texts.js";
+
+/** What became of what a client asked. */
+export const FATES = { pending: "…", ok: "✓", refused: "✗", unknown: "?" } as const;
+
+export const isClient = (id: string): boolean => id.startsWith("c");
+
+/** What people call whoever the engine names `3` or `c1`. */
+export function addressName(id: string): string {
+  return id === `c${GUESTS}` ? "app" : /^\d/.test(id) ? `S${id}` : id;
+}
+
+export function figuresOf(kind: KindOfWorld, view: View, language: Language): Figure[] {
+  const known = kind.figures(view, language);
+  // Who is on one side of a partition has a place, even before it asks anything.
+  const ids = new Set([...view.clients.map(({ client }) => `c${client}`), ...view.cuts.map(({ from }) => from).filter(isClient)]);
+  for (const { id } of known) ids.delete(id);
+  const clients = [...ids].sort().map((id): Figure => {
+    const { last, doing } = view.clients.find(({ client }) => `c${client}` === id) ?? {};
+    const says = `${id}: ${doing || (last ? `${last.op} ${last.fate}` : "-")}`;
+    return { id, shape: "square", tone: null, role: last ? `${last.op.slice(0, 9)} ${FATES[last.fate]}` : "", standing: "follows", state: "up", says };
+  });
+  return [...known, ...clients];
+}

@@ -1,0 +1,101 @@
+/** Where figures stand: as their kind has them, or on islands if the network is split. */
+import type { View } from "quorate/sim/slim";
+import { type Figure, onRing } from "../kinds/kind.js";
+import type { Size } from "../look.js";
+import { isClient } from "./figures.js";
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+export interface Place extends Point {
+  /** Half of its width. */
+  readonly size: number;
+}
+
+export interface Layout extends Size {
+  readonly places: ReadonlyMap<string, Place>;
+  readonly islands: readonly { readonly x: number; readonly width: number; readonly ids: readonly string[] }[];
+  /** Below 1 where figures have to be small. */
+  readonly scale: number;
+}
+
+/** The stage has the shape of its element, and always this area in its own units. */
+const AREA = 560_000;
+const SIZES = { leads: 62, asks: 46, follows: 42, client: 26 };
+/** How far apart machines of full size are; the room for a row or column of clients, and between islands. */
+const APART = 165;
+const AISLE = 96;
+
+export function reaches({ cuts }: View, a: string, b: string): boolean {
+  return !cuts.some(({ from, to }) => from === a && to === b) || !cuts.some(({ from, to }) => from === b && to === a);
+}
+
+/** The groups of machines between which nothing gets through. */
+export function islandsOf(view: View): string[][] {
+  const left = new Set(view.machines.map(({ node }) => String(node)));
+  const islands: string[][] = [];
+  for (const first of left) {
+    const island = [first];
+    left.delete(first);
+    for (const id of island) for (const other of left) if (reaches(view, id, other) && left.delete(other)) island.push(other);
+    islands.push(island);
+  }
+  return islands;
+}
+
+export function layOut(figures: readonly Figure[], view: View, aspect: number): Layout {
+  const [width, height] = [Math.sqrt(AREA * aspect), Math.sqrt(AREA / aspect)];
+  const machines = figures.filter(({ id }) => !isClient(id));
+  const clients = figures.map(({ id }) => id).filter(isClient);
+  const points = new Map<string, Point>();
+  /** Fills a strip of the stage with machines, in the shape that is given, and has their clients in a row below them. */
+  const fill = (left: number, room: number, ids: readonly string[], shape: readonly Point[], below: readonly string[]) => {
+    const margin = Math.min(80, room / 2);
+    const xs = stretch(shape.map(({ x }) => x), left + margin, left + room - margin);
+    const ys = stretch(shape.map(({ y }) => y), 88, height - 122 - (below.length ? AISLE : 0));
+    ids.forEach((id, at) => points.set(id, { x: xs[at]!, y: ys[at]! }));
+    below.forEach((id, at) => points.set(id, { x: left + (room * (at + 0.5)) / below.length, y: height - 70 }));
+  };
+  const column = (x: number, ids: readonly string[]) => ids.forEach((id, at) => points.set(id, { x, y: height - 70 - at * Math.min(150, (height - 40) / ids.length) }));
+
+  const groups = islandsOf(view);
+  const islands: Layout["islands"][number][] = [];
+  if (groups.length === 1) {
+    const side = aspect > 1.1 ? Math.max(AISLE, (width - height * 1.2) / 2) : 0;
+    fill(side, width - 2 * side, machines.map(({ id }) => id), machines.map(({ x = 0, y = 0 }) => ({ x, y })), side ? [] : clients);
+    if (side) [side * 0.6, width - side * 0.6].forEach((x, which) => column(x, clients.filter((_, at) => at % 2 === which)));
+  } else {
+    const gap = AISLE / Math.sqrt(groups.length - 1);
+    const unit = (width - gap * (groups.length - 1)) / groups.reduce((sum, ids) => sum + Math.sqrt(ids.length), 0);
+    const homeOf = (client: string) => {
+      const reached = groups.filter((ids) => ids.some((id) => reaches(view, client, id)));
+      return reached.length === 1 ? reached[0] : undefined;
+    };
+    let x = 0;
+    for (const ids of groups) {
+      const room = unit * Math.sqrt(ids.length);
+      const downwards = machines.filter(({ id }) => ids.includes(id)).sort((a, b) => (a.y ?? 0) - (b.y ?? 0));
+      const ring = ids.map((_, at) => onRing(at, ids.length)).sort((a, b) => a.y - b.y);
+      fill(x, room, downwards.map(({ id }) => id), ring, clients.filter((id) => homeOf(id) === ids));
+      islands.push({ x, width: room, ids });
+      x += room + gap;
+    }
+    // Clients that reach both sides stand between them.
+    column(islands[0]!.width + gap / 2, clients.filter((id) => !homeOf(id)));
+  }
+  const closest = machines.reduce((least, { id }, at) => Math.min(least, ...machines.slice(0, at).map((other) => distance(points.get(id)!, points.get(other.id)!))), APART);
+  const scale = Math.max(closest / APART, 0.25);
+  const places = new Map(figures.map(({ id, standing }) => [id, { ...points.get(id)!, size: isClient(id) ? SIZES.client : SIZES[standing] * scale }]));
+  return { width, height, places, islands, scale };
+}
+
+export function distance(a: Point, b: Point): number {
+  return Math.hypot(a.x - b.x, a.y - b.y);
+}
+
+function stretch(values: readonly number[], from: number, to: number): number[] {
+  const [least, most] = [Math.min(...values), Math.max(...values)];
+  return values.map((value) => from + (to - from) * (most - least < 0.01 ? 0.5 : (value - least) / (most - least)));
+}

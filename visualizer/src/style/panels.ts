@@ -1,0 +1,102 @@
+/** What is in the panels. */
+import { css } from "lit";
+
+export const panels = css`
+  .lamp.holds span, .lamps .holds span:first-child { color: var(--good); }
+  .lamp.broke, .lamps .broke { color: var(--bad); font-weight: 650; }
+  .legend li { margin-top: 4px; }
+  fieldset { min-width: 0; }
+  legend { padding: 0; margin-bottom: 4px; }
+  .options { display: grid; gap: 6px; }
+  fieldset button { text-align: start; }
+  fieldset button.right { border-color: var(--good); color: var(--good); opacity: 1; }
+  fieldset button.not { border-color: var(--bad); color: var(--bad); opacity: 1; }
+  .buttons { display: flex; flex-wrap: wrap; align-items: center; gap: 6px; margin-bottom: 8px; }
+
+  table { border-collapse: collapse; }
+  th, td { text-align: start; padding: 2px 8px 2px 0; vertical-align: top; overflow-wrap: anywhere; }
+  .facts { width: 100%; }
+  .facts th { font-weight: 400; color: var(--faint); overflow-wrap: normal; }
+  .facts td { min-width: 50%; }
+  .state table th, .state table td, .tokens th, .tokens td { overflow-wrap: normal; }
+  .state table th, .state table td { padding: 3px 10px; border-bottom: 1px solid var(--line); }
+  .state table td { max-width: 420px; overflow-wrap: break-word; }
+  summary { cursor: pointer; }
+  .links { display: grid; gap: 2px; }
+  .links span { display: flex; gap: 14px; }
+  form.ask { display: flex; flex-wrap: wrap; gap: 6px; margin-top: 8px; }
+
+  .logs th, .logs td { padding: 2px; text-align: center; overflow-wrap: normal; white-space: nowrap; }
+  .logs th small { display: block; font-size: 12px; }
+  .logs td { min-width: 54px; height: 32px; border: 1px solid transparent; }
+  .logs .entry { background: var(--tone); color: var(--on-tone); border: 2px dashed var(--ink); border-radius: 4px; }
+  .logs .entry.committed { border-style: solid; }
+  .logs .entry.unsaved { border-style: dotted; }
+  .logs .entry b { display: block; line-height: 1.15; }
+  .logs .entry span { display: block; font-size: 12px; line-height: 1; max-width: 74px; overflow: hidden; text-overflow: ellipsis; }
+  .logs .matched { box-shadow: inset -4px 0 var(--accent); }
+  .logs .next { box-shadow: inset 4px 0 var(--faint); }
+  .logs tr.chosen th { background: var(--wash); }
+
+  .meter { display: flex; align-items: center; gap: 10px; margin-top: 6px; }
+  .pips { display: inline-flex; gap: 4px; }
+  .pips i { width: 14px; height: 14px; border: 2px solid var(--ink); border-radius: 50%; }
+  .pips i.have { background: var(--ink); }
+  .pips i.need { margin-inline-end: 8px; position: relative; }
+  .pips i.need::after { content: ""; position: absolute; inset: -6px -9px -6px auto; border-inline-end: 3px solid var(--accent); }
+  .why { min-height: 1.5em; margin: 4px 0; }
+  .compare { display: grid; grid-template-columns: 1fr 1fr; gap: 12px; }
+  .compare canvas { width: 100%; height: 260px; }
+  .compare .differs { background: var(--wash); font-weight: 650; }
+  .goals li { padding: 6px 0; border-bottom: 1px solid var(--line); }
+  .goals .met { color: var(--good); font-weight: 650; }
+  .plot { width: 100%; max-width: 640px; }
+  .plot text { fill: var(--ink); font-size: var(--small); }
+  .plot .bar { fill: var(--accent); }
+  .plot .axis { stroke: var(--faint); }
+  progress { width: 100%; accent-color: var(--accent); }
+  .counts { display: flex; flex-wrap: wrap; gap: 4px 22px; margin: 6px 0; }
+  .counts dt { color: var(--faint); font-size: var(--small); }
+  .counts dd { font-size: 21px; font-weight: 650; line-height: 1.1; }
+  .counts .lost dd { color: var(--bad); }
+  .beads { display: flex; flex-wrap: wrap; gap: 3px; }
+  .beads i { width: 12px; height: 12px; border: 2px solid var(--good); background: var(--good); border-radius: 2px; }
+  .beads .one-copy { background: none; }
+  .beads .forked { border-color: var(--bad); background: none; }
+  .beads .lost { border-color: var(--bad); background: linear-gradient(45deg, transparent 42%, var(--bad) 42% 58%, transparent 58%); }
+  canvas.slots { width: 100%; max-width: min(384px, 28vh); image-rendering: pixelated; border: 1px solid var(--ink); cursor: crosshair; display: block; margin-top: 8px; }
+  .queue li { display: flex; justify-content: space-between; padding: 3px 8px; border-inline-start: 4px solid var(--line); }
+  .queue .holder { border-color: var(--good); background: var(--wash); }
+  .logs .entry.kept { background: none; color: var(--ink); border: 1px dotted var(--faint); }
+
+  .tokens td, .tokens th { padding: 2px 10px 2px 0; }
+  .typed { display: flex; flex-direction: column; align-items: stretch; gap: 2px; margin: 8px 0; }
+  textarea { font: var(--small)/1.4 ui-monospace, Menlo, Consolas, monospace; color: inherit; background: var(--paper); border: 1px solid var(--line); border-radius: 6px; padding: 8px; resize: vertical; }
+  .bytes { display: flex; flex-wrap: wrap; gap: 3px; margin: 12px 0; font-size: 1.2em; }
+  .bytes span { width: 1.9em; text-align: center; border: 1px dashed var(--line); border-radius: 3px; line-height: 1.15; padding: 2px 0; color: var(--faint); }
+  .bytes .begins { margin-inline-start: 0.8em; }
+  .bytes small { display: block; font-size: 11px; color: inherit; }
+  .bytes .come { border-style: solid; border-color: var(--ink); color: var(--on-tone, var(--ink)); background: var(--tone, none); }
+  .bytes .fault, .fault { color: var(--bad); }
+  .bytes .fault { outline: 3px solid var(--bad); }
+  .values ol, .values ul { padding-inline-start: 20px; }
+  .values { font-family: ui-monospace, "Cascadia Mono", Menlo, Consolas, monospace; }
+  .values > li { padding: 6px 0; border-bottom: 1px solid var(--line); overflow-wrap: anywhere; }
+
+  .feed time { color: var(--faint); }
+  .feed .turn { font-weight: 650; }
+  .feed .crashed, .feed .fault, .feed .violated { color: var(--bad); }
+
+  .feed { font-size: var(--small); }
+  .question, .state { margin-block: 12px; }
+  .incident { border-top: 4px solid var(--good); }
+  .incident.unresolved { border-top-color: var(--bad); }
+  .incident h3 { font-size: 1.45em; line-height: 1.25; margin: 2px 0 12px; overflow-wrap: anywhere; }
+  .incident .both { display: grid; gap: 12px 28px; grid-template-columns: repeat(auto-fit, minmax(min(100%, 440px), 1fr)); margin-bottom: 12px; }
+  .recorded dt { font-weight: 650; margin-top: 10px; }
+  .incident dd { overflow-wrap: anywhere; }
+  .incident svg { width: 100%; overflow: visible; }
+  .recorded details { margin-top: 8px; }
+  .recorded li { padding: 4px 0; border-bottom: 1px solid var(--line); }
+  .recorded code { display: block; color: var(--faint); overflow-wrap: anywhere; }
+`;

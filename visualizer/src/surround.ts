@@ -1,0 +1,38 @@
+/** What stands over the stage, and under it. */
+import { type TemplateResult, html, nothing } from "lit";
+import { drawLamp } from "./feed.js";
+import { drawSuccess } from "./goals.js";
+import type { Scene } from "./kinds/kind.js";
+import { isCalm } from "./motion.js";
+import type { Session } from "./session.js";
+import { situationOf } from "./situation.js";
+import type { Words } from "./words.js";
+
+export function drawHeadline(session: Session, { run, language, act }: Scene): TemplateResult {
+  const { text, isBad, deed } = situationOf(run, language);
+  const go = () => {
+    if (deed.action) act(deed.action);
+    if (!isCalm()) session.play();
+    else if (!deed.action) session.step(1, "turn");
+  };
+  return html`<div class="headline"><h2 class=${isBad ? "fault" : ""} aria-live=${session.isPlaying ? "off" : "polite"}>${text}</h2>
+    ${session.isTold ? nothing : html`<button class="primary" aria-disabled=${!deed.action} @click=${go}>${deed.label}</button>`}</div>`;
+}
+
+export function drawBelow(w: Words, session: Session, scene: Scene, settings: Readonly<Record<string, string>>): TemplateResult {
+  const { run, kind } = session;
+  // Connections lose nothing.
+  const isLossy = run.kind === "raft" || run.kind === "revision";
+  const slider = (name: "loss" | "latency", unit: string, usual: number, most: number) => {
+    const set = run.events.findLast((event) => event.what === "acted" && event.at <= run.now && event.text.startsWith(`set ${name} `));
+    const value = (set?.what === "acted" ? set.text.split(" ")[2] : settings[name]) ?? `${usual}${unit}`;
+    return html`<label>${w[name]}<input type="range" name=${name} min=${Math.min(usual, 1)} max=${most} .value=${String(Number.parseInt(value))}
+      @change=${(event: Event) => scene.act(`set ${name} ${(event.target as HTMLInputElement).value}${unit}`)} />${value}</label>`;
+  };
+  return html`<div class="below">
+    ${drawSuccess(kind.goals(scene.language), run, scene.language, () => session.open("goals"))}
+    ${drawLamp(w, scene, kind, () => session.open("lamps"))}
+    ${session.isTold ? nothing : [isLossy ? slider("loss", "%", 0, 60) : nothing, slider("latency", "ms", run.kind === "raft" ? 5 : 1, run.kind === "raft" ? 150 : 900)]}
+    <details class="legend"><summary>${w.legend}</summary><ul>${[w.gestures, ...kind.legend(scene.language)].map((line) => html`<li>${line}</li>`)}</ul></details>
+  </div>`;
+}

@@ -1,0 +1,48 @@
+/** One panel beside the stage, and tabs for all others. */
+import { type TemplateResult, html, nothing } from "lit";
+import { drawFeed, drawLamps } from "./feed.js";
+import { drawGoals } from "./goals.js";
+import { inspect } from "./inspector.js";
+import type { Scene } from "./kinds/kind.js";
+import type { Session } from "./session.js";
+import { drawComparison, drawTables } from "./state.js";
+import type { Words } from "./words.js";
+
+interface Tab {
+  readonly id: string;
+  readonly title: string;
+  readonly wide?: boolean;
+  draw(scene: Scene): unknown;
+}
+
+/** The panel that is open: of what is chosen, or what somebody opened, or what the tour speaks of. */
+function openOf({ chosen, tab, chapter, kind }: Session): string {
+  const text = (chapter?.question ?? chapter)?.text.en ?? "";
+  return chosen ? "inspector" : (tab ?? kind.panels("en").find(({ about }) => about.test(text))?.id ?? "space");
+}
+
+export function drawTabs(w: Words, session: Session, scene: Scene, space: () => unknown, sweeps: () => unknown): TemplateResult {
+  const { run, kind } = session;
+  const { language } = scene;
+  const others = run.branches.filter(({ id }) => id !== run.branch);
+  if (!others.some(({ id }) => id === session.compared)) session.compared = others.at(-1)?.id;
+  const compare = (branch: number) => ((session.compared = branch), scene.refresh());
+  const tab = (id: keyof Words["tabs"], draw: () => unknown): Tab => ({ id, title: w.tabs[id], draw });
+  const tabs: Tab[] = [
+    tab("space", space),
+    ...kind.panels(language),
+    tab("feed", () => drawFeed(w, scene, kind, session.isPlaying)),
+    tab("goals", () => drawGoals(kind.goals(language), run, language)),
+    ...(others.length && !session.isForeseeing ? [tab("comparison", () => drawComparison(w, scene, kind, session.compared, compare))] : []),
+    tab("sweeps", sweeps),
+    tab("lamps", () => drawLamps(w, scene, kind)),
+    tab("inspector", () => html`${inspect(scene, kind, w)}${scene.chosen ? nothing : html`<div class="state">${drawTables(w, scene, kind)}</div>`}`),
+  ];
+  const wanted = openOf(session);
+  const open = tabs.find(({ id }) => id === wanted) ?? tabs[0];
+  // A saved picture has the wide ones, whichever is open.
+  return html`<div class="panel desk">
+    <div class="tabs" role="group" aria-label=${w.panels}>${tabs.map((one) => html`<button data-tab=${one.id} aria-pressed=${one === open} @click=${() => session.open(one.id)}>${one.title}</button>`)}</div>
+    ${tabs.map((one) => (one === open || one.wide ? html`<section class="leaf ${one.id}${one.wide ? " wide" : ""}" ?hidden=${one !== open} tabindex="0" aria-label=${one.title}>${one.draw(scene)}</section>` : nothing))}
+  </div>`;
+}
