@@ -4,6 +4,23 @@
 //! `no_std` with `alloc`, so that the compiler checks this, and the same config and inputs give the same outputs on every
 //! platform.
 //!
+//! ```
+//! # #[cfg(feature = "resp")] {
+//! use quorate::{cluster, resp};
+//!
+//! let mut request = Vec::new();
+//! resp::encode_command(&[b"GET", b"foo"], &mut request);    // write these bytes
+//! assert_eq!(cluster::key_slot(b"foo"), 12182);             // to the node that has this slot
+//!
+//! let mut decoder = resp::Decoder::default();
+//! decoder.feed(b"$3\r\nbar\r\n");                           // feed what the socket gives
+//! while let Some(reply) = decoder.poll()? {
+//!     assert_eq!(reply.as_bytes(), Some(&b"bar"[..]));
+//! }
+//! # }
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
 //! | module | what it is |
 //! |---|---|
 //! | [`resp`] | the wire of Redis: replies and requests, RESP2 and RESP3 |

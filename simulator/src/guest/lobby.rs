@@ -78,7 +78,7 @@ impl Visit<'_> {
         };
         match (outputs.back_mut(), output) {
             (Some(GuestOutput::Data(last, before)), GuestOutput::Data(number, bytes)) if *last == number => {
-                before.extend(bytes)
+                before.extend(bytes);
             }
             (_, output) => outputs.push_back(output),
         }

@@ -13,6 +13,17 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
     Ok(Some(match (name, args) {
         ("get", [key]) => maybe(db.get::<Text>(key)?),
         ("mget", keys) => array(keys.iter().map(|key| maybe(db.get::<Text>(key).ok().flatten()))),
+        ("getrange", [key, start, stop]) => {
+            let (start, stop) = (int(start)?, int(stop)?);
+            let text = db.get::<Text>(key)?.map_or(&[][..], AsRef::as_ref);
+            // Unlike in a list, an end before the beginning is the first byte.
+            let last = stop.max(-(text.len() as i64));
+            bulk(
+                text.get(span(start, last, text.len()))
+                    .filter(|_| start >= 0 || start <= stop)
+                    .unwrap_or_default(),
+            )
+        }
         ("strlen", [key]) => count(db.get(key)?.map_or(0, Text::len)),
         ("set", [key, value, options @ ..]) => set(db, name, key, value, options)?,
         ("setnx", [key, value]) => count(set(db, name, key, value, &[b"nx"])? != Value::Null),

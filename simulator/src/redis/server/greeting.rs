@@ -84,7 +84,7 @@ impl Turn<'_, '_> {
                 self.session.database = number.ok_or("ERR DB index is out of range")?;
             }
             ("flushall", _) => {
-                (0..DATABASES).try_for_each(|database| self.on_keys(database, "flushdb", &[]).map(drop))?
+                (0..DATABASES).try_for_each(|database| self.on_keys(database, "flushdb", &[]).map(drop))?;
             }
             _ => return Ok(false),
         }

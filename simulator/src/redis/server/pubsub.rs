@@ -46,7 +46,7 @@ impl Turn<'_, '_> {
         match (&mut self.gate, &mut self.redis.life) {
             (Some(gate), _) => gate.node.publish(channel, message, false, clock),
             (_, Some(life)) if life.server.is_primary() => {
-                _ = life.server.propagate(0, &[b"PUBLISH", channel, message], clock)
+                _ = life.server.propagate(0, &[b"PUBLISH", channel, message], clock);
             }
             _ => {}
         }
