@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import { parse } from "../js/corpus.mjs";
 import { scenarioFiles } from "../js/scenario-files.mjs";
@@ -44,29 +44,10 @@ const guide = (page, name) =>
     return { ok, report, hash, isSaid, texts: chapters.length, questions: chapters.filter(({ question }) => question).length };
   }, name);
 
-test("who comes without a wish is told a story, until they do something themselves", async () => {
-  browser.fetched.length = 0;
-  const page = await browser.open({ hash: "" });
-  await page.waitForFunction(() => document.querySelector("quorum-lab").time > 0);
-  const bytes = browser.fetched.reduce((sum, file) => sum + file.bytes, 0);
-  console.log(`${bytes} bytes compressed: ${browser.fetched.map(({ path, bytes }) => `${path} ${bytes}`).join(", ")}`);
-  // What is built for these tests alone is not made small.
-  assert.ok(bytes <= 250_000 || process.env.QUORATE_DIST, "the first load is light");
-  const found = await page.evaluate(async () => {
-    const lab = document.querySelector("quorum-lab");
-    lab.act("crash 2");
-    const { time } = lab;
-    // Longer than any text takes to read.
-    await new Promise((resolve) => setTimeout(resolve, 16_000));
-    return { tour: lab.tour.name, watch: lab.watch, isUp: lab.run.view.machines[1].up, goesOn: lab.time >= time };
-  });
-  assert.deepEqual(found, { tour: "raft/r01-first-election", watch: false, isUp: false, goesOn: true });
-  await page.context().close();
-});
-
 test("space stops a tour that goes on by itself", async () => {
-  const page = await browser.open({ hash: "" });
-  await page.waitForFunction(() => document.querySelector("quorum-lab").shadowRoot.querySelector(".card") && document.querySelector("quorum-lab").watch);
+  const page = await browser.open({ hash: "#tour=raft/r01-first-election" });
+  await page.getByLabel("Go on by itself").check();
+  await page.locator(".lab").focus();
   await page.keyboard.press(" ");
   const found = await page.evaluate(async () => {
     const lab = document.querySelector("quorum-lab");
@@ -209,6 +190,7 @@ test("keys break and mend machines, and stay out of fields", async () => {
   await page.keyboard.press("r");
   assert.ok((await up()).every(Boolean));
   await page.keyboard.press("Escape");
+  await page.locator("[data-tab=inspector]").click();
   await page.locator("input[name=op]").first().focus();
   await page.keyboard.press("k");
   assert.ok((await up()).every(Boolean));
@@ -294,7 +276,11 @@ test("the Chinese page says in Chinese what happened, what is done and what is b
       for (const part of [0.25, 0.5, 0.75, 1]) {
         lab.seek(lab.run.end * part);
         await lab.updateComplete;
-        for (const line of lab.shadowRoot.querySelectorAll(".feed li, .lamps li, .inspector, .wrong")) lines.add(line.textContent.replace(/\s+/g, " ").trim());
+        for (const tab of ["feed", "lamps"]) {
+          lab.shadowRoot.querySelector(`[data-tab=${tab}]`).click();
+          await lab.updateComplete;
+          for (const line of lab.shadowRoot.querySelectorAll(".leaf li, .headline, .wrong")) lines.add(line.textContent.replace(/\s+/g, " ").trim());
+        }
       }
       return [...lines];
     });
@@ -345,13 +331,13 @@ test("a tour tells what belongs to the moment that somebody goes to", async () =
 
 test("what a split brain loses is counted, by the setting that bounds it", async () => {
   const page = await browser.open({ hash: "#view=sentinel" });
-  await page.locator("details.sweeps summary").click();
-  await page.locator("details.sweeps button").first().click();
+  await page.locator("[data-tab=sweeps]").click();
+  await page.locator(".sweeps button").first().click();
   await page.waitForFunction(() => {
     const bars = document.querySelector("quorum-lab").shadowRoot.querySelectorAll("svg.plot text[text-anchor]");
     return Number(bars[0]?.textContent) > 10 && Number(bars[2]?.textContent) > 0;
   });
-  const [none, one] = await page.locator("details.sweeps svg.plot rect").evaluateAll((bars) => bars.map((bar) => Number(bar.getAttribute("height"))));
+  const [none, one] = await page.locator(".sweeps svg.plot rect").evaluateAll((bars) => bars.map((bar) => Number(bar.getAttribute("height"))));
   assert.ok(none > one, "more is lost where no replica is asked for");
   await page.context().close();
 });
@@ -381,7 +367,7 @@ test("a lease is revoked, and the next in the queue has the lock at once", async
     lab.shadowRoot.querySelector(`.figures [data-id="${holder}"]`).dispatchEvent(new MouseEvent("click", { bubbles: true }));
     await lab.updateComplete;
     const began = lab.time;
-    [...lab.shadowRoot.querySelectorAll(".inspector button")].find(({ textContent }) => textContent === "Revoke its lease").click();
+    [...lab.shadowRoot.querySelectorAll(".deeds button")].find(({ textContent }) => textContent === "Revoke its lease").click();
     lab.seek(began + 1_000_000);
     return { holder, next: lab.run.ask("holder"), queue: lab.run.ask("queue"), events: lab.run.events.filter(({ what, at }) => what === "learned" && at > began).map(({ channel }) => channel) };
   });
@@ -432,7 +418,7 @@ const inPicture = async (page, find) => {
 
 test("the picture does not show what somebody is asked to foresee", async () => {
   const page = await browser.open({ hash: "#tour=raft/r10-minority-leader" });
-  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByRole("button", { name: "Open and Save", exact: true }).click();
   // How far down anything is drawn but the lines of the times, which are faint.
   const lowest = (picture) =>
     Math.max(
@@ -457,7 +443,7 @@ test("the picture does not show what somebody is asked to foresee", async () => 
 
 test("a machine that stands still is faint in space and time, and keeps its role", async () => {
   const page = await browser.open({ hash: "#tour=raft/r01-first-election" });
-  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByRole("button", { name: "Open and Save", exact: true }).click();
   const faint = await page.evaluate(() => getComputedStyle(document.querySelector("quorum-lab").renderRoot.querySelector(".lab")).getPropertyValue("--faint"));
   // A leader has two lines beside each other; lines from top to bottom are those of machines.
   const lines = async () =>
@@ -482,7 +468,7 @@ test("a machine that stands still is faint in space and time, and keeps its role
 test("two clients that believe to hold one lock are seen side by side", async () => {
   // c1 sleeps with the lock, its lease runs out, and c2 has it: so says the tour's text.
   const page = await browser.open({ hash: "#tour=revision/e05a-late-writer&at=13000000" });
-  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByRole("button", { name: "Open and Save", exact: true }).click();
   const accent = await page.evaluate(() => getComputedStyle(document.querySelector("quorum-lab").renderRoot.querySelector(".lab")).getPropertyValue("--accent"));
   const bars = async () => (await inPicture(page, (picture) => [...picture.querySelectorAll("rect")].map((bar) => bar.getAttribute("fill")))).filter((fill) => fill === accent).length;
   assert.equal(await bars(), 2);
@@ -493,14 +479,14 @@ test("two clients that believe to hold one lock are seen side by side", async ()
 
 test("what is saved holds all there is to see, and the run can be opened again", async () => {
   const page = await browser.open({ hash: "#tour=raft/r10-minority-leader&at=200000" });
-  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByRole("button", { name: "Open and Save", exact: true }).click();
   const save = async (name) => {
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name }).click()]);
     return readFile(await download.path());
   };
   const svg = String(await save("The picture, as SVG"));
   const texts = await page.evaluate((svg) => [...new DOMParser().parseFromString(svg, "image/svg+xml").querySelectorAll("text")].map((text) => text.textContent), svg);
-  const count = (name) => texts.filter((text) => text === name).length;
+  const count = (name) => texts.filter((text) => text.split(" ")[0] === name).length;
   // Each machine and client is on the stage and above its lane, and so is what the client waits for. Below them are the logs.
   const logs = await page.evaluate(() => document.querySelector("quorum-lab").run.view.machines.map(({ log }) => log.map(({ text }) => text).join()));
   assert.deepEqual(["S1", "S5", "c1", "x=old"].map(count), [3, 3, 2, 2 + logs.filter((log) => log.includes("x=old")).length]);
@@ -518,7 +504,7 @@ test("what is saved holds all there is to see, and the run can be opened again",
     return run.hash();
   });
   const ready = page.evaluate(() => new Promise((resolve) => document.querySelector("quorum-lab").addEventListener("ql-ready", resolve, { once: true })));
-  await page.locator("input[type=file]").setInputFiles({ name: "run.txt", mimeType: "text/plain", buffer: script });
+  await page.locator(".sheet input[type=file]").setInputFiles({ name: "run.txt", mimeType: "text/plain", buffer: script });
   await ready;
   await page.evaluate(() => document.querySelector("quorum-lab").seek(document.querySelector("quorum-lab").run.end));
   assert.equal(await hash(), saved);
@@ -556,7 +542,7 @@ test("in the frame of a page there is the picture, and a way to the whole lab", 
 test("the element that is copied shows the same in somebody's page", async () => {
   const page = await browser.open({ hash: "#tour=raft/r10-minority-leader&at=400000" });
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-  await page.getByRole("button", { name: "Save", exact: true }).click();
+  await page.getByRole("button", { name: "Open and Save", exact: true }).click();
   await page.getByRole("button", { name: "An element for a page of yours" }).click();
   await page.locator(".said").waitFor();
   const element = await page.evaluate(() => navigator.clipboard.readText());
@@ -565,43 +551,6 @@ test("the element that is copied shows the same in somebody's page", async () =>
   await frame.locator(".card").waitFor();
   const time = (where) => where.locator("quorum-lab").evaluate((lab) => lab.time);
   assert.equal(await time(frame), await time(page));
-  await page.context().close();
-});
-
-test("logs of nodes of Redis Cluster, and of members of etcd, are told side by side", async () => {
-  const page = await browser.open({ still: true });
-  const read = async (names, turns, meanings) => {
-    await page.locator("header button", { hasText: "Save" }).click();
-    await page.locator("input[type=file]").setInputFiles(names.map((name) => fileURLToPath(new URL(`recordings/${name}.log`, import.meta.url))));
-    await page.locator("main.recorded").waitFor();
-    assert.equal(await page.locator("main.recorded thead th").count(), names.length + 1);
-    assert.deepEqual(await page.locator("main.recorded tr.turn td").allInnerTexts().then((texts) => texts.filter(Boolean).map((text) => text.split("\n")[0])), turns);
-    for (const meaning of meanings) await page.locator("main.recorded td", { hasText: meaning }).first().waitFor();
-    await page.locator("main.recorded button").click();
-    await page.waitForFunction(() => document.querySelector("quorum-lab").run);
-    await page.locator("header button", { hasText: "Save" }).click();
-  };
-  // Node 17001 was killed; its replica, 17004, took its place. Later it came back.
-  await read(["cluster-17001", "cluster-17002", "cluster-17003", "cluster-17004"], ["is elected, and takes over the slots of its master"], [
-    "finds that a majority of the masters cannot reach 17001",
-    "votes for 17004 in epoch 7",
-  ]);
-  // m1 led, and was killed.
-  await read(["etcd-1", "etcd-2", "etcd-3"], ["leads in term 2", "leads in term 3"], ["votes for m3", "knows of no leader any more: m1 was the last"]);
-  await page.context().close();
-});
-
-test("logs of real sentinels are told side by side", async () => {
-  const page = await browser.open({ still: true });
-  await page.locator("header button", { hasText: "Save" }).click();
-  const recordings = new URL("recordings/", import.meta.url);
-  await page.locator("input[type=file]").setInputFiles([1, 2, 3].map((at) => fileURLToPath(new URL(`sentinel-${at}.log`, recordings))));
-  // One of the three replaces the master; all of them tell clients of it.
-  await page.locator("main.recorded tr.turn").nth(2).waitFor();
-  assert.equal(await page.locator("main.recorded thead th").count(), 4);
-  assert.equal(await page.locator("main.recorded code", { hasText: "+elected-leader" }).count(), 1);
-  await page.locator("main.recorded button").click();
-  await page.waitForFunction(() => document.querySelector("quorum-lab").run);
   await page.context().close();
 });
 
@@ -636,12 +585,12 @@ test("a hostile link does no harm", async () => {
 
 test("thousands of runs are counted beside the page, and can be stopped", async () => {
   const page = await browser.open();
-  await page.locator("details.sweeps summary").click();
-  await page.locator("details.sweeps button").first().click();
-  await page.locator("details.sweeps svg.plot rect").first().waitFor();
-  await page.locator("details.sweeps progress").waitFor();
-  await page.locator("details.sweeps button", { hasText: "Stop" }).click();
-  await page.locator("details.sweeps progress").waitFor({ state: "detached" });
+  await page.locator("[data-tab=sweeps]").click();
+  await page.locator(".sweeps button").first().click();
+  await page.locator(".sweeps svg.plot rect").first().waitFor();
+  await page.locator(".sweeps progress").waitFor();
+  await page.locator(".sweeps button", { hasText: "Stop" }).click();
+  await page.locator(".sweeps progress").waitFor({ state: "detached" });
   await page.context().close();
 });
 

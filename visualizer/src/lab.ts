@@ -15,7 +15,7 @@ import { isCalm } from "./motion.js";
 import type { RespView } from "./resp.js";
 import type { Lived, Run } from "./run.js";
 import { Pace, type Page, Session, type Stride } from "./session.js";
-import { drawDiagram, messageAt, timeAt } from "./spacetime.js";
+import { drawDiagram, messageAt, timeAt, zoomOf } from "./spacetime.js";
 import { addressName } from "./stage/figures.js";
 import { Stage } from "./stage/stage.js";
 import { style } from "./style/index.js";
@@ -496,7 +496,8 @@ export class QuorumLab extends LitElement {
   #pointed = (event: PointerEvent) => {
     const canvas = event.currentTarget as HTMLCanvasElement;
     const session = this.#session!;
-    const message = event.type === "pointerleave" ? undefined : messageAt(event.offsetX, event.offsetY, canvas.clientWidth, canvas.clientHeight, session.diagram(this.#look));
+    const zoom = zoomOf(canvas.clientWidth);
+    const message = event.type === "pointerleave" ? undefined : messageAt(event.offsetX / zoom, event.offsetY / zoom, canvas.clientWidth / zoom, canvas.clientHeight / zoom, session.diagram(this.#look));
     const hovered = message && `#${message.message}`;
     if (hovered === session.hovered) return;
     session.hovered = hovered;
@@ -507,7 +508,8 @@ export class QuorumLab extends LitElement {
   #clicked = (event: MouseEvent) => {
     const canvas = event.currentTarget as HTMLCanvasElement;
     const { run, span } = this.#session!;
-    this.seek(Math.min(timeAt(event.offsetY, canvas.clientHeight, { run, span }), run.end));
+    const zoom = zoomOf(canvas.clientWidth);
+    this.seek(Math.min(timeAt(event.offsetY / zoom, canvas.clientHeight / zoom, { run, span }), run.end));
   };
 
   // ---- tours

@@ -238,7 +238,7 @@ export class Session {
   /** For how long a message is drawn at least. From close by, what happened a while ago is out of sight there too. */
   get linger(): number {
     if (this.#isPlaying) return this.#tempo.linger(this.#page.pace.factor);
-    return this.kind.linger * this.#page.pace.factor * (this.span / PICTURE);
+    return this.kind.linger * Math.min(this.span / PICTURE, CLOSEST * 2);
   }
 
   // ---- the tour

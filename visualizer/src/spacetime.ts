@@ -84,6 +84,11 @@ export type Pen = Pick<
   "font" | "textAlign" | "fillStyle" | "strokeStyle" | "lineWidth" | "globalAlpha" | "setLineDash" | "beginPath" | "moveTo" | "lineTo" | "stroke" | "fillRect" | "fillText"
 >;
 
+/** How many pixels a unit is: a wide diagram has large type. */
+export function zoomOf(width: number): number {
+  return Math.max(width / 520, 1);
+}
+
 export function drawDiagram(canvas: HTMLCanvasElement, size: Size, diagram: Diagram): void {
   const { width, height } = size;
   const scale = devicePixelRatio || 1;
@@ -92,7 +97,9 @@ export function drawDiagram(canvas: HTMLCanvasElement, size: Size, diagram: Diag
   const context = canvas.getContext("2d")!;
   context.setTransform(scale, 0, 0, scale, 0, 0);
   context.clearRect(0, 0, width, height);
-  paint(context, size, diagram);
+  const zoom = zoomOf(width);
+  context.scale(zoom, zoom);
+  paint(context, { width: width / zoom, height: height / zoom }, diagram);
 }
 
 export function paint(pen: Pen, { width, height }: Size, diagram: Diagram): void {

@@ -11,6 +11,7 @@ import type { Words } from "./words.js";
 export function drawHeadline(session: Session, { run, language, act }: Scene): TemplateResult {
   const { text, isBad, deed } = situationOf(run, language);
   const go = () => {
+    if (run.kind === "sentinel") session.tab ??= "ledger";
     if (deed.action) act(deed.action);
     if (!isCalm()) session.play();
     else if (!deed.action) session.step(1, "turn");

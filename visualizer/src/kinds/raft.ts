@@ -179,7 +179,7 @@ export const raft: KindOfWorld = {
   // Just before its first election, with a client that takes its time.
   story: "raft\nseed 7\nclients 1\nthink 400ms\nat 150ms",
   pace: 30_000,
-  slow: 16_000,
+  slow: 9_000,
   linger: 0,
   figures: raftFigures,
   look: raftLook,

@@ -23,7 +23,7 @@ const REDIS = [
 const ETCD = [
   /(\d{4}-\d\d-\d\d [\d:.]+) [A-Z] \| [\w/]+: (.*)/,
   /raft(\d{4}\/\d\d\/\d\d [\d:]+) [A-Z]+: (.*)/,
-  /(\d{4}-\d\d-\d\dT\S+)\s+[a-zA-Z]+\s+(?:\S+\s+)?\S+\.go:\d+\s+(.*?)(?:\s(\{".*))?$/,
+  /(\d{4}-\d\d-\d\dT\S+)\s+[a-zA-Z]+\s+(?:\S+\s+)?\S+\.go:\d+\s+(.*?)(?:\s(\{["}].*))?$/,
 ];
 /** docker compose, kubectl, the journal. */
 const SOURCE = /^(\S+) +\| |^\[(?:pod\/)?([^\]]+)\] | (\S+ [\w@.-]+)\[\d+\]: $/;

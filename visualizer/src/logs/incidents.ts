@@ -69,7 +69,7 @@ export function incidentOf(outage: Outage, outages: readonly Outage[], noted: re
   const near = own.filter((line) => line === start || line.at > Math.max(start.at - BEFORE, after));
   const signs = having(near, "unreached").filter(({ at, subject }) => at <= start.at && (!subject || failed.has(subject)));
   const began = signs.find(({ at }) => signs.at(-1)!.at - at < 1_000)?.at ?? start.at;
-  const lines = near.filter(({ at, fact }) => at >= began || fact === "reason" || (at > began - 1_000 && (fact === "asks" || fact === "votes")));
+  const lines = near.filter(({ at, fact }) => (fact === "reason" ? at <= ended : at >= began - (fact === "asks" || fact === "votes" ? 1_000 : 0)));
   const during = own.filter(({ at, system }) => at <= ended && system === start.system);
   const witness = having(during, "down", "asks").at(-1)?.who;
   const peers = new Map(having(during, "reached", "unreached").flatMap(({ who, subject, fact }) => (who === witness && subject ? [[subject, fact]] : [])));

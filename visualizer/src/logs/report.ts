@@ -38,7 +38,7 @@ function drawIncident(incident: Incident, { language, simulate }: Reader): Templ
   const { first, lines, began, ended, unreached, voters } = incident;
   const [failed, next] = [[...incident.failed].join(", "), [...incident.successors].join(", ")];
   const obstacle = next ? undefined : obstacleOf(incident);
-  const stamped = (line: Noted) => `${clock(line.at)} ${line.who}`;
+
   const lost = [
     ended === undefined ? t.open(clock(began)) : t.outage(((ended - began) / 1_000).toFixed(1), clock(began), clock(ended)),
     ...(next ? [first.system === "etcd" ? t.kept : t.writes] : []),
@@ -50,7 +50,7 @@ function drawIncident(incident: Incident, { language, simulate }: Reader): Templ
     <div class="both"><dl>
       ${entry(t.why, !obstacle ? [] : [obstacle === "majority" ? t.majority(unreached.length, voters, unreached.join(", ")) : t[obstacle]])}
       ${entry(t.noticed, alike(having(lines, "down"), ({ who }) => who).map(([line]) => stamped(line)))}
-      ${entry(t.votes, alike(having(lines, "votes"), ({ who, subject }) => `${who} ${subject}`).map(([line, times]) => `${stamped(line)} → ${line.subject}${times}`))}
+      ${entry(t.votes, alike(having(lines, "votes"), ({ who, subject }) => `${who} ${subject}`).map(([line, times]) => html`${stamped(line)} → ${line.subject}${times}`))}
       ${entry(t.elected, having(lines, "elected").slice(-1).map(stamped))}
       ${entry(t.lost, obstacle === "served" ? [] : lost)}
       ${entry(t.reasons, reasons(lines, language))}
@@ -60,6 +60,10 @@ function drawIncident(incident: Incident, { language, simulate }: Reader): Templ
   </article>`;
 }
 
+function stamped({ at, who }: Noted): TemplateResult {
+  return html`<time>${clock(at)}</time> ${who}`;
+}
+
 function entry(name: string, items: readonly unknown[]): TemplateResult | typeof nothing {
   return items.length ? html`<dt>${name}</dt>${items.map((item) => html`<dd>${item}</dd>`)}` : nothing;
 }
@@ -67,7 +71,7 @@ function entry(name: string, items: readonly unknown[]): TemplateResult | typeof
 /** Every kind of complaint of every server, however many lines there are. */
 function reasons(lines: readonly Noted[], language: Language): TemplateResult[] {
   const kinds = alike(having(lines, "reason", "ordered"), ({ who, text }) => who + text.replace(/\d+|".*"/g, ""));
-  return kinds.map(([{ at, who, means, text }, times]) => html`${clock(at)} ${who} ${means[language]}${times}<code>${text}</code>`);
+  return kinds.map(([line, times]) => html`${stamped(line)} ${line.means[language]}${times}<code>${line.text}</code>`);
 }
 
 /** The first of all lines with one key, and how many they are if several. */
@@ -81,7 +85,7 @@ function alike(lines: readonly Noted[], keyOf: (line: Noted) => string): [Noted,
 }
 
 function folded(title: (count: number) => string, lines: readonly (Noted | string)[], language: Language): TemplateResult {
-  const draw = (line: Noted | string) => (typeof line === "string" ? html`<code>${line.slice(0, 500)}</code>` : html`${clock(line.at)} <b>${line.who}</b> ${line.means[language]}<code>${line.text}</code>`);
+  const draw = (line: Noted | string) => (typeof line === "string" ? html`<code>${line.slice(0, 500)}</code>` : html`${stamped(line)} ${line.means[language]}<code>${line.text}</code>`);
   return html`<details><summary>${title(lines.length)}</summary>${lines.length > LINES ? say(language).earlier(lines.length - LINES) : nothing}
     <ol>${lines.slice(-LINES).map((line) => html`<li>${draw(line)}</li>`)}</ol></details>`;
 }

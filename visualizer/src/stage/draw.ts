@@ -140,6 +140,8 @@ function message(flight: InFlight, places: Places, state: StageState) {
   const [from, to] = [places.get(flight.from), places.get(flight.to)];
   if (!from || !to) return nothing;
   const { kind, view } = state;
+  // A connection holds what is sent over a cut link.
+  if (kind.linger > 0 && view.cuts.some((cut) => cut.from === flight.from && cut.to === flight.to)) return nothing;
   const id = `#${flight.id}`;
   const look = kind.look(flight);
   const hasArrived = !state.isPlaying && flight.arrives <= view.now;
@@ -147,7 +149,7 @@ function message(flight: InFlight, places: Places, state: StageState) {
   // From edge to edge, and a little to the side, so that what goes both ways does not meet.
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
   const [ux, uy] = [(to.x - from.x) / length, (to.y - from.y) / length];
-  const along = from.size + share * (length - from.size - to.size);
+  const along = from.size + share * (length - from.size - to.size - (hasArrived ? 22 : 0));
   const x = from.x + ux * along - uy * 7;
   const y = from.y + uy * along + ux * 7;
   const classes = `message ${kind.isQuiet(flight.kind) ? "quiet" : ""} ${flight.held ? "held" : ""} ${look.filled ? "filled" : "hollow"} ${look.mark === "-" ? "no" : ""} ${state.chosen === id ? "chosen" : ""} ${state.hovered === id ? "hovered" : ""}`;
@@ -155,7 +157,7 @@ function message(flight: InFlight, places: Places, state: StageState) {
     <title>${flight.kind} ${addressName(flight.from)} → ${addressName(flight.to)}: ${flight.text}</title>
     ${state.moves ? nothing : svg`<line class="trace" x1=${(from.x + ux * from.size - x).toFixed(1)} y1=${(from.y + uy * from.size - y).toFixed(1)} x2="0" y2="0" />`}
     <circle class="reach" r="13" />
-    <g class="sign" transform="scale(${kind.isQuiet(flight.kind) ? 1 : 1.7})">${sign(look)}</g>
+    <g class="sign" transform="scale(${kind.isQuiet(flight.kind) || (kind.linger > 0 && (isClient(flight.from) || isClient(flight.to))) ? 1 : 1.7})">${sign(look)}</g>
   </g>`;
 }
 

@@ -76,7 +76,8 @@ export function layOut(figures: readonly Figure[], view: View, aspect: number): 
     let x = 0;
     for (const ids of groups) {
       const room = unit * Math.sqrt(ids.length);
-      const downwards = machines.filter(({ id }) => ids.includes(id)).sort((a, b) => (a.y ?? 0) - (b.y ?? 0));
+      // Whoever leads stands next to the clients.
+      const downwards = machines.filter(({ id }) => ids.includes(id)).sort((a, b) => Number(a.standing === "leads") - Number(b.standing === "leads") || (a.y ?? 0) - (b.y ?? 0));
       const ring = ids.map((_, at) => onRing(at, ids.length)).sort((a, b) => a.y - b.y);
       fill(x, room, downwards.map(({ id }) => id), ring, clients.filter((id) => homeOf(id) === ids));
       islands.push({ x, width: room, ids });

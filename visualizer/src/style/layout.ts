@@ -24,7 +24,7 @@ export const layout = css`
   .dials summary { min-height: 32px; padding: 4px 0; cursor: pointer; color: var(--accent); }
   .dials form { display: flex; flex-wrap: wrap; gap: 8px 16px; padding: 8px 0; }
 
-  .guide select { max-width: min(100%, 24em); }
+  .guide select { width: 22em; }
   .sizes { display: flex; align-items: center; gap: 2px; }
   .sizes button, .tabs button { border-color: transparent; border-radius: 2em; background: none; color: var(--faint); }
   :is(.sizes, .tabs) [aria-pressed="true"] { background: var(--ink); color: var(--panel); }
@@ -90,7 +90,7 @@ export const layout = css`
     h1 { font-size: 15px; }
     nav { order: 2; flex-basis: 100%; justify-content: space-between; }
     nav button { padding-inline: 6px; }
-    .guide > label, .guide > label > select { flex: 1; }
+    .guide > label, .guide > label > select { flex: 1; width: 0; }
     .dials[open], .branches { flex-basis: 100%; }
     .headline h2 { font-size: 1.05em; }
     .headline { min-height: 5.4em; }

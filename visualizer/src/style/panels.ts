@@ -27,13 +27,13 @@ export const panels = css`
   form.ask { display: flex; flex-wrap: wrap; gap: 6px; margin-top: 8px; }
 
   .logs th, .logs td { padding: 2px; text-align: center; overflow-wrap: normal; white-space: nowrap; }
-  .logs th small { display: block; font-size: 12px; }
-  .logs td { min-width: 54px; height: 32px; border: 1px solid transparent; }
+  .logs th small { display: block; font-size: 0.92em; }
+  .logs td { min-width: 4.2em; height: 32px; border: 1px solid transparent; }
   .logs .entry { background: var(--tone); color: var(--on-tone); border: 2px dashed var(--ink); border-radius: 4px; }
   .logs .entry.committed { border-style: solid; }
   .logs .entry.unsaved { border-style: dotted; }
   .logs .entry b { display: block; line-height: 1.15; }
-  .logs .entry span { display: block; font-size: 12px; line-height: 1; max-width: 74px; overflow: hidden; text-overflow: ellipsis; }
+  .logs .entry span { display: block; font-size: 0.92em; line-height: 1; max-width: 74px; overflow: hidden; text-overflow: ellipsis; }
   .logs .matched { box-shadow: inset -4px 0 var(--accent); }
   .logs .next { box-shadow: inset 4px 0 var(--faint); }
   .logs tr.chosen th { background: var(--wash); }
@@ -57,10 +57,10 @@ export const panels = css`
   progress { width: 100%; accent-color: var(--accent); }
   .counts { display: flex; flex-wrap: wrap; gap: 4px 22px; margin: 6px 0; }
   .counts dt { color: var(--faint); font-size: var(--small); }
-  .counts dd { font-size: 21px; font-weight: 650; line-height: 1.1; }
+  .counts dd { font-size: 1.4em; font-weight: 650; line-height: 1.1; }
   .counts .lost dd { color: var(--bad); }
   .beads { display: flex; flex-wrap: wrap; gap: 3px; }
-  .beads i { width: 12px; height: 12px; border: 2px solid var(--good); background: var(--good); border-radius: 2px; }
+  .beads i { width: 0.8em; height: 0.8em; border: 2px solid var(--good); background: var(--good); border-radius: 2px; }
   .beads .one-copy { background: none; }
   .beads .forked { border-color: var(--bad); background: none; }
   .beads .lost { border-color: var(--bad); background: linear-gradient(45deg, transparent 42%, var(--bad) 42% 58%, transparent 58%); }
@@ -83,7 +83,8 @@ export const panels = css`
   .values { font-family: ui-monospace, "Cascadia Mono", Menlo, Consolas, monospace; }
   .values > li { padding: 6px 0; border-bottom: 1px solid var(--line); overflow-wrap: anywhere; }
 
-  .feed time { color: var(--faint); }
+  .recorded time { margin-inline-end: 0.5em; }
+  time { color: var(--faint); }
   .feed .turn { font-weight: 650; }
   .feed .crashed, .feed .fault, .feed .violated { color: var(--bad); }
 

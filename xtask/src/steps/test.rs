@@ -389,9 +389,16 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
         step(
             "visualizer in a browser",
             Count::Node,
-            "node --test --test-reporter=spec tests/visualizer/lab.test.mjs",
+            "node --test --test-reporter=spec tests/visualizer/lab.test.mjs tests/visualizer/stage.test.mjs",
         )
         .needs(&[Tool::Chromium, Tool::ChineseFont])
+        .after(&[VISUALIZER]),
+        step(
+            "incident reports",
+            Count::Node,
+            "node --test --test-reporter=spec tests/visualizer/incident.test.mjs",
+        )
+        .needs(&[Tool::Chromium, Tool::Redis, Tool::Etcd])
         .after(&[VISUALIZER]),
         step("node live", Count::Node, "node tests/js/run.mjs live/js")
             .live()

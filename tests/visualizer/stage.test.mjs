@@ -1,0 +1,114 @@
+// A newcomer's first minute, and what hands do on the stage.
+import assert from "node:assert/strict";
+import { after, afterEach, before, test } from "node:test";
+import { deflateRawSync } from "node:zlib";
+import { Browser } from "./browser.mjs";
+
+let browser;
+before(async () => (browser = await Browser.start()));
+afterEach(() => Promise.all(browser.chromium.contexts().map((context) => context.close())));
+after(() => browser?.close());
+
+const lab = (page, ask) => page.locator("quorum-lab").evaluate(ask);
+const says = (page, hasText) => page.locator(".headline h2", { hasText }).waitFor({ timeout: 60_000 });
+const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const figure = (page, id) => page.locator(`.figures [data-id="${id}"]`);
+
+test("it opens on an election, and one button leads through two more to the loss of the majority", async () => {
+  const page = await browser.open({ hash: "" });
+  await says(page, "leads. It needs 3 of 5");
+  // The page begins at 150 ms, and plays 90 ms of silence in a second.
+  assert.ok((await lab(page, ({ run }) => run.events.find(({ role }) => role === "candidate").at)) < 160_000);
+  const bytes = browser.fetched.reduce((sum, file) => sum + file.bytes, 0);
+  console.log(`the first load is ${bytes} bytes compressed`);
+  // What is built for these tests alone is not made small.
+  assert.ok(bytes <= 250_000 || process.env.QUORATE_DIST);
+  assert.ok(browser.fetched.some(({ path }) => path === "/quorum-lab.js"));
+  for (const next of ["leads.", "leads.", "No majority"]) {
+    await press(page, "Crash the leader");
+    await says(page, next);
+  }
+  await page.keyboard.press(" ");
+  assert.equal(await page.locator("button.play").getAttribute("title"), "Play");
+  assert.equal(await page.locator(".figure.down").count(), 3);
+});
+
+test("one button makes a split brain, and success is announced at the stage", async () => {
+  const page = await browser.open({ hash: "#view=sentinel" });
+  await press(page, "Cut off the master");
+  await says(page, /Two masters\. \d+ writes are on S1 alone/);
+  assert.match(await page.locator(".scene .success").innerText(), /two masters/);
+});
+
+test("a line splits the network, a second cut keeps the first, and a client writes where it is dragged", async () => {
+  const page = await browser.open({ still: true });
+  const { x, y, height } = await figure(page, 1).boundingBox();
+  await page.mouse.move(x - 150, y + height + 10);
+  await page.mouse.down();
+  await page.mouse.move(x + 250, y + height + 10, { steps: 4 });
+  await page.mouse.up();
+  assert.equal(await page.locator(".island").count(), 2);
+  await figure(page, 3).click();
+  await press(page, "Cut off from the others");
+  assert.equal(await page.locator(".island").count(), 3);
+  await press(page, "Mend the network");
+  await figure(page, "c1").dragTo(figure(page, 5));
+  await page.getByLabel("Loss").fill("20");
+  await press(page, "Details");
+  await page.locator("input[name=op]").fill("x=1 4");
+  await press(page, "Ask");
+  assert.match(await lab(page, (lab) => lab.exportTrace()), /partition (1 \| .*|.* \| 1)\n[^]* ask c1 x=1 5\n.* set loss 20%\n.* ask c2 x=1 4\n/);
+});
+
+test("a clicker takes a tour without waiting, on one screen, with the panel that the text speaks of", async () => {
+  for (const [tour, panel] of [["raft/r06-log-repair", "log"], ["cluster/c01-key-to-slot", "slots"], ["sentinel/s04-split-brain-lost-writes", "ledger"]]) {
+    const page = await browser.open({ hash: `#tour=${tour}` });
+    const opened = new Set();
+    for (let left = 3 * (await lab(page, ({ tour }) => tour.chapters.length)); left > 0; left--) {
+      await page.keyboard.press("PageDown");
+      opened.add(await page.locator(".tabs [aria-pressed=true]").getAttribute("data-tab"));
+      assert.equal(await page.evaluate(() => document.documentElement.scrollHeight), 800);
+    }
+    assert.match(await page.locator(".card small").innerText(), /^(\d+) of \1$/);
+    assert.ok(opened.has(panel), tour);
+  }
+});
+
+test("a lecture has the whole screen and large type", async () => {
+  const page = await browser.open({ hash: "#view=sentinel", width: 1920, height: 1080, still: true });
+  await press(page, "Lecture");
+  await page.waitForFunction(() => document.fullscreenElement);
+  assert.ok((await page.locator(".leads .body").boundingBox()).width > 120);
+  await press(page, "End lecture");
+  await page.locator("header").waitFor();
+});
+
+test("in a column of any width, no figure covers another, split or whole", async () => {
+  for (const view of ["raft", "sentinel", "cluster", "revision"]) {
+    const page = await browser.open({ hash: `#view=${view}`, width: 1400, still: true });
+    const wrong = await lab(page, async (lab) => {
+      const wrong = [];
+      for (const width of [360, 720, 1280]) {
+        for (const action of ["heal", `partition 1 2 c1 | ${lab.run.view.machines.slice(2).map(({ node }) => node).join(" ")}`]) {
+          lab.style.width = `${width}px`;
+          lab.act(action);
+          for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+          const boxes = [...lab.renderRoot.querySelectorAll(".body")].map((body) => body.getBoundingClientRect());
+          const covers = boxes.some((a, at) => boxes.slice(0, at).some((b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom));
+          if (covers || lab.scrollWidth > width) wrong.push([width, action, covers]);
+        }
+      }
+      return wrong;
+    });
+    assert.deepEqual(wrong, [], view);
+  }
+});
+
+test("the link of a failed test shows the user's program", async () => {
+  const script = "sentinel\nat 1s guest 1 connect 1\nat 2s guest 1 write INCR%20n%0d%0a\nat 3s crash 1\nat 4s\n";
+  const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}&at=4000000` });
+  await says(page, "A master is down");
+  assert.equal(await page.locator(".client .name").textContent(), "app");
+});
+
+test("no word on the console", () => assert.deepEqual(browser.complaints, []));
