@@ -5,8 +5,8 @@
  *     $ poll redis-cluster://10.0.0.1,10.0.0.2 MGET a b c
  *     ["1", "2", "3"]
  *
- * What is done here are sockets and a clock. All else a quorate_client decides, over one server, sentinels and a cluster alike. Put TLS where
- * recv, send and connect are, and set `tls` free in open_link. */
+ * What is done here are sockets and a clock. All else a quorate_client decides, over one server, sentinels and a cluster alike. For rediss://,
+ * compile it with -DWITH_TLS -lssl -lcrypto. */
 
 #define _POSIX_C_SOURCE 200809L
 #include <errno.h>
@@ -23,6 +23,9 @@
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
+#ifdef WITH_TLS
+#include "tls.h"
+#endif
 
 #define LINKS 256  /* More connections than there are nodes in most clusters. */
 #define TICK_MS 50 /* How exact the clock is while nothing comes. */
@@ -31,6 +34,7 @@ typedef struct link {
     uint64_t number;
     int socket;
     bool is_up;
+    struct ssl_st *tls;
     char *out; /* What is to be written. */
     size_t length, room;
 } link_t;
@@ -72,16 +76,10 @@ static int connecting(const quorate_cluster_address *address) {
     return fd;
 }
 
-static void open_link(driver *it, const quorate_client_connect *wanted) {
-    int fd = wanted->tls || it->count == LINKS ? -1 : connecting(&wanted->address);
-    if (fd < 0) {
-        quorate_client_closed(it->client, wanted->link, now_ms());
-        return;
-    }
-    it->links[it->count++] = (link_t){.number = wanted->link, .socket = fd};
-}
-
 static void drop_link(driver *it, link_t *link) {
+#ifdef WITH_TLS
+    SSL_free(link->tls);
+#endif
     close(link->socket);
     free(link->out);
     *link = it->links[--it->count];
@@ -114,6 +112,42 @@ static void write_later(link_t *link, const quorate_bytes *wire) {
     link->length += wire->len;
 }
 
+/* Queues bytes, encrypted if need be, with whatever TLS has to say itself. */
+static void say(link_t *link, const quorate_bytes *wire) {
+    if (link->tls == NULL) {
+        write_later(link, wire);
+        return;
+    }
+#ifdef WITH_TLS
+    uint8_t piece[16384];
+    size_t length;
+    if (wire != NULL && !SSL_write_ex(link->tls, wire->data, wire->len, &length)) {
+        shutdown(link->socket, SHUT_RDWR);
+    }
+    while (BIO_read_ex(SSL_get_wbio(link->tls), piece, sizeof piece, &length)) {
+        write_later(link, &(quorate_bytes){piece, length});
+    }
+#endif
+}
+
+static void open_link(driver *it, const quorate_client_connect *wanted) {
+    int fd = it->count == LINKS ? -1 : connecting(&wanted->address);
+    if (fd < 0) {
+        quorate_client_closed(it->client, wanted->link, now_ms());
+        return;
+    }
+    link_t *link = &it->links[it->count++];
+    *link = (link_t){.number = wanted->link, .socket = fd};
+#ifdef WITH_TLS
+    if (wanted->tls && (link->tls = tls_open(wanted->address.host)) != NULL) {
+        say(link, NULL);
+    }
+#endif
+    if (wanted->tls && link->tls == NULL) {
+        lose_link(it, link);
+    }
+}
+
 /* Writes what can be without waiting, and reads, which waits if it is to. Says whether the connection goes on. */
 static bool move_bytes(driver *it, link_t *link, bool waits) {
     static uint8_t piece[65536];
@@ -123,7 +157,7 @@ static bool move_bytes(driver *it, link_t *link, bool waits) {
         getsockopt(link->socket, SOL_SOCKET, SO_ERROR, &error, &size);
         link->is_up = error == 0;
         fcntl(link->socket, F_SETFL, 0);
-        return link->is_up && quorate_client_connected(it->client, link->number, now_ms()) == QUORATE_OK;
+        return link->is_up && (link->tls != NULL || quorate_client_connected(it->client, link->number, now_ms()) == QUORATE_OK);
     }
     while (link->length > 0) {
         ssize_t sent = send(link->socket, link->out, link->length, MSG_NOSIGNAL | MSG_DONTWAIT);
@@ -137,6 +171,13 @@ static bool move_bytes(driver *it, link_t *link, bool waits) {
         memmove(link->out, link->out + sent, link->length);
     }
     ssize_t came = recv(link->socket, piece, sizeof piece, waits ? 0 : MSG_DONTWAIT);
+#ifdef WITH_TLS
+    if (came > 0 && link->tls != NULL) {
+        bool goes_on = tls_received(link->tls, it->client, link->number, piece, (int)came, now_ms());
+        say(link, NULL);
+        return goes_on;
+    }
+#endif
     if (came > 0) {
         return quorate_client_received(it->client, link->number, piece, (size_t)came, now_ms()) == QUORATE_OK;
     }
@@ -181,7 +222,7 @@ static bool carry_out(driver *it, const quorate_client_output *output) {
         return true;
     case QUORATE_CLIENT_SEND:
         if ((link = link_of(it, output->as.send.link)) != NULL) {
-            write_later(link, &output->as.send.wire);
+            say(link, &output->as.send.wire);
         }
         return true;
     case QUORATE_CLIENT_CLOSE:

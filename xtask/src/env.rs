@@ -27,6 +27,7 @@ pub(crate) enum Tool {
     Valgrind,
     /// The event loop that an example for C uses.
     Libuv,
+    OpenSsl,
     /// What our client for C is measured beside.
     Hiredis,
     Redis,
@@ -62,6 +63,7 @@ impl Tool {
             Self::Cmake => Source::Apt("cmake make"),
             Self::Valgrind => Source::Apt("valgrind"),
             Self::Libuv => Source::Apt("libuv1-dev"),
+            Self::OpenSsl => Source::Apt("libssl-dev"),
             Self::Hiredis => Source::Apt("libhiredis-dev"),
             Self::Redis => Source::Apt("redis-server"),
             Self::Micromamba => Source::ByHand("install micromamba"),
@@ -86,6 +88,7 @@ impl Tool {
             Self::Cmake => runs("cmake", &["--version"]) && runs("make", &["--version"]),
             Self::Valgrind => runs("valgrind", &["--version"]),
             Self::Libuv => runs("pkg-config", &["--exists", "libuv"]),
+            Self::OpenSsl => runs("pkg-config", &["--exists", "openssl"]),
             Self::Hiredis => runs("pkg-config", &["--exists", "hiredis"]),
             Self::Redis => runs("redis-server", &["--version"]),
             Self::Micromamba => runs("micromamba", &["--version"]),

@@ -18,7 +18,7 @@ arguments=
 run() {
     local name=$1 program=$2 log=$out/$1.log
     shift 2
-    if "$@" "$here/$program.c" -o "$out/$name" $libraries >"$log" 2>&1 && "$out/$name" $arguments >"$log" 2>&1; then
+    if "$@" "$here/$program.c" -o "$out/$name" $libraries >"$log" 2>&1 && ${under:+bash "$under"} "$out/$name" $arguments >"$log" 2>&1; then
         echo "PASS $name"
     else
         cat "$log"
@@ -46,6 +46,11 @@ flags="-std=c99 -Wall -Wextra -pedantic -Werror -g $(pkg-config --cflags quorate
     # The drivers as programs.
     arguments="redis://127.0.0.1:$QUORATE_REDIS_PORT ECHO hello"
     run live-c-poll ../../../examples/poll ${CC:-cc} $flags $sanitize
+    if pkg-config --exists openssl; then
+        under=$here/tls.sh libraries="$libraries $(pkg-config --libs openssl)" run live-c-tls ../../../examples/poll ${CC:-cc} $flags -DWITH_TLS $sanitize
+    else
+        echo "SKIP live-c-tls needs OpenSSL (apt-get install libssl-dev)"
+    fi
     if pkg-config --exists libuv; then
         libraries="$libraries $(pkg-config --libs libuv)"
         run live-c-uv ../../../examples/uv ${CC:-cc} $flags -D_GNU_SOURCE $sanitize
