@@ -152,3 +152,10 @@ test("messages that real servers sent are read, and written again byte for byte"
   assert.throws(() => Message.decode(recorded.subarray(0, 100)), code("truncated"));
   assert.throws(() => Message.encode({ header: {}, body: { is: "ping" } }), code("invalid_config"));
 });
+
+test("a human name goes into the node's file", () => {
+  const node = new Node({ id: "a".repeat(40), port: 7000, seed: 1 }, 0);
+  node.setHumanName("ada", 0);
+  assert.match(node.drain().findLast(({ kind }) => kind === "persist").text, /nodename=ada/);
+  assert.throws(() => node.setHumanName("a b", 0), NodeError);
+});

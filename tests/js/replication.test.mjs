@@ -352,3 +352,7 @@ test("what cannot be is refused", () => {
   server.free();
   assert.throws(() => server.tick(0), { code: "freed", name: "FreedError" });
 });
+
+test("FAILOVER is refused in the server's words", () => {
+  assert.throws(() => new Server({ port: 6379, seed: 1 }).failover(["FAILOVER"], 0), { code: "failover_refused", message: /requires connected replicas/ });
+});

@@ -463,3 +463,8 @@ def test_they_are_values() -> None:
         Server.from_state(world.ledger.state())
     assert Framing("m" * 40).head(3) == b"$EOF:" + b"m" * 40 + b"\r\n"
     assert pickle.loads(pickle.dumps(History(OLD, 3).fork(NEW))) == History(NEW, 3, SecondId(OLD, 4))
+
+
+def test_failover_is_refused_in_the_words_of_the_server() -> None:
+    with pytest.raises(Error, match="requires connected replicas"):
+        Server(Config(port=6379, seed=1), 0).failover(["FAILOVER"], 0)

@@ -68,6 +68,7 @@ test("every form of a log of Redis gives the same report", async () => {
 test("nodes with one port go by their files, in today's wording too", async () => {
   const today = (text) => text.replace(/port=\d+/g, "port=6379").replace(/(node|to|from|about) [0-9a-f]{40}/g, "$& ()").replaceAll("master", "primary");
   assert.match(await report(recorded("cluster", [17001, 17002, 17003, 17004], today)), /host-17004 took over from host-17001[^]*host-17002 → host-17004/);
+  assert.match(await report(recorded("cluster", [17001, 17002])), /got votes to replace 17001/);
 });
 
 test("etcd's console form is read, a cause is shown, and what is not understood is counted and stays text", async () => {

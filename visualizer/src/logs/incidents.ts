@@ -20,6 +20,8 @@ export interface Incident extends Outage {
   readonly unreached: readonly string[];
   readonly quorum: number | undefined;
   readonly servers: number;
+  /** Who got the last vote, if nobody is seen to take over and its own log is missing. */
+  readonly candidate: string | undefined;
 }
 
 /** Milliseconds: how far back causes are looked for, and how long after an outage others may still learn of it. */
@@ -74,8 +76,10 @@ export function incidentOf(outage: Outage, outages: readonly Outage[], noted: re
   const witness = having(during, "down", "asks").at(-1)?.who;
   const peers = new Map(having(during, "reached", "unreached").flatMap(({ who, subject, fact }) => (who === witness && subject ? [[subject, fact]] : [])));
   const replicas = new Set(during.flatMap((line) => first([line], /^\+slave \S+ (\S+)/) ?? []));
+  const voted = having(lines, "votes").at(-1)?.subject;
   return {
     ...outage,
+    candidate: start.system !== "cluster" || outage.successors.size || own.some(({ who }) => who === voted) ? undefined : voted,
     began,
     lines,
     voters: Math.max(peers.size + 1, new Set(during.map(({ who }) => who)).size),

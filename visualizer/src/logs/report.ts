@@ -35,9 +35,9 @@ export function reportOf({ servers, noted, unknown }: Recording): (reader: Reade
 
 function drawIncident(incident: Incident, { language, simulate }: Reader): TemplateResult {
   const t = say(language);
-  const { first, lines, began, ended, unreached, voters } = incident;
+  const { first, lines, began, ended, unreached, voters, candidate } = incident;
   const [failed, next] = [[...incident.failed].join(", "), [...incident.successors].join(", ")];
-  const obstacle = next ? undefined : obstacleOf(incident);
+  const obstacle = next || candidate ? undefined : obstacleOf(incident);
 
   const lost = [
     ended === undefined ? t.open(clock(began)) : t.outage(((ended - began) / 1_000).toFixed(1), clock(began), clock(ended)),
@@ -46,13 +46,13 @@ function drawIncident(incident: Incident, { language, simulate }: Reader): Templ
   ];
   return html`<article class="panel incident${next ? "" : " unresolved"}">
     <small>${new Date(began).toISOString().slice(0, 10)} ${clock(began)} ${first.group}</small>
-    <h3>${next ? t.tookOver(next, failed) : t.noFailover(failed)}</h3>
+    <h3>${next ? t.tookOver(next, failed) : candidate ? t.gotVotes(candidate, failed) : t.noFailover(failed)}</h3>
     <div class="both"><dl>
       ${entry(t.why, !obstacle ? [] : [obstacle === "majority" ? t.majority(unreached.length, voters, unreached.join(", ")) : t[obstacle]])}
       ${entry(t.noticed, alike(having(lines, "down"), ({ who }) => who).map(([line]) => stamped(line)))}
       ${entry(t.votes, alike(having(lines, "votes"), ({ who, subject }) => `${who} ${subject}`).map(([line, times]) => html`${stamped(line)} → ${line.subject}${times}`))}
       ${entry(t.elected, having(lines, "elected").slice(-1).map(stamped))}
-      ${entry(t.lost, obstacle === "served" ? [] : lost)}
+      ${entry(t.lost, obstacle === "served" || candidate ? [] : lost)}
       ${entry(t.reasons, reasons(lines, language))}
     </dl><div class="scroll" tabindex="0" role="img" aria-label=${t.diagram}>${diagramOf(incident, language)}</div></div>
     <button class="primary" @click=${() => simulate(scriptOf(incident))}>${t.simulate}</button>
