@@ -112,20 +112,7 @@ if have pkg-config; then
     static="$prefix/lib/libquorate.a $private"
     check pkg-config-version bash -c "test \"\$(pkg-config --modversion quorate)\" = \
         \"\$(sed -n 's/^#define QUORATE_VERSION \"\(.*\)\"/\1/p' '$prefix/include/quorate.h')\""
-    # The first lines that a user tries: each program of the README, and what it says that it prints.
-    awk -v out="$out/readme" '/^```c$/ { file = out "-" ++n ".c"; printf "" >file; next } /^```$/ { file = "" } file { print >file }' \
-        "$here/../../bindings-c/README.md"
-    while read -r number prints; do
-        check "readme-$number" bash -c "$cc -std=c99 $warnings '$out/readme-$number.c' -o '$out/readme-$number' $include $shared &&
-            '$out/readme-$number' >'$out/readme-$number.txt' && printf '$prints' | diff - '$out/readme-$number.txt'"
-    done <<'END'
-1 hello\n42\nslot 3443\n
-2 to 10.0.0.2\nbar\n
-3 2: \n3: x = 1\n
-4 held, with token 2\n
-5 +monitor\n+sdown\n+odown\n+new-epoch\n+try-failover\n+vote-for-leader\n+elected-leader\n+failover-state-select-slave\n-failover-abort-no-good-slave\n+PONG\r\n
-6 another one leads\n
-END
+
     mode c99 "$cc" "-std=c99 $include" "$shared"
     mode c99-static "$cc" "-std=c99 $include" "$static"
     # shellcheck disable=SC2086

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 import quorate
-from quorate import aio, blocking, cluster, raft, replication, resp, revision, sentinel, sim
+from quorate import aio, blocking, cluster, raft, replication, resp, revision, sentinel, sim, testing
 from quorate import client as redis_client
 from quorate.cluster import node, planning
 from quorate.compat import hiredis
@@ -34,6 +34,7 @@ MODULES = [
     revision,
     client,
     sim,
+    testing,
     hiredis,
 ]
 OPTIONS = doctest.ELLIPSIS | doctest.IGNORE_EXCEPTION_DETAIL

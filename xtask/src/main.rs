@@ -30,8 +30,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   test [--only WHAT | --step NAME...]
                                 run everything; only rust, python, js, c or live; or the steps of these names, and what they need
   dist [--only WHAT | --lab | --check]
-                                build dist/*.whl, dist/*.tgz, dist/c and dist/visualizer as they are shipped, or only python, js, c,
-                                visualizer or wheels, which are those for other machines; or dist/lab: the simulator for browsers, with rules that can be broken, for lessons.
+                                build dist/*.whl, dist/*.tgz, dist/c, dist/visualizer and dist/reference as they are shipped, or only python, js, c,
+                                visualizer, reference or wheels, which are those for other machines; or dist/lab: the simulator for browsers, with rules that can be broken, for lessons.
                                 --check runs the tests of packages on them
   gen [--check]                 write what is generated: the C header and the Python stubs; --check compares instead
   bench [SUITE] [--json]        measure us beside our peers; suites: cluster, raft, resp,

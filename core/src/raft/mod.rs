@@ -2,7 +2,7 @@
 //!
 //! The node follows etcd-io/raft message for message, so that it can take a seat in a group of etcd's or raft-rs' members, and
 //! adds what raft-rs has beyond it. The rules come from the paper (Ongaro and Ousterhout, 2014: "§"), the dissertation (Ongaro,
-//! 2014) and etcd-io/raft; where a rule is easily got wrong, the code names its number in `docs/raft.md`.
+//! 2014) and etcd-io/raft; where a rule is easily got wrong, the code names its number in `docs/raft-rules.md`.
 //!
 //! # Contract
 //!

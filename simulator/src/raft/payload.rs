@@ -67,7 +67,7 @@ impl Payload {
         }
     }
 
-    /// Rule 18 of `docs/raft.md`: who sends a snapshot learns what became of it.
+    /// Rule 18 of `docs/raft-rules.md`: who sends a snapshot learns what became of it.
     pub(crate) fn is_reported(&self) -> bool {
         matches!(self, Self::Message(message) if message.kind == RaftKind::Snap)
     }

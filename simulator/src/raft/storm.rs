@@ -99,7 +99,7 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         nodes,
         spares,
         // Without either, a machine that is removed and knows nothing of it drives up the terms of learners, which a leader never
-        // hears of: they stay behind for ever, and that is as it is (rule 6 of `docs/raft.md`).
+        // hears of: they stay behind for ever, and that is as it is (rule 6 of `docs/raft-rules.md`).
         prevote: prevote || (spares > 0 && !check_quorum),
         check_quorum,
         step_down_on_removal: draw.one_in(3),

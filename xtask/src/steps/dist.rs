@@ -8,13 +8,13 @@ use std::fs;
 use super::packages::{
     C_LIBRARY, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, packages, python_tools, visualizer, wheels,
 };
-use super::test;
+use super::{manual, test};
 use crate::args::Args;
 use crate::board::Progress;
 use crate::plan;
 
 pub(crate) fn dist(mut args: Args) -> Result<bool, String> {
-    let only = args.choice("--only", &["python", "js", "c", "visualizer", "wheels"])?;
+    let only = args.choice("--only", &["python", "js", "c", "visualizer", "reference", "wheels"])?;
     let lab_alone = args.flag("--lab");
     let check = args.flag("--check");
     args.end()?;
@@ -23,23 +23,28 @@ pub(crate) fn dist(mut args: Args) -> Result<bool, String> {
     }
     let mut steps = packages(Purpose::Release);
     steps.extend(visualizer(Purpose::Release));
+    steps.extend(if check {
+        test::of_packages(Purpose::Release)
+    } else {
+        test::beside_tests(Purpose::Release)
+    });
+    steps.extend(manual::reference(Purpose::Release));
     let for_others = only.as_deref() == Some("wheels");
     if for_others {
         steps = vec![python_tools()];
         steps.extend(wheels());
     }
-    let mut steps = plan::select(steps, |step| match only.as_deref() {
+    let steps = plan::select(steps, |step| match only.as_deref() {
         _ if for_others => true,
         _ if lab_alone => step.name == LAB,
         Some("python") => step.name == WHEEL,
         Some("js") => step.name == NPM_PACKAGE,
         Some("c") => step.name == C_LIBRARY,
+        Some("reference") => step.name == manual::REFERENCE,
         Some(_) => step.name == VISUALIZER,
         None => true,
     });
-    if check {
-        steps.extend(test::of_packages(Purpose::Release));
-    }
+
     let outcome = plan::run(steps, Progress::Stdout);
     match check {
         true => outcome.print(),
@@ -63,7 +68,9 @@ fn list(folder: &str) -> Result<(), String> {
     paths.sort();
     for path in paths {
         let data = fs::symlink_metadata(&path).map_err(fault)?;
-        if data.is_dir() {
+        if path.ends_with("reference") {
+            println!("  {:>9}  {}/{{python,js}}/index.html", "", path.display());
+        } else if data.is_dir() {
             list(&path.display().to_string())?;
         } else {
             println!("  {:>9}  {}", data.len(), path.display());

@@ -7,7 +7,7 @@ use super::packages::{
     BUILD, C_LIBRARY, LAB, NPM_PACKAGE, PYTHON, Purpose, REQUIREMENTS, VISUALIZER, WHEEL, absolute, build_folder,
     install, install_wheel, packages, visualizer,
 };
-use super::{VERSION, r#gen, readme, target};
+use super::{VERSION, r#gen, manual, target};
 use crate::args::Args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
@@ -73,7 +73,7 @@ pub(crate) fn installed(purpose: Purpose) -> Vec<Step> {
     steps
 }
 
-fn beside_tests(purpose: Purpose) -> Vec<Step> {
+pub(crate) fn beside_tests(purpose: Purpose) -> Vec<Step> {
     let tools = target("consumer/pytest");
     let python = tested_python();
     vec![
@@ -106,8 +106,7 @@ pub(crate) fn of_packages(purpose: Purpose) -> Vec<Step> {
     if purpose == Purpose::Release {
         steps.extend(rules(purpose));
     }
-    steps.extend([consumer::python(purpose), consumer::node(purpose)]);
-    steps.extend(readme::steps(purpose));
+    steps.extend([consumer::python(purpose), manual::examples(purpose)]);
     steps
 }
 
@@ -285,7 +284,7 @@ fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
     let prefix = purpose.c_prefix();
     let c = |name, folder| {
         let step = Step::new(Language::C, name, Count::Lines).after(&[SERVERS, C_LIBRARY]);
-        let step = step.needs(&C_TOOLS).uses(&[Tool::Libuv]).live_on(folder);
+        let step = step.needs(&C_TOOLS).uses(&[Tool::Libuv, Tool::OpenSsl]).live_on(folder);
         step.run(cmd(format!("bash tests/live/c/run.sh {prefix} {folder}/c")))
     };
     let python = |name, folder| {
@@ -416,7 +415,7 @@ fn c(purpose: Purpose) -> Vec<Step> {
             .run(cmd(format!("bash tests/c/run.sh {prefix} {out}"))),
         Step::new(Language::C, "c live", Count::Lines)
             .needs(&C_TOOLS)
-            .uses(&[Tool::Libuv])
+            .uses(&[Tool::Libuv, Tool::OpenSsl])
             .after(&[C_LIBRARY])
             .live()
             .run(cmd(format!("bash tests/live/c/run.sh {prefix} {out}-live"))),

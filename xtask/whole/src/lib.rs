@@ -3,11 +3,62 @@
 //!
 //! Its own tests are the examples in Rust of the pages.
 
+#[cfg(doctest)]
 #[doc = include_str!("../../../README.md")]
 pub mod readme {}
 
+#[cfg(doctest)]
 #[doc = include_str!("../../../core/README.md")]
 pub mod core {}
 
-#[doc = include_str!("../../../docs/raft.md")]
-pub mod raft {}
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/build-on-raft.md")]
+pub mod build_on_raft {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/cluster-node.md")]
+pub mod cluster_node {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/cluster.md")]
+pub mod cluster {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/etcd-clients.md")]
+pub mod etcd_clients {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/gateway.md")]
+pub mod gateway {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/guests.md")]
+pub mod guests {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/ids.md")]
+pub mod ids {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/replication.md")]
+pub mod replication {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/resp.md")]
+pub mod resp {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/revision.md")]
+pub mod revision {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/sentinel.md")]
+pub mod sentinel {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/simulator.md")]
+pub mod simulator {}
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/write-a-client.md")]
+pub mod write_a_client {}

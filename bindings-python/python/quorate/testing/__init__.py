@@ -10,7 +10,7 @@ b':1\\r\\n'
 pytest has them as the fixtures ``redis_server``, ``redis_sentinel``, ``redis_cluster`` and ``etcd_cluster``.
 """
 
-from ._servers import Servers, System
+from ._servers import Servers
 from ._storm import Trouble, storm
 
-__all__ = ["Servers", "System", "Trouble", "storm"]
+__all__ = ["Servers", "Trouble", "storm"]

@@ -1,0 +1,84 @@
+"""Every example of the manual runs as it is printed, in an empty folder, and every link leads somewhere.
+
+A `text` block right after an example is what it prints. `localhost:6379` becomes a simulated server.
+"""
+
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from quorate.sim import World
+from quorate.testing import Servers
+
+ROOT = Path(__file__).resolve().parents[2]
+DIST = Path(os.environ.get("QUORATE_DIST", ROOT / "dist"))
+PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/*.md")])
+EXAMPLES = [
+    pytest.param(*example, id=f"{page.stem}-{example[0]}")
+    for page in PAGES
+    for example in re.findall(r"(?ms)^```(python|js|c)\n(.*?)^```\n(?:\n```text\n(.*?)^```)?", page.read_text("utf-8"))
+]
+
+
+def commands(language, code):
+    if language == "js":
+        return "example.mjs", [["node", "example.mjs"]]
+    if language == "c":
+        assert "assert(" not in code, "a release build would leave it out"
+        library = [f"-I{DIST}/c/include", f"-L{DIST}/c/lib", f"-Wl,-rpath,{DIST}/c/lib", "-lquorate"]
+        return "example.c", [["cc", "-std=c99", "-Wall", "-Wextra", "-pedantic", "-Werror", "example.c", *library], ["./a.out"]]
+    if code.startswith(">>>"):
+        return "example.txt", [[sys.executable, "-m", "doctest", "example.txt"]]
+    if "def test_" in code:
+        return "example.py", [[sys.executable, "-m", "pytest", "example.py"]]
+    # Where it can, it has the wheel and nothing else.
+    python = sys.executable if "import redis" in code else os.environ.get("QUORATE_BARE_PYTHON", sys.executable)
+    return "example.py", [[python, "example.py"]]
+
+
+@pytest.mark.parametrize(("language", "code", "prints"), EXAMPLES)
+def test_example(language, code, prints, tmp_path, monkeypatch):
+    assert not re.search(r"localhost(?!:6379)", code), "it would reach a server that is not the test's"
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    (tmp_path / "node_modules").mkdir()
+    for folder, package in (("tests", "quorate"), ("bindings-js", "ioredis")):
+        (tmp_path / "node_modules" / package).symlink_to(ROOT / folder / "node_modules" / package)
+    name, lines = commands(language, code)
+    with Servers("redis") as server:
+        (tmp_path / name).write_text(code.replace("localhost:6379", f"127.0.0.1:{server.port}"), "utf-8")
+        for line in lines:
+            ran = subprocess.run(line, cwd=tmp_path, capture_output=True, text=True, timeout=120, check=False)
+            assert ran.returncode == 0, ran.stdout + ran.stderr
+    assert ran.stdout == prints or not prints
+
+
+@pytest.mark.parametrize(
+    "page",
+    [*PAGES, *ROOT.glob("*/README.md"), *ROOT.glob("tests/corpus/**/README.md")],
+    ids=lambda page: str(page.relative_to(ROOT)),
+)
+def test_links(page):
+    prose = re.sub(r"(?ms)^```.*?^```", "", page.read_text("utf-8"))
+    for path, anchor in re.findall(r"\]\((?!https?:)([^)#]*)#?([^)]*)\)", prose):
+        target = page.parent / path if path else page
+        assert target.exists(), path
+        if anchor:
+            headings = re.findall(r"(?m)^#+ (.*)", target.read_text("utf-8"))
+            assert anchor in [re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings], path
+    for kind, name in re.findall(r"#tour=(\w+)/([\w-]+)", prose):
+        assert (ROOT / f"tests/corpus/{kind}/scenarios/{name}.txt").exists()
+
+
+def test_every_page_is_listed_and_its_rust_is_a_doctest():
+    readme, doctests = ((ROOT / path).read_text("utf-8") for path in ("README.md", "xtask/whole/src/lib.rs"))
+    for page in ROOT.glob("docs/*.md"):
+        assert f"docs/{page.name}" in readme
+        assert (f"docs/{page.name}" in doctests) == ("```rust" in page.read_text("utf-8")), page.name
+
+
+def test_the_tour_for_teachers_runs():
+    [script] = re.findall(r"(?s)```scenario\n(.*?)```", (ROOT / "docs/teach.md").read_text("utf-8"))
+    assert World.from_script(script).run().ok

@@ -1,0 +1,31 @@
+//! The manual: its examples and links are tested, and the reference is made from the packages' own docstrings.
+
+use super::consumer::{C_TOOLS, PYTHON, python_path};
+use super::packages::{C_LIBRARY, Purpose, absolute, npm_tools};
+use super::test::{NODE_PACKAGE, PYTHON_WHEEL, tested_python};
+use crate::cmd::cmd;
+use crate::report::Count;
+use crate::step::{Language, Step};
+
+/// The step that writes the reference of Python and JavaScript.
+pub(crate) const REFERENCE: &str = "reference";
+
+/// Examples in Rust are tested by `xtask/whole`.
+pub(crate) fn examples(purpose: Purpose) -> Step {
+    let pytest = cmd(format!("{} -m pytest -q tests/manual", tested_python()));
+    Step::new(Language::Python, "manual", Count::Pytest)
+        .needs(&C_TOOLS)
+        .after(&[PYTHON, PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
+        .run(purpose.tell(pytest.env("QUORATE_BARE_PYTHON", absolute(&python_path()))))
+}
+
+pub(crate) fn reference(purpose: Purpose) -> [Step; 2] {
+    let folder = format!("{}/reference", purpose.dist());
+    [
+        npm_tools("reference tools", "docs/reference"),
+        Step::build(Language::Python, REFERENCE)
+            .after(&[PYTHON_WHEEL, NODE_PACKAGE, "reference tools"])
+            .run(cmd(format!("{} docs/reference/python.py", tested_python())).arg(format!("{folder}/python")))
+            .run(cmd("node docs/reference/js.mjs").arg(format!("{folder}/js"))),
+    ]
+}
