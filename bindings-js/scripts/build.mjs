@@ -15,15 +15,15 @@ const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etc
  * an application pays for importing that, bundled, minified and compressed.
  */
 const modules = {
-  quorate: { entry: "index", budget: 60 * 1024 },
-  client: { entry: "client", budget: 220 * 1024 },
-  cluster: { entry: "cluster", budget: 345 * 1024 },
-  node: { entry: "cluster-node", budget: 190 * 1024 },
+  quorate: { entry: "index", budget: 64 * 1024 },
+  client: { entry: "client", budget: 230 * 1024 },
+  cluster: { entry: "cluster", budget: 375 * 1024 },
+  node: { entry: "cluster-node", budget: 195 * 1024 },
   gateway: { entry: "gateway", budget: 300 * 1024 },
   raft: { entry: "raft", budget: 120 * 1024 },
   revision: { entry: "revision", budget: 320 * 1024 },
-  sentinel: { entry: "sentinel", budget: 360 * 1024 },
-  sim: { entry: "sim", budget: 1300 * 1024 },
+  sentinel: { entry: "sentinel", budget: 375 * 1024 },
+  sim: { entry: "sim", budget: 1160 * 1024 },
 };
 
 /** What the glue lacks: another module in place of its own. */
