@@ -25,8 +25,8 @@ export default defineConfig(({ mode }) => {
       modulePreload: { polyfill: false },
       reportCompressedSize: false,
       chunkSizeWarningLimit: 4_000,
-      // The tours of a kind of world come together, when one of them is chosen. Other pages load the script by its name.
-      ...(single ? {} : { rolldownOptions: { output: { entryFileNames: "quorum-lab.js", manualChunks: (id: string) => /corpus\/(\w+)\//.exec(id)?.[1]?.concat("-tours") } } }),
+      // The tours of a kind of world come together, when one of them is chosen. All that the first screen needs is one file, which packs best. Other pages load the script by its name.
+      ...(single ? {} : { rolldownOptions: { output: { entryFileNames: "quorum-lab.js", codeSplitting: { groups: [{ name: (id: string) => /corpus\/(\w+)\//.exec(id)?.[1]?.concat("-tours") ?? null }, { name: "lab", test: /src\/(lab|kinds\/raft)\.ts$/ }] } } } }),
     },
   };
 });

@@ -17,7 +17,7 @@ const figure = (page, id) => page.locator(`.figures [data-id="${id}"]`);
 test("it opens on an election, and one button leads through two more to the loss of the majority", async () => {
   const page = await browser.open({ hash: "" });
   await says(page, "leads. It needs 3 of 5");
-  // The page begins at 150 ms, and plays 90 ms of silence in a second.
+  // The page begins at 120 ms, and plays 90 ms of silence in a second.
   assert.ok((await lab(page, ({ run }) => run.events.find(({ role }) => role === "candidate").at)) < 160_000);
   const bytes = browser.fetched.reduce((sum, file) => sum + file.bytes, 0);
   console.log(`the first load is ${bytes} bytes compressed`);

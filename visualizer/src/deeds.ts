@@ -31,3 +31,9 @@ export function deedsOf({ view, chosen, language }: Pick<Scene, "view" | "chosen
     ...kind.deeds(machine, view, language),
   ];
 }
+
+/** The first client that does not ask all the time by itself: it has time for what somebody asks. */
+export function idleClient({ clients }: View): string {
+  const busy = clients.filter(({ busy }) => busy).map(({ client }) => client);
+  return `c${[...busy, 0].findIndex((_, at) => !busy.includes(at + 1)) + 1}`;
+}

@@ -1,16 +1,10 @@
 /** What is known of whatever is chosen. */
-import type { View } from "quorate/sim/slim";
 import { type TemplateResult, html, nothing } from "lit";
+import { idleClient } from "./deeds.js";
 import type { KindOfWorld, Scene } from "./kinds/kind.js";
 import { addressName } from "./stage/figures.js";
 import { time } from "./texts.js";
 import type { Words } from "./words.js";
-
-/** The first client that does not ask all the time by itself: it has time for what somebody asks. */
-export function idleClient({ clients }: View): string {
-  const busy = clients.filter(({ busy }) => busy).map(({ client }) => client);
-  return `c${[...busy, 0].findIndex((_, at) => !busy.includes(at + 1)) + 1}`;
-}
 
 export function inspect(scene: Scene, kind: KindOfWorld, w: Words): TemplateResult {
   const { view, chosen } = scene;

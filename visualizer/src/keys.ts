@@ -1,6 +1,5 @@
 /** What a key does to the world, and to whatever is chosen in it. */
-import { deedsOf } from "./deeds.js";
-import { idleClient } from "./inspector.js";
+import { deedsOf, idleClient } from "./deeds.js";
 import type { Session } from "./session.js";
 import { words } from "./words.js";
 

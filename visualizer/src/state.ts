@@ -1,6 +1,7 @@
 /** A moment as tables: for those who read rather than look, and to compare two branches. */
 import { type TemplateResult, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
+import { inspect } from "./inspector.js";
 import type { KindOfWorld, Scene } from "./kinds/kind.js";
 import { addressName } from "./stage/figures.js";
 import { time } from "./texts.js";
@@ -10,7 +11,11 @@ import type { Words } from "./words.js";
 /** How many messages are listed: those that arrive first. */
 const MESSAGES = 100;
 
-export function drawTables(w: Words, scene: Scene, kind: KindOfWorld): TemplateResult {
+export function drawDetails(w: Words, scene: Scene, kind: KindOfWorld): TemplateResult {
+  return html`${inspect(scene, kind, w)}${scene.chosen ? nothing : html`<div class="state">${drawTables(w, scene, kind)}</div>`}`;
+}
+
+function drawTables(w: Words, scene: Scene, kind: KindOfWorld): TemplateResult {
   const { view, run, language } = scene;
   const machines = view.machines.map((machine) => ({ machine, facts: kind.facts(machine, run, language) }));
   const names = [...new Set(machines.flatMap(({ facts }) => facts.map(([name]) => name)))];

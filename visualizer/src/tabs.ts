@@ -2,10 +2,10 @@
 import { type TemplateResult, html, nothing } from "lit";
 import { drawFeed, drawLamps } from "./feed.js";
 import { drawGoals } from "./goals.js";
-import { inspect } from "./inspector.js";
+
 import type { Scene } from "./kinds/kind.js";
 import type { Session } from "./session.js";
-import { drawComparison, drawTables } from "./state.js";
+
 import type { Words } from "./words.js";
 
 interface Tab {
@@ -13,6 +13,14 @@ interface Tab {
   readonly title: string;
   readonly wide?: boolean;
   draw(scene: Scene): unknown;
+}
+
+/** Tables are loaded when somebody first wants one. */
+let tables: typeof import("./state.js") | undefined;
+
+function tablesFor({ refresh }: Scene): typeof tables {
+  if (!tables) void import("./state.js").then((loaded) => ((tables = loaded), refresh()));
+  return tables;
 }
 
 /** The panel that is open: of what is chosen, or what somebody opened, or what the tour speaks of. */
@@ -33,10 +41,10 @@ export function drawTabs(w: Words, session: Session, scene: Scene, space: () => 
     ...kind.panels(language),
     tab("feed", () => drawFeed(w, scene, kind, session.isPlaying)),
     tab("goals", () => drawGoals(kind.goals(language), run, language)),
-    ...(others.length && !session.isForeseeing ? [tab("comparison", () => drawComparison(w, scene, kind, session.compared, compare))] : []),
+    ...(others.length && !session.isForeseeing ? [tab("comparison", () => tablesFor(scene)?.drawComparison(w, scene, kind, session.compared, compare))] : []),
     tab("sweeps", sweeps),
     tab("lamps", () => drawLamps(w, scene, kind)),
-    tab("inspector", () => html`${inspect(scene, kind, w)}${scene.chosen ? nothing : html`<div class="state">${drawTables(w, scene, kind)}</div>`}`),
+    tab("inspector", () => tablesFor(scene)?.drawDetails(w, scene, kind)),
   ];
   const wanted = openOf(session);
   const open = tabs.find(({ id }) => id === wanted) ?? tabs[0];

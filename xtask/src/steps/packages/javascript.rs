@@ -153,7 +153,11 @@ pub(super) fn wrap(step: Step, module: Module, to: &str, purpose: Purpose) -> St
         return step;
     }
     let wasm = format!("{to}/{known_as}_bg.wasm");
-    let level = if name == SMALL.name { "-Oz" } else { "-O3" };
+    let level = if name == SMALL.name {
+        "-Oz --flatten --rereloop -Oz -Oz"
+    } else {
+        "-O3"
+    };
     step.run(cmd(format!(
         "bindings-js/node_modules/.bin/wasm-opt {level} {wasm} -o {wasm}"
     )))
