@@ -49,6 +49,7 @@ def line(
     peer: str,
     ours: Callable[[], object],
     theirs: Callable[[], object],
+    clock: Callable[[], int] = time.thread_time_ns,
 ) -> None:
     """Lets the two take turns, in windows of a few milliseconds, and prints the medians and that of the turns' ratios.
 
@@ -63,7 +64,7 @@ def line(
         # Each goes first in every other pair, so that neither always finds the caches as the other left them.
         turns = [(our_times, our_repeats, ours), (peer_times, peer_repeats, theirs)]
         for times, runs, call in turns if pair % 2 == 0 else reversed(turns):
-            times.append(measure(runs, call) / count)
+            times.append(measure(runs, call, clock) / count)
     result = {
         "suite": suite,
         "workload": workload,
@@ -86,12 +87,12 @@ def repeats(call: Callable[[], object]) -> tuple[int, float]:
     return max(1, round(WINDOW_NS / max(run, 1))), run
 
 
-def measure(runs: int, call: Callable[[], object]) -> float:
+def measure(runs: int, call: Callable[[], object], clock: Callable[[], int] = time.thread_time_ns) -> float:
     """Nanoseconds a run."""
-    start = time.thread_time_ns()
+    start = clock()
     for _ in range(runs):
         call()
-    return (time.thread_time_ns() - start) / runs
+    return (clock() - start) / runs
 
 
 def pieces_of(data: bytes, size: int) -> list[bytes]:
@@ -234,7 +235,7 @@ def main() -> None:
     args = parser.parse_args()
     suites = {
         "client": lambda _: client(line),
-        "testing": lambda _: testing(line),
+        "testing": lambda _: testing(partial(line, clock=time.process_time_ns)),
         "cluster": partial(cluster, line=line),
         "drop-ins": drop_ins,
         "resp": resp,

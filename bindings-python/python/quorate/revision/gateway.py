@@ -23,12 +23,20 @@ _MOST_UNSENT = 64 << 20
 """A client for which more waits is disconnected."""
 
 
-@contextlib.asynccontextmanager
-async def serve(source: Store | Sequence[str], *, host: str = "127.0.0.1", port: int = 0) -> AsyncIterator[str]:
+def serve(
+    source: Store | Sequence[str], *, host: str = "127.0.0.1", port: int = 0
+) -> contextlib.AbstractAsyncContextManager[str]:
     """Serves a copy of a store, or is a proxy for the members at those URLs. Gives its own URL; port 0 is any free one."""
     members = [] if isinstance(source, Store) else [_member(url) for url in ([source] if isinstance(source, str) else source)]
     if not members and not isinstance(source, Store):
         raise ValueError("expected a store, or the URL of at least one member")
+    return _serving(source, members, host, port)
+
+
+@contextlib.asynccontextmanager
+async def _serving(
+    source: Store | Sequence[str], members: list[tuple[str, int, bool]], host: str, port: int
+) -> AsyncIterator[str]:
     listener = socket.create_server((host, port))
     url = f"http://{host}:{listener.getsockname()[1]}"
     driver = _Driver(Gateway.of_store(source, url) if isinstance(source, Store) else Gateway.of_proxy(len(members)), members)
