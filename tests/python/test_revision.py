@@ -205,7 +205,7 @@ def test_the_gateway_reads_both_names_of_a_field() -> None:
     assert store.serve(path, '{"key": "Yw==", "range_end": null}') == (200, '{"header":{"revision":"6"},"deleted":"1"}')
     store.serve_watch(1, '{"createRequest": {"key": "YQ==", "startRevision": "2"}}')
     assert [(event.type, event.kv.mod_revision) for _, events in told(store) for event in events] == [("PUT", 2), ("DELETE", 5)]
-    status, body = store.serve("/v3/kv/put", json.dumps({"key": "YQ==", "value": "A" * (3 << 20)}))
+    status, body = store.serve("/v3/kv/put", json.dumps({"key": "YQ==", "value": "A" * (5 << 19)}))
     assert (status, json.loads(body)["message"]) == (400, "etcdserver: request is too large")
 
 

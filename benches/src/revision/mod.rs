@@ -64,7 +64,7 @@ fn pages() {
             _ = store.put(&PutRequest {
                 key: scattered(nth).to_string().into(),
                 ..put(0)
-            })
+            });
         });
         store
     });

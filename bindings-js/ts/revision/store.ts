@@ -1,6 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** etcd's history of every key. */
 import { checkFlag, checkText } from "../check.js";
+import { ArgumentError, describe } from "../error.js";
 import { checkCount, checkData } from "../instance.js";
 import { ALL, ask, call, checkState, left, leftText, made, packedArguments, put } from "./call.js";
 import { checkInt, int, optional, struct } from "./codec.js";
@@ -177,6 +178,7 @@ export class Store {
 
   /** @internal */
   static raw(store: Store): raw.RawStore {
+    if (!(store instanceof Store)) throw new ArgumentError(`store must be a Store, found ${describe(store)}`);
     return store.#handle.live;
   }
 

@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
-from ._sentinel import Close, Trace
+from ._sentinel import Close as Close
+from ._sentinel import Trace as Trace
 
 if TYPE_CHECKING:
     from ._quorate import BusMessage

@@ -1,10 +1,16 @@
 """The fixtures. pytest finds them by the package's entry point."""
 
+from __future__ import annotations
+
 from collections.abc import Iterator
+from typing import TYPE_CHECKING
 
 import pytest
 
-from ._servers import Servers, System
+from ._servers import Servers
+
+if TYPE_CHECKING:
+    from ._servers import System
 
 STARTED = pytest.StashKey[list[Servers]]()
 

@@ -1,13 +1,18 @@
 """A world behind ports of 127.0.0.1."""
 
+from __future__ import annotations
+
 import re
-from typing import Literal, Self
+from typing import TYPE_CHECKING, Literal, Self
 
 from ..sim import MILLISECOND, SECOND, Duration, World
 from ._door import HOST, Door
 from ._report import report
 
-System = Literal["redis", "sentinel", "cluster", "etcd"]
+__all__ = ["Servers"]
+
+if TYPE_CHECKING:
+    System = Literal["redis", "sentinel", "cluster", "etcd"]
 
 WORLDS: dict[System, tuple[str, dict[str, int]]] = {
     "redis": ("sentinel", {"servers": 1, "sentinels": 1, "quorum": 1}),

@@ -1,5 +1,7 @@
 """A search for faults under which a scenario fails."""
 
+from __future__ import annotations
+
 import contextlib
 import sys
 import traceback
@@ -8,11 +10,14 @@ from concurrent.futures import Executor, ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import cached_property, partial
 from itertools import chain
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ..sim import World
 from ._report import report
-from ._servers import Servers, System
+from ._servers import Servers
+
+if TYPE_CHECKING:
+    from ._servers import System
 
 Scenario = Callable[[Servers], object]
 Faults = list[list[tuple[int, str]]]

@@ -39,7 +39,7 @@ pub fn files(path: &Path) -> Result<Vec<PathBuf>, String> {
         );
         return Ok(Vec::new());
     }
-    if !path.is_dir() {
+    if path.is_file() {
         return Ok(vec![path.to_owned()]);
     }
     let mut files = Vec::new();
