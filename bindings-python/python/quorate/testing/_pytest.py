@@ -1,21 +1,15 @@
 """The fixtures. pytest finds them by the package's entry point."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 import pytest
 
 from ._servers import Servers
 
-if TYPE_CHECKING:
-    from ._servers import System
-
 STARTED = pytest.StashKey[list[Servers]]()
 
 
-def serve(system: System, request: pytest.FixtureRequest) -> Iterator[Servers]:
+def serve(system: str, request: pytest.FixtureRequest) -> Iterator[Servers]:
     marker = request.node.get_closest_marker("quorate")
     with Servers(system, **(marker.kwargs if marker else {})) as servers:
         request.node.stash.setdefault(STARTED, []).append(servers)

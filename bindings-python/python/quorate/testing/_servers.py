@@ -1,20 +1,13 @@
 """A world behind ports of 127.0.0.1."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Literal, Self
+from typing import Self
 
 from ..sim import MILLISECOND, SECOND, Duration, World
 from ._door import HOST, Door
 from ._report import report
 
-__all__ = ["Servers"]
-
-if TYPE_CHECKING:
-    System = Literal["redis", "sentinel", "cluster", "etcd"]
-
-WORLDS: dict[System, tuple[str, dict[str, int]]] = {
+WORLDS: dict[str, tuple[str, dict[str, int]]] = {
     "redis": ("sentinel", {"servers": 1, "sentinels": 1, "quorum": 1}),
     "sentinel": ("sentinel", {}),
     "cluster": ("cluster", {}),
@@ -35,7 +28,7 @@ class Servers:
 
     host = HOST
 
-    def __init__(self, system: System, *, real_time: bool = False, **settings: bool | float | str) -> None:
+    def __init__(self, system: str, *, real_time: bool = False, **settings: bool | float | str) -> None:
         if system not in WORLDS:
             raise ValueError(f"system must be one of {', '.join(WORLDS)}, found {system!r}")
         kind, defaults = WORLDS[system]

@@ -1,7 +1,5 @@
 """A search for faults under which a scenario fails."""
 
-from __future__ import annotations
-
 import contextlib
 import sys
 import traceback
@@ -10,14 +8,11 @@ from concurrent.futures import Executor, ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import cached_property, partial
 from itertools import chain
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ..sim import World
 from ._report import report
 from ._servers import Servers
-
-if TYPE_CHECKING:
-    from ._servers import System
 
 Scenario = Callable[[Servers], object]
 Faults = list[list[tuple[int, str]]]
@@ -52,7 +47,7 @@ def count(done: int, seeds: int) -> None:
 
 
 def storm(
-    system: System,
+    system: str,
     scenario: Scenario,
     *,
     seeds: int = 1000,
@@ -80,7 +75,7 @@ def storm(
 
 
 def attempt(
-    system: System, scenario: Scenario, settings: dict[str, Any], seed: int, faults: Faults | None = None
+    system: str, scenario: Scenario, settings: dict[str, Any], seed: int, faults: Faults | None = None
 ) -> Trouble | None:
     with Servers(system, **{**settings, "seed": seed}) as servers:
         faults = servers.world.faults(seed) if faults is None else faults

@@ -546,13 +546,14 @@ fn a_member_that_is_late_costs_no_history() {
     first.go_on();
     second.go_on();
     until("they agree again", || first.try_put("k/1", "last"));
-    let mut told = Vec::new();
-    while told.last().is_none_or(|last: &String| !last.starts_with("k/1=last")) {
-        let (_, events, relisted) = changes(&mut watcher);
+    // A put that timed out may be done after the last one: history is compared as far as it was taken.
+    let (mut told, mut last) = (Vec::<String>::new(), from);
+    while !told.iter().any(|event| event.starts_with("k/1=last")) {
+        let (revision, events, relisted) = changes(&mut watcher);
         assert!(!relisted);
         told.extend(events);
+        last = revision;
     }
-    let last = watcher.tracker().revision();
     let history = said(&first.history(RANGE, from + 1, last));
     assert!(history.ends_with(&told), "{told:?} is not the end of {history:?}");
     assert!(told.len() >= 3, "{told:?}");
