@@ -81,19 +81,17 @@ async def ride(old: Server, replicas: list[Server], sentinels: list[Sentinel]) -
             print(f"back after {time.monotonic() - began:.1f} s")
             assert finder.changes[-1] == writer.address
             assert not idle.is_open
-            assert await writer.call("GET", "k") == b"after"
 
-            # A replica again, which has what was written.
+
+            # A second failover may follow the first. What comes next needs one that is over.
+            primary = await asyncio.to_thread(settle, sentinels, replicas)
+            writer = await finder.connect("primary")
+            assert writer.address == ("127.0.0.1", primary.port)
+            assert await writer.call("SET", "k", "settled") == b"OK"
             reader = await finder.connect("replica")
-            while await reader.call("GET", "k") != b"after":
-                await asyncio.sleep(0.05)
-                if not reader.is_open:
-                    reader = await finder.connect("replica")
-                if not writer.is_open:  # On a busy machine they may go on to another primary, which never had it.
-                    writer = await finder.connect("primary")
-                    with contextlib.suppress(ConnectionError):
-                        await writer.call("SET", "k", "after")
             assert reader.address != writer.address
+            while await reader.call("GET", "k") != b"settled":
+                await asyncio.sleep(0.05)
 
             # The old primary comes back as one, and is not believed.
             old.start()
@@ -101,6 +99,23 @@ async def ride(old: Server, replicas: list[Server], sentinels: list[Sentinel]) -
             assert other.address == writer.address
     finally:
         await finder.close()
+
+
+def settle(sentinels: list[Sentinel], servers: list[Server]) -> Server:
+    """Waits for the primary that all sentinels name and the other servers follow. No sentinel gives it up after that."""
+
+    def agreed() -> Server | None:
+        views = {(view["port"], view["flags"], view["config-epoch"]) for view in map(Sentinel.master, sentinels)}
+        (port, flags, _), *others = views
+        primary = next((server for server in servers if str(server.port) == port), None)
+        links = [server.replication() for server in servers if server is not primary]
+        followed = all((link.get("master_port"), link.get("master_link_status")) == (port, "up") for link in links)
+        return primary if flags == "master" and followed and not others else None
+
+    eventually("all agree", agreed)
+    for sentinel in sentinels:
+        assert sentinel.call("SENTINEL", "SET", NAME, "down-after-milliseconds", 60_000) == b"OK"
+    return eventually("all still agree", agreed)
 
 
 def test_a_connection_that_stays_good_is_kept(seats: Group) -> None:
