@@ -11,12 +11,14 @@ export { checkData } from "./error.js";
 
 /** What of Node's `Buffer` is used where there is one: its codecs take positions, so that no view is made for each string. */
 export interface NodeBuffer extends Uint8Array {
+  copy(target: Uint8Array, at: number, start: number, end: number): number;
   latin1Slice(start: number, end: number): string;
   utf8Slice(start: number, end: number): string;
   utf8Write(text: string, at: number, length: number): number;
 }
 interface NodeBufferConstructor {
   from(buffer: ArrayBufferLike, at?: number, length?: number): NodeBuffer;
+  allocUnsafe(size: number): NodeBuffer;
   allocUnsafeSlow(size: number): NodeBuffer;
   byteLength(text: string): number;
   prototype: NodeBuffer;

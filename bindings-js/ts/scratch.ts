@@ -11,12 +11,14 @@ const encoder = new TextEncoder();
 /** The size of a slab. A result of more than half of it gets memory of its own. */
 const SLAB = 8192;
 /** Up to this length, copying text byte by byte is faster than calling an encoder. */
-const SHORT = 80;
+const SHORT = 32;
 
 type Bytes = Uint8Array<ArrayBuffer> & { utf8Write?(text: string, at: number, length: number): number };
 
 let buffer = allocate(SLAB);
-let data = new DataView(buffer.buffer);
+/** Asking an array for its memory is a call. */
+let memory = buffer.buffer;
+let data = new DataView(memory);
 /** The same as an ordinary array, of which a view costs less. */
 let plain = new Uint8Array(buffer.buffer);
 /** Where what is being put together starts and ends; before it is what was handed out. */
@@ -39,7 +41,7 @@ export function begin(): void {
 export function finish(): Uint8Array {
   const size = length - start;
   if (size <= SLAB / 2 && buffer.length === SLAB) {
-    const bytes = new Uint8Array(buffer.buffer, start, size);
+    const bytes = new Uint8Array(memory, start, size);
     start = length;
     return bytes;
   }
@@ -56,6 +58,7 @@ export function view(): Uint8Array {
 
 function use(bytes: Bytes): void {
   buffer = bytes;
+  memory = bytes.buffer;
   data = new DataView(bytes.buffer);
   plain = new Uint8Array(bytes.buffer);
   start = 0;
@@ -173,10 +176,11 @@ function putShort(text: string): boolean {
 function putAscii(text: string): boolean {
   const at = length;
   const size = text.length;
+  const target = buffer;
   for (let i = 0; i < size; i += 1) {
     const code = text.charCodeAt(i);
     if (code > 127) return false;
-    buffer[at + i] = code;
+    target[at + i] = code;
   }
   length = at + size;
   return true;

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
+import { isDeepStrictEqual } from "node:util";
+import { Parser } from "quorate/compat/redis-parser";
 import { Decoder, encodeCommand } from "quorate/resp";
 
 const WIRE = "+a\r\n:1\r\n|1\r\n+x\r\n+y\r\n$2\r\nbb\r\n*2\r\n+c\r\n*?\r\n:2\r\n.\r\n*?\r\n.\r\n$?\r\n;1\r\nd\r\n;0\r\n%1\r\n+k\r\n~1\r\n#t\r\n_\r\n-ERR e\r\n>1\r\n+p\r\n:7\r\n";
@@ -154,4 +156,44 @@ test("whatever has bytes can be fed, of other realms too", () => {
     assert.equal(decoder.poll(), "OK");
   }
   assert.deepEqual(encodeCommand("GET", foreign[0]), encodeCommand("GET", "+OK\r\n"));
+});
+
+test("any replies, in any pieces, come out as they went in at every door", () => {
+  let seed = 1;
+  const below = (limit) => (seed = (seed * 48_271) % 0x7fff_ffff) % limit;
+  const text = () => `${below(1000)}${below(4) ? "a" : "é"}`.repeat(below([4, 400, 9_000, 20_000, 80_000][below(5)]));
+  const reply = () => [text, text, text, () => below(1e9) - 5e8, () => [text(), 7]][below(5)]();
+  const wire = (value) => {
+    if (Array.isArray(value)) return `*${value.length}\r\n${value.map(wire).join("")}`;
+    return typeof value === "number" ? `:${value}\r\n` : `$${Buffer.byteLength(value)}\r\n${value}\r\n`;
+  };
+  const plain = (value) => (Array.isArray(value) ? value.map(plain) : Buffer.isBuffer(value) ? value.toString() : value);
+  const decoder = (strings, poll) => (out) => {
+    const made = new Decoder({ strings });
+    return (piece) => {
+      made.feed(piece);
+      out.push(...poll(made));
+    };
+  };
+  const parser = (returnBuffers) => (out) => {
+    const made = new Parser({ returnBuffers, returnReply: (value) => out.push(value), returnError: assert.fail });
+    return (piece) => made.execute(piece);
+  };
+  function* oneByOne(made) {
+    for (let value = made.poll(); value !== undefined; value = made.poll()) yield value;
+  }
+  const polls = [(made) => made.pollAll(), oneByOne];
+  const doors = [parser(true), parser(false), ...["utf8", "buffer"].flatMap((strings) => polls.map((poll) => decoder(strings, poll)))];
+  for (let round = 0; round < 25; round += 1) {
+    const replies = Array.from({ length: 12 }, reply);
+    const bytes = Buffer.from(replies.map(wire).join(""));
+    // All read at once, as connections do, and what they gave out is looked at last.
+    const outs = doors.map(() => []);
+    const feeds = doors.map((door, at) => door(outs[at]));
+    for (let at = 0; at < bytes.length; ) {
+      const piece = bytes.subarray(at, (at += 1 + below([3, 1_460, 16_384, 200_000][below(4)])));
+      for (const feed of feeds) feed(piece);
+    }
+    outs.forEach((out, door) => assert.ok(isDeepStrictEqual(plain(out), replies), `round ${round}, door ${door}`));
+  }
 });

@@ -63,21 +63,30 @@ export type Decoder = TypedDecoder;
  * @throws {ArgumentError} for what is neither text nor a buffer.
  */
 export function encodeCommand(args: readonly (string | Uint8Array)[]): (string | Uint8Array)[] {
-  const pieces: (string | Uint8Array)[] = [];
-  let text = `*${args.length}\r\n`;
+  let pieces: (string | Uint8Array)[] | undefined;
+  let text = ARRAYS[args.length] ?? `*${args.length}`;
   for (let at = 0; at < args.length; at += 1) {
     const argument = args[at]!;
     if (typeof argument === "string") {
-      text += `$${lengthOf(argument)}\r\n${argument}\r\n`;
+      text = text + bulk(lengthOf(argument)) + argument;
     } else if (isBytes(argument)) {
-      pieces.push(`${text}$${argument.length}\r\n`, argument);
-      text = "\r\n";
+      (pieces ??= []).push(text + bulk(argument.length), argument);
+      text = "";
     } else {
       throw new ArgumentError(`arguments[${at}] must be a string or a Buffer, found ${describe(argument)}`);
     }
   }
-  pieces.push(text);
-  return pieces;
+  text += "\r\n";
+  pieces?.push(text);
+  return pieces ?? [text];
+}
+
+// Joining texts is most of the work, so common headers are joined once. That of a string begins with the end of what is before it.
+const ARRAYS = Array.from({ length: 64 }, (_, count) => `*${count}`);
+const BULKS = Array.from({ length: 1024 }, (_, length) => `\r\n$${length}\r\n`);
+
+function bulk(length: number): string {
+  return length < BULKS.length ? BULKS[length]! : `\r\n$${length}\r\n`;
 }
 
 /** Up to this length, looking at each character is faster than a call. */

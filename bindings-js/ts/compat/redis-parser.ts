@@ -103,17 +103,20 @@ export class Parser {
     const reader = this.#reader;
     const start = reader.end;
     try {
-      reader.run(
-        chunk,
-        () => this.#builder,
-        (reply, isMixed) => (isMixed && reply instanceof Parser.errors.ReplyError ? this.returnError(reply) : this.returnReply(reply)),
-      );
+      reader.run(chunk, this.#choose, this.#give);
     } catch (thrown) {
       const { error } = reader;
       if (error === undefined) throw thrown;
       this.#fail(error, chunk, error.offset - start);
     }
   }
+
+  readonly #choose = (): Builder => this.#builder;
+
+  readonly #give = (reply: unknown, isMixed: boolean): void => {
+    if (isMixed && reply instanceof Parser.errors.ReplyError) this.returnError(reply);
+    else this.returnReply(reply);
+  };
 
   #fail(error: ProtocolError, chunk: Uint8Array, offset: number): void {
     this.#reader.reset();

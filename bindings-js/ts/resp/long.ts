@@ -1,6 +1,8 @@
 /** A long string that is read outside the instance, whose memory would grow by it for good and be missed by all others. */
 import { Buffer } from "../instance.js";
+import type { Builder } from "./tape.js";
 import type { Token } from "./token.js";
+import type { Reply } from "./value.js";
 
 /** How much is made room for before anything came. Beyond it, memory is taken by what came and not by what was announced. */
 const AT_FIRST = 1 << 18;
@@ -12,8 +14,14 @@ export const LF = 10;
 
 const NONE = new Uint8Array(0);
 
+/** The memory of the last string that became text, which nobody else has: using it again costs less than new memory. */
+let spare: Uint8Array = NONE;
+
 /** Memory whose content is unspecified, where there is such: clearing it would cost as much as filling it. */
 function room(size: number): Uint8Array {
+  const used = spare;
+  spare = NONE;
+  if (size <= used.length && used.length <= 2 * size) return used;
   return Buffer ? Buffer.allocUnsafeSlow(size) : new Uint8Array(size);
 }
 
@@ -24,6 +32,8 @@ export class LongString {
   readonly #header: Uint8Array;
   readonly #length: number;
   #bytes: Uint8Array;
+  /** Whether the bytes are the caller's. */
+  readonly #isLent: boolean;
   #at = 0;
   /** How much of its CR LF came. */
   #ended = 0;
@@ -33,6 +43,7 @@ export class LongString {
     this.offset = offset;
     this.#header = header;
     this.#length = length;
+    this.#isLent = whole !== undefined;
     if (whole !== undefined) {
       this.#bytes = whole;
       this.#at = length;
@@ -55,6 +66,13 @@ export class LongString {
     return taken;
   }
 
+  /** Takes in a chunk if all of it is content. */
+  takesAll(chunk: Uint8Array): boolean {
+    if (chunk.length >= this.#length - this.#at) return false;
+    this.#put(chunk);
+    return true;
+  }
+
   /** How many bytes are still to come. */
   get missing(): number {
     return this.#length - this.#at + 2 - this.#ended;
@@ -66,10 +84,13 @@ export class LongString {
   }
 
   /** What it holds, once all is there. It lets go of it. */
-  take(): Uint8Array {
-    const content = this.#bytes;
+  take(builder: Builder): Reply {
+    const bytes = this.#bytes;
     this.#bytes = NONE;
-    return content;
+    // What is left of an earlier string is nothing for the owner of this one.
+    const reply = builder.string(bytes.length === this.#length ? bytes : bytes.fill(0, this.#length).subarray(0, this.#length));
+    if (typeof reply === "string" && !this.#isLent && bytes.length <= AT_FIRST) spare = bytes;
+    return reply;
   }
 
   /** What came, as it came. */

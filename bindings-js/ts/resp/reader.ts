@@ -15,6 +15,8 @@ const STRING = 3;
 const LAST = 4;
 /** How much of a chunk is taken in at once: what is read while it is in the processor's caches is read faster. */
 const PORTION = 1 << 14;
+/** How much is taken in behind a long string: enough for the header of another, whose content then stays outside. */
+const PEEK = 32;
 /** As many as there are. */
 const ALL = 0xffff_ffff;
 
@@ -36,15 +38,14 @@ export class Reader {
   #isText = false;
   /** How many replies {@link next} reads at once: more, the more of them are asked for. */
   #ahead = 1;
-  /** Where on the tape the replies start that were made last, how many these are, and how many of them were not given out. */
+  /** Where on the tape the replies start that were made last. */
   #from = 0;
-  #made = 0;
-  #left = 0;
-  /** Counts what is fed. */
-  #inputs = 0;
+  /** Where {@link each} has a reply put. */
+  readonly #one: (Reply | undefined)[] = [undefined];
+  #portion = PORTION;
+  /** The long string that is being read, and the one that the latest poll gave out. */
   #long: LongString | undefined;
-  /** Whether the long string was given out by the latest poll. */
-  #isLongGiven = false;
+  #given: LongString | undefined;
   /** Where {@link reserve} made room. */
   #room = 0;
   /** The absolute offset of the next byte to come. */
@@ -148,6 +149,10 @@ export class Reader {
   run(chunk: Uint8Array, builder: () => Builder, give: Give): void {
     // One that is being handed out comes before it.
     this.#takeRest();
+    if (this.#long?.takesAll(chunk)) {
+      this.#end += chunk.length;
+      return;
+    }
     const start = this.#end;
     const end = start + chunk.length;
     this.#chunk = chunk;
@@ -156,7 +161,8 @@ export class Reader {
     try {
       while (this.#end < end) {
         const at = this.#end - start;
-        const size = this.#long?.missing || PORTION;
+        const size = this.#long?.missing || this.#portion;
+        this.#portion = PORTION;
         this.feed(at === 0 && size >= chunk.length ? chunk : chunk.subarray(at, at + size));
         this.each(builder, give);
         // It was fed, or reset, by what it called.
@@ -183,45 +189,33 @@ export class Reader {
    */
   each(builder: () => Builder, give: Give): void {
     const batch = this.#batch;
-    const replies: Reply[] = [];
-    let many = ALL;
+    const one = this.#one;
     for (;;) {
       const made = builder();
-      replies.length = 0;
       if (batch.next === batch.tokens || !(this.#isText || made.bytesOnly)) {
-        if (this.#giveLong(made, replies)) {
-          give(replies[0]!, false);
+        if (this.#giveLong(made, one)) {
+          this.#portion = PEEK;
+          give(taken(one), false);
           continue;
         }
         if (!this.#hasMore() || !this.#read(ALL, made)) {
           // It may have found one that is complete.
-          if (this.#pending?.missing === 0) continue;
+          if (this.#long?.missing === 0) continue;
           return;
         }
       }
-      this.#make(made, replies, many);
-      const inputs = this.#inputs;
-      const count = replies.length;
-      this.#made = count;
-      this.#left = count;
-      try {
-        for (let at = 0; at < count; at += 1) {
-          if (at > 0 && builder() !== made) break;
-          this.#left = count - at - 1;
-          give(replies[at]!, batch.isMixed);
-          if (inputs !== this.#inputs) break;
-        }
-      } finally {
-        // Twice as many as were fit to be given out: making them again costs no more than making them.
-        many = this.#left > 0 ? 2 * (count - this.#left) : Math.min(2 * many, ALL);
-        this.#rewind();
+      const leaf = made.leaf(batch);
+      if (leaf !== undefined) {
+        give(leaf, false);
+      } else {
+        this.#make(made, one, 1);
+        give(taken(one), batch.isMixed);
       }
     }
   }
 
   /** Makes the instance forget that it read ahead. */
   settle(): void {
-    this.#rewind();
     const batch = this.#batch;
     if (batch.next === batch.tokens) return;
     this.#handle.live.take_back(batch.next);
@@ -233,7 +227,6 @@ export class Reader {
 
   reset(): void {
     const decoder = this.#handle.live;
-    this.#left = 0;
     this.#batch.next = this.#batch.tokens;
     this.#changed();
     this.#long = undefined;
@@ -256,12 +249,12 @@ export class Reader {
 
   get buffered(): number {
     const decoder = this.#settled();
-    return (this.#pending?.size ?? 0) + decoder.buffered();
+    return (this.#long?.size ?? 0) + decoder.buffered();
   }
 
   unread(): Uint8Array {
     const decoder = this.#settled();
-    const long = this.#pending?.wire() ?? NOTHING_YET;
+    const long = this.#long?.wire() ?? NOTHING_YET;
     const size = decoder.buffered();
     decoder.unread();
     const { u8, u32 } = memory();
@@ -274,7 +267,7 @@ export class Reader {
 
   get offset(): number {
     const decoder = this.#settled();
-    return this.#pending?.offset ?? decoder.offset();
+    return this.#long?.offset ?? decoder.offset();
   }
 
   get error(): ProtocolError | undefined {
@@ -283,7 +276,7 @@ export class Reader {
 
   stateHash(): bigint {
     const decoder = this.#settled();
-    const long = this.#pending;
+    const long = this.#long;
     if (long === undefined) return decoder.state_hash();
     const wire = long.wire();
     try {
@@ -297,7 +290,7 @@ export class Reader {
   /** The tokens of what the latest poll gave out, or of the reply that is not complete. */
   tokens(last: boolean): Token[] {
     const decoder = this.#settled();
-    const long = last && this.#isLongGiven ? [this.#long!.token] : [];
+    const long = last && this.#given ? [this.#given.token] : [];
     try {
       const tokens = tokensOf(decoder, last, this.#report);
       return last ? long.concat(tokens.slice(this.#from)) : tokens;
@@ -307,16 +300,10 @@ export class Reader {
   }
 
   free(): void {
-    this.#left = 0;
     this.#batch.next = this.#batch.tokens;
     this.#forget();
     this.#long = undefined;
     this.#handle.free();
-  }
-
-  /** The long string that was not given out. */
-  get #pending(): LongString | undefined {
-    return this.#isLongGiven ? undefined : this.#long;
   }
 
   #settled(): raw.RawDecoder {
@@ -337,9 +324,8 @@ export class Reader {
     batch.next = 0;
     this.#from = 0;
     this.#clear();
-    this.#inputs += 1;
     this.#isLast = false;
-    this.#dropLong();
+    this.#given = undefined;
   }
 
   #clear(): void {
@@ -347,15 +333,10 @@ export class Reader {
     this.#batch.slab.clear();
   }
 
-  #dropLong(): void {
-    if (this.#isLongGiven) this.#long = undefined;
-    this.#isLongGiven = false;
-  }
-
   /** Whether the instance may have another reply. */
   #hasMore(): boolean {
     this.#from = this.#batch.tokens;
-    return !this.#isLast && this.#pending === undefined;
+    return !this.#isLast && this.#long === undefined;
   }
 
   /** Reads up to `max` replies from where the last ones ended. */
@@ -398,7 +379,9 @@ export class Reader {
   /** Takes the long string that the instance waits for out of it. */
   #takeLong(decoder: raw.RawDecoder): void {
     const { u8, u32 } = memory();
-    const [length, start, size] = u32.subarray(this.#report, this.#report + 3) as unknown as [number, number, number];
+    const length = u32[this.#report]!;
+    const start = u32[this.#report + 1]!;
+    const size = u32[this.#report + 2]!;
     const header = decoder.buffered() - size;
     const offset = decoder.offset();
     const end = offset + header + length + 2;
@@ -425,23 +408,14 @@ export class Reader {
     }
   }
 
-  /** Goes back to the first of the replies that were made and not given out. */
-  #rewind(): void {
-    if (this.#left === 0) return;
-    const batch = this.#batch;
-    let token = this.#from;
-    for (let given = this.#made - this.#left; given > 0; given -= 1) token = endOf(batch, token);
-    batch.next = token;
-    this.#left = 0;
-  }
-
   /** Puts the long string into `out`, if it is complete and was not given out. */
   #giveLong(builder: Builder, out: (Reply | undefined)[]): boolean {
-    this.#dropLong();
+    this.#given = undefined;
     const long = this.#long;
     if (long === undefined || long.missing > 0) return false;
-    this.#isLongGiven = true;
-    out[0] = builder.string(long.take());
+    this.#given = long;
+    this.#long = undefined;
+    out[0] = long.take(builder);
     return true;
   }
 
@@ -461,6 +435,13 @@ export class Reader {
     }
     return rest;
   }
+}
+
+/** Takes the reply out, so that nothing here keeps it alive. */
+function taken(one: (Reply | undefined)[]): Reply {
+  const reply = one[0]!;
+  one[0] = undefined;
+  return reply;
 }
 
 /** Writes bytes to the instance's memory. */

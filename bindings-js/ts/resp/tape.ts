@@ -99,9 +99,6 @@ interface Frame {
 
 /** Arrays up to this length are made at once. Beyond it they grow: V8 would make a table of a very long one. */
 const AT_ONCE = 1 << 20;
-/** 2^53 as the upper half of an integer. */
-const SAFE_HIGH = 1 << 21;
-
 /** Builds values of batches. */
 export class Builder {
   /** Whether no string is given out as text, but for keys, errors and what has a format. */
@@ -122,15 +119,42 @@ export class Builder {
     return lossy ? lossyText(bytes) : (textOf(bytes) ?? bytes);
   }
 
+  /** The next reply of a batch, if it is an integer or a common string. This spares most replies the preparations of {@link build}. */
+  leaf(batch: Batch): Reply | undefined {
+    const views = memory();
+    const { u32 } = views;
+    const shape = this.#shape;
+    const word = batch.tape + batch.next * 4;
+    const type = ((u32[word + 1]! >>> 24) & 31) as Kind;
+    let value: Reply;
+    if (type === Kind.BulkString || type === Kind.SimpleString) {
+      const start = batch.bytes + u32[word]!;
+      const length = u32[word + 2]!;
+      if (type === Kind.BulkString ? shape.bulkBytes : shape.simpleBytes) {
+        if (!shape.buffers) return undefined;
+        value = batch.slab.slice(views, start, length, batch.limit);
+      } else {
+        if (batch.classes !== 0 || length >= LONG || shape.copyStrings) return undefined;
+        value = batch.window.slice(start, length, batch.limit);
+      }
+    } else if (type === Kind.Integer) {
+      value = integerAt(views, word, shape.integers);
+    } else {
+      return undefined;
+    }
+    batch.next += 1;
+    return value;
+  }
+
   /** Puts the values of the next `max` replies of a batch into `out`, from its start on; of all with -1. */
   build(batch: Batch, out: (Reply | undefined)[], max: number): void {
     const { tape, tokens, bytes, limit, classes, window, slab } = batch;
     const views = memory();
-    const { u32, u8, f64, i64 } = views;
+    const { u32, u8, f64 } = views;
     const shape = this.#shape;
     const { simpleBytes, bulkBytes, buffers, keyed, lossy, copyStrings: copy, integers, pushes } = shape;
     const stack = this.#stack;
-    stack.length = 0;
+    if (stack.length > 0) stack.length = 0;
     batch.isMixed = false;
     let target = out;
     let at = 0;
@@ -157,14 +181,9 @@ export class Builder {
           }
           break;
         }
-        case Kind.Integer: {
-          const high = u32[word + 3]! | 0;
-          if (high === low >> 31) value = low | 0;
-          else if (high >= -SAFE_HIGH && high < SAFE_HIGH && (high !== -SAFE_HIGH || low !== 0)) value = high * 0x1_0000_0000 + low;
-          else value = i64[(word >> 1) + 1]!;
-          if (integers !== "number") value = integers === "string" ? value.toString() : Number(value);
+        case Kind.Integer:
+          value = integerAt(views, word, integers);
           break;
-        }
         case Kind.Null:
         case Kind.NullBulk:
         case Kind.NullArray:
@@ -281,6 +300,17 @@ export class Builder {
     const { map, set } = this.#shape;
     return (kind === Kind.Map ? map(values) : kind === Kind.Set ? set(values) : values) as Reply;
   }
+}
+
+/** The integer of the token at `word`. */
+function integerAt({ u32, i64 }: Memory, word: number, integers: Shape["integers"]): number | bigint | string {
+  const low = u32[word + 2]!;
+  const high = u32[word + 3]! | 0;
+  // Both terms are exact, so the sum is the nearest double.
+  const near = high * 0x1_0000_0000 + low;
+  if (integers === "double") return near;
+  const exact = Math.abs(near) <= Number.MAX_SAFE_INTEGER ? near : i64[(word >> 1) + 1]!;
+  return integers === "string" ? exact.toString() : exact;
 }
 
 /** One past the last token of the reply whose first token is `token`. */

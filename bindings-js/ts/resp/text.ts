@@ -79,8 +79,11 @@ export class Slab {
 
   /** Lets go of all that is before an offset. */
   release(before: number): void {
-    const kept = this.#chunks.findIndex(({ end }) => end > before);
-    if (kept !== 0) this.#chunks.splice(0, kept < 0 ? this.#chunks.length : kept);
+    const chunks = this.#chunks;
+    let gone = 0;
+    while (gone < chunks.length && chunks[gone]!.end <= before) gone += 1;
+    if (gone === 1) chunks.shift();
+    else if (gone > 1) chunks.splice(0, gone);
     this.#chunk = NONE;
   }
 
@@ -91,16 +94,26 @@ export class Slab {
   }
 
   /** The `length` bytes at `at`; bytes up to `limit` may be asked for next. */
-  slice({ u8 }: Memory, at: number, length: number, limit: number): Uint8Array {
+  slice(views: Memory, at: number, length: number, limit: number): Uint8Array {
     const offset = at + this.#shift;
     let chunk = this.#chunk;
     if (offset >= chunk.end) chunk = this.#find(offset);
     if (offset >= chunk.start && offset + length <= chunk.end) return view(chunk.memory, chunk.at + offset - chunk.start, length);
+    return this.#copy(views, at, length, limit);
+  }
+
+  /** The same for bytes that lie in no one chunk. */
+  #copy({ u8, node }: Memory, at: number, length: number, limit: number): Uint8Array {
+    // What follows the end of a chunk is in the next, so this string alone is copied. Node has a pool for short ones.
+    if (this.#chunk !== NONE) {
+      const copy = Buffer!.allocUnsafe(length);
+      node!.copy(copy, 0, at, at + length);
+      return copy;
+    }
     if (length >= LONG) return view(u8.slice(at, at + length).buffer, 0, length);
     if (at < this.#start || at + length > this.#end) {
       this.#start = at;
-      // What follows the end of a chunk is in the next.
-      this.#end = Math.max(at + length, chunk === NONE ? Math.min(limit, at + STRETCH) : 0);
+      this.#end = Math.max(at + length, Math.min(limit, at + STRETCH));
       this.#memory = u8.slice(at, this.#end).buffer;
     }
     return view(this.#memory, at - this.#start, length);
@@ -152,10 +165,18 @@ export function plainOf(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
+interface Host {
+  process?: { getBuiltinModule?(name: "node:buffer"): { isAscii?(bytes: Uint8Array): boolean } | undefined };
+}
+
+/** Node's test takes a fraction of the time that decoding UTF-8 does. It is looked up, so that no bundler sees an import. */
+const isAscii = (globalThis as Host).process?.getBuiltinModule?.("node:buffer")?.isAscii;
+
 /** The text of bytes, with U+FFFD for what is not UTF-8. */
 export function lossy(bytes: Uint8Array): string {
   const buffer = Buffer && bytes.length >= LONG ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length) : undefined;
-  return buffer ? buffer.utf8Slice(0, buffer.length) : utf8.decode(bytes);
+  if (buffer === undefined) return utf8.decode(bytes);
+  return isAscii?.(buffer) ? buffer.latin1Slice(0, buffer.length) : buffer.utf8Slice(0, buffer.length);
 }
 
 /** The text of bytes, or nothing where they are not UTF-8. */
