@@ -30,7 +30,7 @@ const { keySlot, keySlots } = await quorate("quorate/cluster");
 
 const WINDOW_US = 8_000;
 const PAIRS = 21;
-const PIECES = { whole: Infinity, "16 KiB": 16_384, "1460 B": 1_460 };
+const PIECES = { "64 KiB": 65_536, "16 KiB": 16_384, "1460 B": 1_460 };
 const UNITS = {
   w1: ["reply", 10_000],
   w2: ["reply", 10_000],
@@ -159,8 +159,8 @@ function all(decode, pieces) {
 function assertSame(values, theirs, what) {
   assert.strictEqual(values.length, theirs.length, what);
   values.forEach((value, index) => {
-    if (typeof value === "bigint") {
-      // Beyond 2^53 ours is exact, and the peers' numbers are about right.
+    if (typeof value === "bigint" || (Number.isInteger(value) && !Number.isSafeInteger(value))) {
+      // Beyond 2^53 ours is exact or the nearest, and the peers' numbers are about right.
       assert.ok(Math.abs(Number(value) - theirs[index]) <= 1e-14 * Math.abs(theirs[index]), what);
     } else {
       assert.deepStrictEqual(plain(value), plain(theirs[index]), what);
@@ -192,7 +192,7 @@ function resp(dir) {
         const keep = (value) => (sink = value);
         line("resp", `${name} ${kind} ${how}`, unit, peer, () => mine(pieces, keep), () => theirs(pieces, keep));
       };
-      const bytes = { strings: "bytes" };
+      const bytes = { strings: "buffer" };
       if (name !== "w5") {
         compare("strings", {}, "redis-parser 3", () => redisParser({}));
         compare("bytes", bytes, "redis-parser 3", () => redisParser({ returnBuffers: true }));

@@ -114,7 +114,9 @@ static inline void freeReplyObject(void *object) {
             continue;
         }
         free(reply->str);
-        free(reply->element);
+        if (reply->element != NULL) {
+            free(reply->element);
+        }
         free(reply);
         reply = parent;
         if (parent != NULL) {
@@ -125,9 +127,16 @@ static inline void freeReplyObject(void *object) {
 
 /** A new reply, in its place in its parent; NULL without memory. */
 static inline redisReply *quorate_hiredis_new(const redisReadTask *task, int type) {
-    redisReply *reply = (redisReply *)calloc(1, sizeof *reply);
+    /* Not calloc, which passes by the quickest lists of glibc. */
+redisReply *reply = (redisReply *)malloc(sizeof *reply);
     if (reply != NULL) {
         reply->type = type;
+        reply->integer = 0;
+        reply->dval = 0;
+        reply->len = reply->elements = 0;
+        reply->str = NULL;
+        memset(reply->vtype, 0, sizeof reply->vtype);
+        reply->element = NULL;
         if (task->parent != NULL) {
             ((redisReply *)task->parent->obj)->element[task->idx] = reply;
         }
@@ -338,6 +347,11 @@ static inline int quorate_hiredis_type(enum quorate_resp_kind kind) {
     }
 }
 
+/** Whether a value is the most common kind: a string that becomes a redisReply. */
+static inline bool quorate_hiredis_is_plain(const redisReader *reader, const quorate_resp_value *value) {
+    return value->kind == QUORATE_RESP_BULK_STRING && reader->fn != NULL && reader->fn->createString == quorate_hiredis_string;
+}
+
 /** The object of what has nothing in it, or of an aggregate without its elements; NULL without memory. */
 static inline void *quorate_hiredis_object(redisReader *reader, const redisReadTask *task, const quorate_resp_value *value) {
     const redisReplyObjectFunctions *fn = reader->fn;
@@ -414,13 +428,15 @@ static inline void *quorate_hiredis_build(redisReader *reader, quorate_resp_valu
         redisReadTask task;
         void *object;
         bool is_filled;
-        memset(&task, 0, sizeof task);
+        task.obj = NULL;
         task.type = quorate_hiredis_type(value->kind);
         task.idx = open == NULL ? -1 : idx;
         task.elements = (long long)value->elements;
         task.parent = open == NULL ? NULL : &open->task;
         task.privdata = reader->privdata;
-        object = quorate_hiredis_object(reader, &task, value);
+        object = quorate_hiredis_is_plain(reader, value)
+                     ? quorate_hiredis_text(&task, REDIS_REPLY_STRING, (const char *)value->data, value->len)
+                     : quorate_hiredis_object(reader, &task, value);
         if (open == NULL) {
             whole = object;
         }

@@ -1,6 +1,6 @@
 //! The codec beside those of the Rust clients.
 //!
-//! Replies are decoded to values that own themselves, and freed; fed whole, in pieces of 16 KiB as a client reads them, and of
+//! Replies are decoded to values that own themselves, and freed; fed whole, in pieces of 64 and 16 KiB as a client reads them, and of
 //! 1460 bytes as a network delivers them. `tape` is decoding without values, for those who read views. Of a peer with two
 //! protocols, RESP2 is measured where the workload allows it, and RESP3 too.
 
@@ -17,7 +17,12 @@ use redis_protocol::resp3::decode::complete::decode_range as range3;
 use crate::report::{Comparison, compare, line};
 use crate::workloads::{Replies, commands, replies};
 
-const PIECES: [(&str, usize); 3] = [("whole", usize::MAX), ("16 KiB", 16_384), ("1460 B", 1_460)];
+const PIECES: [(&str, usize); 4] = [
+    ("whole", usize::MAX),
+    ("64 KiB", 65_536),
+    ("16 KiB", 16_384),
+    ("1460 B", 1_460),
+];
 
 pub(crate) fn run() {
     for workload in replies() {

@@ -7,7 +7,7 @@ use quorate::resp::{Batch, Decoder, Error, Limits};
 
 use super::limits::quorate_resp_limits;
 use super::tape::{quorate_resp_token, write_tokens};
-use super::value::{quorate_resp_value, value_at};
+use super::value::{quorate_resp_value, write_value};
 use crate::boundary;
 use crate::bytes::{quorate_bytes, slice, text};
 use crate::error::*;
@@ -195,9 +195,8 @@ pub unsafe extern "C" fn quorate_resp_decoder_poll(
             Ok(None) => return Ok(QUORATE_NEED_MORE),
             Err(error) => return Err(status_of(&error)),
         }
-        let (first, _) = value_at(decoder, 0)?;
-        // SAFETY: the caller's contract.
-        unsafe { put(value, first) }?;
+        // SAFETY: not NULL, and writable by the caller's contract.
+        write_value(decoder, 0, unsafe { &mut *value.cast() })?;
         Ok(QUORATE_OK)
     })
 }
@@ -228,10 +227,8 @@ pub unsafe extern "C" fn quorate_resp_decoder_poll_all(
         };
         let mut next = 0;
         for at in 0..replies.min(cap) {
-            let (value, after) = value_at(decoder, next)?;
             // SAFETY: the caller's contract: there is room for `cap` values.
-            unsafe { values.add(at).write(value) };
-            next = after;
+            next = write_value(decoder, next, unsafe { &mut *values.add(at).cast() })?;
         }
         // SAFETY: the caller's contract.
         unsafe { put(count, replies) }?;

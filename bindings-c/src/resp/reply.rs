@@ -3,7 +3,7 @@
 use quorate::resp::{Decoder, Encoder, Limits, Protocol, Value, View};
 
 use super::decoder::quorate_resp_decoder;
-use super::value::{quorate_resp_value, value_at, view_of};
+use super::value::{first_value, quorate_resp_value, view_of};
 use crate::boundary;
 use crate::error::*;
 use crate::handle::{Handle, put};
@@ -32,7 +32,7 @@ pub unsafe extern "C" fn quorate_resp_reply_keep(
         let bytes = unsafe { view_of(quorate_resp_decoder::get(decoder)?, value)? }.raw();
         let mut kept = quorate_resp_decoder::new(Limits::off());
         kept.hold(bytes);
-        let (value, _) = value_at(&kept, 0)?;
+        let value = first_value(&kept)?;
         let decoder = kept.open();
         // SAFETY: the caller's contract.
         if let Err(status) = unsafe { put(reply, quorate_resp_reply { value, decoder }) } {
@@ -121,7 +121,7 @@ impl Kept {
         // SAFETY: made by `open`. A caller who has freed it in spite of all gets an error.
         let decoder = unsafe { quorate_resp_decoder::get_mut(self.0) }?;
         decoder.hold(reply);
-        let (value, _) = value_at(decoder, 0)?;
+        let value = first_value(decoder)?;
         let decoder = self.0;
         Ok(quorate_resp_reply { value, decoder })
     }

@@ -79,11 +79,22 @@ fn after(tape: &[RawToken], index: usize) -> Result<usize, quorate_status> {
     if next > index { Ok(next) } else { Err(QUORATE_ERR_STALE) }
 }
 
-/// The value whose first attribute, or else whose own token, is at `first`; and the index one past it.
-pub(super) fn value_at(
+/// The first value that a decoder gave out.
+pub(super) fn first_value(decoder: &quorate_resp_decoder) -> Result<quorate_resp_value, quorate_status> {
+    let mut value = MaybeUninit::uninit();
+    write_value(decoder, 0, &mut value)?;
+    // SAFETY: it was written, or else that failed.
+    Ok(unsafe { value.assume_init() })
+}
+
+/// Writes the value whose first attribute, or else whose own token, is at `first`, and returns the index one past it. It is made in its
+/// place: moving it would take longer than reading it did.
+#[inline(always)]
+pub(super) fn write_value(
     decoder: &quorate_resp_decoder,
     first: usize,
-) -> Result<(quorate_resp_value, usize), quorate_status> {
+    out: &mut MaybeUninit<quorate_resp_value>,
+) -> Result<usize, quorate_status> {
     let batch = decoder.last();
     let (tape, bytes) = (batch.tape(), batch.bytes());
     let (mut index, mut attributes) = (first, 0);
@@ -93,7 +104,7 @@ pub(super) fn value_at(
         index = after(tape, index)?;
         token = tape.get(index).ok_or(QUORATE_ERR_STALE)?;
     }
-    let mut value = quorate_resp_value {
+    let value = out.write(quorate_resp_value {
         kind: quorate_resp_kind::of(token.kind()),
         format: [0; 4],
         data: core::ptr::null(),
@@ -108,7 +119,7 @@ pub(super) fn value_at(
         first: first as u32,
         index: index as u32,
         generation: decoder.generation(),
-    };
+    });
     let mut next = index + 1;
     match token.kind() {
         Kind::Integer => value.integer = token.integer(),
@@ -140,7 +151,7 @@ pub(super) fn value_at(
         }
         _ => {}
     }
-    Ok((value, next))
+    Ok(next)
 }
 
 /// What C may have changed in a value is not looked at: only where it says to be, and that is checked.
@@ -340,10 +351,8 @@ pub unsafe extern "C" fn quorate_resp_next(
             cursor.next = cursor.run_end;
             return Ok(QUORATE_END);
         }
-        let (next_value, next) = value_at(decoder, cursor.next as usize)?;
-        // SAFETY: the caller's contract.
-        unsafe { put(value, next_value) }?;
-        cursor.next = next as u32;
+        // SAFETY: not NULL, and writable by the caller's contract.
+        cursor.next = write_value(decoder, cursor.next as usize, unsafe { &mut *value.cast() })? as u32;
         Ok(QUORATE_OK)
     })
 }

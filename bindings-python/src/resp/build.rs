@@ -157,6 +157,33 @@ impl Builder {
         }
     }
 
+    /// Builds what the decoder's `poll_leaf` gave.
+    ///
+    /// # Errors
+    /// As of [`build`](Self::build).
+    #[inline(always)]
+    pub(super) fn build_leaf<'py>(
+        &mut self,
+        py: Python<'py>,
+        token: &RawToken,
+        bytes: &[u8],
+        decode: bool,
+    ) -> PyResult<Bound<'py, PyAny>> {
+        let source = Source {
+            tape: &[],
+            bytes,
+            decode,
+        };
+        let object = match token.kind() {
+            Kind::BulkString => self.string(py, source.payload(token), decode),
+            Kind::SimpleString => self.repeated(py, source, token),
+            // SAFETY: a plain number.
+            _ => unsafe { owned(ffi::PyLong_FromLongLong(token.integer())) },
+        };
+        // SAFETY: an owned reference, or null with an exception set.
+        unsafe { Bound::from_owned_ptr_or_err(py, object.map_or(ptr::null_mut(), NonNull::as_ptr)) }
+    }
+
     /// Lets go of everything that a failed reply left behind.
     #[cold]
     fn abandon(&mut self) {

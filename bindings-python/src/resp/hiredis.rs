@@ -135,6 +135,9 @@ impl Reader {
         let mut machine = self.machine.lock(py)?;
         let Machine { core, builder, .. } = &mut *machine;
         let made_with = self.made_with()?;
+        if let Some((token, bytes)) = core.poll_leaf() {
+            return builder.build_leaf(py, &token, bytes, shouldDecode);
+        }
         match core.poll_up_to(1) {
             Ok(batch) if batch.tape().is_empty() => Ok(made_with.not_enough.bind(py).clone()),
             Ok(batch) => builder.build(py, Source::of(&batch, shouldDecode), &mut 0),

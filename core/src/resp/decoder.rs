@@ -175,6 +175,18 @@ impl Decoder {
         self.release();
         let mut replies = 0;
         while replies < max && self.source.tape.len() < BATCH_TOKENS {
+            // Pipelines bring runs of short replies.
+            if replies > 0 {
+                let Source { input, tape, .. } = &mut self.source;
+                let before = tape.len();
+                let most = (max - replies).min(BATCH_TOKENS - before);
+                self.position = scan::run(input.window(), None, &self.caps, self.position, most, tape);
+                replies += tape.len() - before;
+                self.give(replies);
+                if replies == max {
+                    break;
+                }
+            }
             match self.scan() {
                 Progress::Reply => {
                     replies += 1;
@@ -185,6 +197,21 @@ impl Decoder {
             }
         }
         Ok(self.last())
+    }
+
+    /// The next reply, if it is a complete string or integer that reads the short way: its token, and the bytes that the token's position
+    /// counts from. Otherwise a poll has to look. For bindings that need no [`last`](Self::last), since the reply never comes onto the tape.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn poll_leaf(&mut self) -> Option<(RawToken, &[u8])> {
+        self.release();
+        // Anything else means that a poll has begun to read.
+        if self.wanted > 1 || self.error.is_some() {
+            return None;
+        }
+        let data = self.source.input.window();
+        let (token, size) = scan::short(data, 0, &self.caps, 0, *data.first()?)?;
+        Some((token, self.source.input.take(size)))
     }
 
     /// The batch that the latest poll gave out, again. Empty once something was fed, and after `reset`.
@@ -361,7 +388,7 @@ impl Decoder {
     }
 
     /// Drops what was given out.
-    #[inline]
+    #[inline(always)]
     fn release(&mut self) {
         let Given { tokens, bytes, .. } = self.given;
         if bytes == 0 {
@@ -397,7 +424,7 @@ impl Decoder {
     }
 
     /// Reads on until a reply is complete or the bytes run out.
-    #[inline]
+    #[inline(always)]
     fn scan(&mut self) -> Progress {
         if self.error.is_some() {
             return Progress::Failed;
@@ -467,6 +494,21 @@ impl Decoder {
         };
         let mut position = self.position;
         let complete = loop {
+            // The last value closes its aggregate, so it goes the long way.
+            if let Some(open) = open.last_mut()
+                && open.remaining != STREAM
+            {
+                let before = tape.len();
+                position = scan::run(
+                    data,
+                    Some(scan.start),
+                    caps,
+                    position,
+                    open.remaining as usize - 1,
+                    tape,
+                );
+                open.remaining -= (tape.len() - before) as u32;
+            }
             let Some(&byte) = data.get(position) else {
                 self.wanted = position + 1;
                 break false;

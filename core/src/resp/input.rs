@@ -73,6 +73,13 @@ impl Input {
         self.base += bytes as u64;
     }
 
+    /// Consumes bytes, which stay readable until the next change.
+    #[inline(always)]
+    pub(super) fn take(&mut self, bytes: usize) -> &[u8] {
+        self.consume(bytes);
+        &self.buffer[self.start - bytes..self.start]
+    }
+
     /// Brings parts of a range of the window to its front, in their order; all else in the range follows, in its own.
     pub(super) fn bring_forward(&mut self, range: Range<usize>, parts: &[Range<usize>]) {
         let window = &mut self.buffer[self.start..self.end];

@@ -39,8 +39,17 @@ fn digits(text: &[u8]) -> Option<u64> {
 
 /// Reads a length of up to nine digits with its CR LF from the start of `tail`: the value and the bytes it took. `None`
 /// means that the careful way must look again, not that the input is wrong.
-#[inline]
+#[inline(always)]
 pub(super) fn short_length(tail: &[u8]) -> Option<(u32, usize)> {
+    let digit = |byte: u8| u32::from(byte - b'0');
+    match *tail {
+        [ones @ b'0'..=b'9', b'\r', b'\n', ..] => Some((digit(ones), 3)),
+        [tens @ b'0'..=b'9', ones @ b'0'..=b'9', b'\r', b'\n', ..] => Some((digit(tens) * 10 + digit(ones), 4)),
+        _ => longer_length(tail),
+    }
+}
+
+fn longer_length(tail: &[u8]) -> Option<(u32, usize)> {
     let mut value = 0u32;
     for (i, &byte) in tail.iter().take(10).enumerate() {
         let digit = byte.wrapping_sub(b'0');
@@ -66,11 +75,7 @@ pub(super) fn short_integer(tail: &[u8]) -> Option<(i64, usize)> {
     let window: &[u8; 22] = tail.first_chunk()?;
     let negative = window[0] == b'-';
     let sign = usize::from(negative);
-    let first = if negative {
-        window[1..17].first_chunk()
-    } else {
-        window.first_chunk()
-    };
+    let first = window[sign..].first_chunk();
     let (mut value, mut count) = leading_digits(u128::from_le_bytes(*first?));
     if count == 16 {
         for &byte in &window[sign + 16..] {
@@ -83,7 +88,7 @@ pub(super) fn short_integer(tail: &[u8]) -> Option<(i64, usize)> {
         }
     }
     let end = sign + count;
-    if count == 0 || count > 18 || tail.get(end..end + 2) != Some(b"\r\n") {
+    if count == 0 || count > 18 || !matches!(window.get(end..), Some([b'\r', b'\n', ..])) {
         return None;
     }
     let value = value as i64; // at most 18 digits
@@ -91,22 +96,29 @@ pub(super) fn short_integer(tail: &[u8]) -> Option<(i64, usize)> {
 }
 
 /// The value of the decimal digits that sixteen bytes begin with, and how many there are.
-#[inline]
+#[inline(always)]
 fn leading_digits(word: u128) -> (u64, usize) {
-    const EACH: u128 = u128::MAX / 0xff;
+    const POWERS: [u64; 9] = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000];
+    // In halves, because a shift of 128 bits is a call in WebAssembly.
+    let (high, count) = leading_of_eight(word as u64);
+    let (low, more) = leading_of_eight(core::hint::select_unpredictable(count == 8, (word >> 64) as u64, 0));
+    (high * POWERS[more] + low, count + more)
+}
+
+#[inline(always)]
+fn leading_of_eight(word: u64) -> (u64, usize) {
+    const EACH: u64 = u64::MAX / 0xff;
     let digits = word ^ (0x30 * EACH);
     // The high bit of a byte is set where it is no digit: the sum carries into it from 10 upwards, never into the next
     // byte, for bytes below 0x80; those at 0x80 and above have it already.
     let others = (((digits & (0x7f * EACH)) + (0x76 * EACH)) | digits) & (0x80 * EACH);
     let count = (others.trailing_zeros() / 8) as usize;
     // Right-align, so that what is missing counts as leading zeros.
-    let digits = digits.checked_shl(128 - 8 * count as u32).unwrap_or(0);
-    let value = eight_digits(digits as u64) * 100_000_000 + eight_digits((digits >> 64) as u64);
-    (value, count)
+    (eight_digits(digits << (32 - 4 * count) << (32 - 4 * count)), count)
 }
 
 /// Joins digits, one a byte and the first lowest, to pairs, pairs of pairs, and halves.
-#[inline]
+#[inline(always)]
 fn eight_digits(digits: u64) -> u64 {
     let pairs = digits.wrapping_mul(10 << 8 | 1) >> 8 & 0x00ff_00ff_00ff_00ff;
     let quads = pairs.wrapping_mul(100 << 16 | 1) >> 16 & 0x0000_ffff_0000_ffff;

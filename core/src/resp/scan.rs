@@ -5,6 +5,8 @@
 //! missing or wrong. A decision of the careful way depends on the bytes before it alone, never on how many came at once, so
 //! that any split of the input ends in the same values, errors and offsets.
 
+use alloc::vec::Vec;
+
 use super::error::{Error, ErrorKind};
 use super::limits::Limits;
 use super::number::{self, Length};
@@ -265,9 +267,31 @@ impl<'a> Scan<'a> {
     }
 }
 
+/// Reads up to `most` tokens the short way, onto the tape, and returns where the next one starts. They are in the reply that begins at
+/// `start`; without one, each is a reply.
+#[inline(always)]
+pub(super) fn run(
+    data: &[u8],
+    start: Option<usize>,
+    caps: &Caps,
+    mut position: usize,
+    mut most: usize,
+    tape: &mut Vec<RawToken>,
+) -> usize {
+    while most > 0
+        && let Some(&byte) = data.get(position)
+        && let Some((token, next)) = short(data, start.unwrap_or(position), caps, position, byte)
+    {
+        tape.push(token);
+        position = next;
+        most -= 1;
+    }
+    position
+}
+
 /// Reads the token at `position`, which starts with `byte`, the short way: the token, and where the next one starts. The
 /// reply starts at `start`.
-#[inline]
+#[inline(always)]
 pub(super) fn short(data: &[u8], start: usize, caps: &Caps, position: usize, byte: u8) -> Option<(RawToken, usize)> {
     let first = position + 1;
     let tail = &data[first..];
@@ -277,7 +301,7 @@ pub(super) fn short(data: &[u8], start: usize, caps: &Caps, position: usize, byt
             let length = length as usize;
             let payload = first + used;
             let next = payload + length + 2;
-            if length > caps.bulk || data.get(next - 2..next) != Some(b"\r\n") {
+            if length > caps.bulk || !matches!(data.get(next - 2..), Some([b'\r', b'\n', ..])) {
                 return None;
             }
             (RawToken::new(Kind::BulkString, payload, length as u64), used - 2, next)
@@ -304,8 +328,11 @@ pub(super) fn short(data: &[u8], start: usize, caps: &Caps, position: usize, byt
 }
 
 /// The end of a short line of text: where its CR is, counted from the start of `tail`.
-#[inline]
+#[inline(always)]
 fn short_line(tail: &[u8]) -> Option<usize> {
+    if let [b'O', b'K', b'\r', b'\n', ..] = tail {
+        return Some(2);
+    }
     for (i, &byte) in tail.iter().take(32).enumerate() {
         if byte == b'\r' || byte == b'\n' {
             return (byte == b'\r' && tail.get(i + 1) == Some(&b'\n')).then_some(i);
