@@ -11,8 +11,8 @@ fn keys(line: &str) -> Vec<String> {
 
 #[test]
 fn the_table_is_sorted_and_whole() {
-    // Counts are those of a live 7.0.15, and what 8.2.3 and Valkey 9.1.2 have beside.
-    assert_eq!(CommandInfo::ALL.len(), 366 + 47);
+    // Counts are those of a live 7.0.15, and what 8.8.0 and Valkey 9.1.2 have beside.
+    assert_eq!(CommandInfo::ALL.len(), 366 + 80);
     assert!(CommandInfo::ALL.is_sorted_by_key(|info| info.name));
     let movable = CommandInfo::ALL.iter().filter(|info| info.is(CommandFlag::Movablekeys));
     assert_eq!(movable.count(), 25 + 1);

@@ -156,6 +156,14 @@ pub(in crate::cluster) fn known_keys<A: AsRef<[u8]>>(
     match info.name {
         "set" if has_word(argv, 3, b"GET") => set_access(&mut keys, READ_WRITE | UPDATE | ACCESS),
         "set" => set_access(&mut keys, OVERWRITE | UPDATE),
+        "delex"
+            if !["IFEQ", "IFNE", "IFDEQ", "IFDNE"]
+                .iter()
+                .any(|word| has_word(argv, 2, word.as_bytes())) =>
+        {
+            set_access(&mut keys, KeyAccess::Remove as u32 | DELETE);
+        }
+        "delex" => set_access(&mut keys, READ_WRITE | DELETE),
         "bitfield" if only_reads(argv) => set_access(&mut keys, READ_ONLY | ACCESS),
         "bitfield" => set_access(&mut keys, READ_WRITE | UPDATE | ACCESS),
         _ => {}

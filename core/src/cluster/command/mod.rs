@@ -260,7 +260,7 @@ impl Folded {
 }
 
 impl CommandInfo {
-    /// All commands of Redis 8.2 and Valkey 9.1, sorted by name; subcommands too.
+    /// All commands of Redis 8.8 and Valkey 9.1, sorted by name; subcommands too.
     pub const ALL: &'static [Self] = table::COMMANDS;
 
     /// What is taken of a command that is not in the table: that it writes, and no more.

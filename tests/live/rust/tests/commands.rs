@@ -47,8 +47,10 @@ fn integer(value: &Value) -> i64 {
 fn bits<T: Copy>(names: &Value, all: &[(&str, T)], bit: fn(T) -> u32) -> u32 {
     let flag = |name: &Value| {
         let name = text(name);
-        let known = all.iter().find(|(known, _)| *known == name);
-        bit(known.unwrap_or_else(|| panic!("{name} is not known")).1)
+        // Later servers have flags that say nothing of routing.
+        all.iter()
+            .find(|(known, _)| *known == name)
+            .map_or(0, |known| bit(known.1))
     };
     items(names).iter().map(flag).fold(0, |all, bit| all | bit)
 }
@@ -97,7 +99,7 @@ fn collect(value: &Value, into: &mut Vec<CommandInfo>) {
         known.unwrap_or_else(|| panic!("{policy} is not known")).1
     });
     into.push(CommandInfo {
-        name: text(name).leak(),
+        name: text(name).to_lowercase().leak(),
         arity: integer(arity) as i8,
         flags: bits(flags, CommandFlag::ALL, |flag| flag as u32),
         keys: items(specs).iter().map(spec).collect::<Vec<_>>().leak(),
@@ -112,7 +114,7 @@ fn collect(value: &Value, into: &mut Vec<CommandInfo>) {
 /// The table as source text.
 fn source(commands: &[CommandInfo]) -> String {
     let mut text = String::from(
-        "//! The commands of Redis 8.2 and Valkey 9.1, as `COMMAND` tells them. Made from servers, and compared with one, by\n\
+        "//! The commands of Redis 8.8 and Valkey 9.1, as `COMMAND` tells them. Made from servers, and compared with one, by\n\
          //! `tests/live/rust/tests/commands.rs`.\n\n\
          use super::BeginSearch::{Index, Keyword, Unknown};\n\
          use super::FindKeys::{self, KeyNum, Range};\n\
@@ -151,45 +153,70 @@ fn source(commands: &[CommandInfo]) -> String {
     text + "];\n"
 }
 
+fn commands_of(client: &mut Client) -> Vec<CommandInfo> {
+    let mut commands = Vec::new();
+    for command in items(&client.call(&[b"COMMAND"])) {
+        collect(command, &mut commands);
+    }
+    commands
+}
+
+/// Whether the table takes every number of arguments that a server takes. A negative arity is a least number.
+fn admits(table: i8, server: i8) -> bool {
+    table == server || (table < 0 && table.abs() <= server.abs())
+}
+
+/// What decides where a command goes, and whether it may be sent again.
+fn routing(command: &CommandInfo) -> impl PartialEq + std::fmt::Debug {
+    let keys: Vec<_> = command.keys.iter().map(|key| (key.begin, key.find)).collect();
+    let nodes = (!OTHER_NODES.contains(&command.name)).then_some(command.request_policy);
+    (
+        command.name,
+        keys,
+        nodes,
+        [CommandFlag::Write, CommandFlag::Readonly].map(|flag| command.is(flag)),
+    )
+}
+
 #[test]
 fn the_table_is_what_the_server_says() {
     let Some(port) = port("the_table_is_what_the_server_says") else {
         return;
     };
-    let reply = Client::connect(port, 3).call(&[b"COMMAND"]);
-    let mut commands = Vec::new();
-    for command in items(&reply) {
-        collect(command, &mut commands);
-    }
+    let mut client = Client::connect(port, 3);
+    let mut commands = commands_of(&mut client);
     let known = |name: &str| CommandInfo::ALL.iter().find(|known| known.name == name);
     if std::env::var_os("QUORATE_BLESS").is_some() {
-        commands.retain(|command| known(command.name).is_none());
+        commands.retain(|command| known(command.name).is_none_or(|known| !admits(known.arity, command.arity)));
         commands.extend(CommandInfo::ALL);
         commands.sort_by_key(|command| command.name);
+        commands.dedup_by_key(|command| command.name);
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../core/src/cluster/command/table.rs");
         std::fs::write(path, source(&commands)).expect("the table is written");
         return;
     }
+    // Servers disagree about other flags. There the table follows 7.0.
+    let is_7_0 = quorate_live::version().contains("v=7.0.");
     for command in &commands {
         let known = known(command.name).unwrap_or_else(|| panic!("{} is not known", command.name));
-        if !LATER.contains(&command.name) {
+        assert!(admits(known.arity, command.arity), "{known:?} refuses {command:?}");
+        assert_eq!(routing(known), routing(command));
+        if is_7_0 && known.arity == command.arity && !OTHER_NODES.contains(&command.name) {
             assert_eq!(known, command);
         }
     }
 }
 
-/// What servers since 7.2 say otherwise than 7.0: more arguments, or more nodes.
-const LATER: [&str; 10] = [
+/// What servers since 7.2 would send to other nodes than 7.0.
+const OTHER_NODES: [&str; 8] = [
     "acl|deluser",
     "acl|save",
     "acl|setuser",
-    "command|getkeys",
-    "command|getkeysandflags",
+    "client|setname",
     "config|resetstat",
     "config|rewrite",
     "latency|reset",
-    "zrank",
-    "zrevrank",
+    "msetnx",
 ];
 
 /// What the server says of a command's keys: places and flags, or an error.
@@ -217,7 +244,11 @@ fn compare(client: &mut Client, argv: &[String], seen: &mut usize) {
             // The server leaves out what is hashed like a key and is none.
             let ours = ours.iter().filter(|key| !key.is(KeyAccess::NotKey));
             // How sure a rule is says nothing of one key.
-            let of_rule = KeyAccess::Incomplete as u32 | KeyAccess::VariableFlags as u32;
+            let of_rule = match argv[0].as_str() {
+                // Servers disagree about how these use their key.
+                "sinterstore" | "hgetex" | "hsetex" => u32::MAX,
+                _ => KeyAccess::Incomplete as u32 | KeyAccess::VariableFlags as u32,
+            };
             let ours: Vec<_> = ours
                 .map(|key| (argv[key.index as usize].clone(), key.access & !of_rule))
                 .collect();
@@ -263,15 +294,18 @@ fn keys_are_where_the_server_finds_them() {
     let mut client = Client::connect(port, 3);
     let mut seen = 0;
     // Every command, with every number of arguments that it may have, all of them numbers in turn so that counts are small.
-    for command in CommandInfo::ALL {
-        let info = client.call(&[b"COMMAND", b"INFO", command.name.as_bytes()]);
-        if items(&info)[0].is_null() || LATER.contains(&command.name) {
-            continue;
-        }
+    for command in commands_of(&mut client) {
         let name: Vec<String> = command.name.split('|').map(str::to_string).collect();
         let least = usize::from(command.arity.unsigned_abs());
+        let is_wider = CommandInfo::ALL
+            .iter()
+            .any(|known| known.name == command.name && known.arity != command.arity);
         // The question itself needs two words.
         for length in least.saturating_sub(1).max(name.len()).max(2)..least + 6 {
+            // Another server takes what this one refuses.
+            if is_wider && !admits(command.arity, length as i8) {
+                continue;
+            }
             for numbers in 0..4_usize {
                 let argument = |place: usize| match (place + numbers) % 4 {
                     0 => "1".to_string(),
@@ -339,6 +373,15 @@ fn keys_are_where_the_server_finds_them() {
     ] {
         let argv: Vec<String> = line.split(' ').map(str::to_string).collect();
         compare(&mut client, &argv, &mut seen);
+    }
+    if commands_of(&mut client).iter().any(|command| command.name == "delex") {
+        for condition in ["IFEQ", "ifne", "IFDEQ", "IFDNE"] {
+            compare(
+                &mut client,
+                &["DELEX", "a", condition, "b"].map(String::from),
+                &mut seen,
+            );
+        }
     }
     assert!(seen > 2_000, "only {seen} commands had keys");
 }
