@@ -40,6 +40,14 @@ impl Cmd {
         self
     }
 
+    /// Runs at a low priority, where the system has `nice`.
+    pub(crate) fn nice(mut self) -> Self {
+        if cfg!(unix) {
+            self.args.insert(0, std::mem::replace(&mut self.program, "nice".into()));
+        }
+        self
+    }
+
     /// The command, ready to start.
     pub(crate) fn command(&self) -> Command {
         let mut command = Command::new(&self.program);

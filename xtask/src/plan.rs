@@ -1,4 +1,4 @@
-//! Runs a plan: steps in two lanes, each piece printed before it runs, output kept and shown in full when it fails.
+//! Runs a plan: steps in lanes, each piece printed before it runs, output kept and shown in full when it fails.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
@@ -14,7 +14,7 @@ use crate::step::{Language, Step, Work};
 use crate::steps::packages::absolute;
 use crate::table::Table;
 
-/// One more than the smallest machine that the project plans for has cores: some steps sit and watch what a browser or a server does.
+/// How many steps compute at a time, and how many more wait in real time. The smallest machine that the project plans for has two cores.
 const LANES: usize = 3;
 
 /// How long to install one tool may take.
@@ -148,7 +148,7 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
             waiting: steps,
             busy: Vec::new(),
             done: Vec::new(),
-            running: 0,
+            running: [0; 2],
         }),
         changed: Condvar::new(),
     };
@@ -162,7 +162,7 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
         });
         // What a lane that panicked did not do stays in the queue, and so never looks done.
         let _ = thread::scope(|lanes| {
-            let lanes: Vec<_> = (0..LANES)
+            let lanes: Vec<_> = (0..2 * LANES)
                 .map(|_| lanes.spawn(|| lane(&queue, &board, &missing)))
                 .collect();
             lanes.into_iter().try_for_each(|lane| lane.join())
@@ -187,7 +187,8 @@ struct State {
     /// What running steps use alone.
     busy: Vec<&'static str>,
     done: Vec<Done>,
-    running: usize,
+    /// How many steps compute, and how many run in real time.
+    running: [usize; 2],
 }
 
 impl Queue {
@@ -210,7 +211,10 @@ impl State {
     /// The first step that can start now.
     fn next(&mut self) -> Option<Step> {
         let ended = |name: &str| self.done.iter().any(|done| done.name == name);
-        let free = |step: &Step| step.alone_in.is_none_or(|what| !self.busy.contains(&what));
+        let free = |step: &Step| {
+            self.running[usize::from(step.in_real_time)] < LANES
+                && step.alone_in.is_none_or(|what| !self.busy.contains(&what))
+        };
         let at = self
             .waiting
             .iter()
@@ -233,7 +237,7 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
     loop {
         let Some(step) = state.next() else {
             // Nothing runs, so nothing will make a step ready: all is done, or what is left waits for a missing name.
-            if state.running == 0 {
+            if state.running == [0; 2] {
                 queue.changed.notify_all();
                 return;
             }
@@ -248,12 +252,12 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
             board.say(step.name, &format!("SKIPPED: {reason}"));
             skipped(&step, reason)
         } else {
-            state.running += 1;
+            state.running[usize::from(step.in_real_time)] += 1;
             state.busy.extend(step.alone_in);
             drop(state);
             let done = perform(&step, board);
             state = queue.lock();
-            state.running -= 1;
+            state.running[usize::from(step.in_real_time)] -= 1;
             state.busy.retain(|what| Some(*what) != step.alone_in);
             done
         };
@@ -331,6 +335,12 @@ fn perform(step: &Step, board: &Board) -> Done {
                     cmd.env("QUORATE_REDIS_PORT", server.port.to_string())
                         .env("QUORATE_CUT_PORT", cut.to_string())
                 });
+                // A server that gets no processor for a second is taken for dead.
+                let cmd = if step.alone_in.is_some() && !step.in_real_time {
+                    cmd.nice()
+                } else {
+                    cmd
+                };
                 board.exec(step.name, &cmd, deadline)
             }
             Work::Act(what, act) => {

@@ -50,7 +50,10 @@ pub(crate) struct Step {
     /// What it can do without: some of its tests say that they are skipped then.
     pub(crate) uses: Vec<Tool>,
     /// What only one step at a time may use, such as a target folder, on which a second cargo would only wait.
+    /// Such a step compiles, and yields the processor to others.
     pub(crate) alone_in: Option<&'static str>,
+    /// Whether it mostly waits for servers or a browser. Such steps have lanes of their own.
+    pub(crate) in_real_time: bool,
     pub(crate) count: Count,
     /// When it is ended, so that none that hangs eats the run.
     pub(crate) limit: Duration,
@@ -74,6 +77,7 @@ impl Step {
             needs: Vec::new(),
             uses: Vec::new(),
             alone_in: None,
+            in_real_time: false,
             count,
             limit: LIMIT,
             live: false,
@@ -118,6 +122,11 @@ impl Step {
     pub(crate) fn live(mut self) -> Self {
         self.live = true;
         self.needs.push(Tool::Redis);
+        self.in_real_time()
+    }
+
+    pub(crate) fn in_real_time(mut self) -> Self {
+        self.in_real_time = true;
         self
     }
 

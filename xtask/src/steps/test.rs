@@ -56,13 +56,14 @@ pub(crate) fn tested_python() -> String {
 fn steps() -> Vec<Step> {
     let purpose = Purpose::Trial;
     let mut steps = packages(purpose);
-    steps.extend(rust());
     steps.extend(visualizer(purpose));
+    steps.extend(rust());
     steps.extend(of_packages(purpose));
     steps.extend(r#gen::checks());
     steps.extend(python_sources());
     steps.extend(on_todays_servers(purpose));
     steps.extend(on_etcd_3_5());
+    steps.sort_by_key(|step| !matches!(step.count, Count::Nothing));
     steps
 }
 
@@ -148,7 +149,7 @@ fn rules(purpose: Purpose) -> Vec<Step> {
 }
 
 /// Those with tests that need nothing but a compiler.
-const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio";
+const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-live -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio";
 
 /// The tests within the libraries. Each library is compiled once more for them, so without being optimised.
 fn unit_tests() -> Step {
@@ -270,9 +271,8 @@ fn servers() -> Step {
     packages.into_iter().fold(step, install)
 }
 
-/// What the live tests of the core leave out on today's servers. These are no etcd; the table of commands is of two of them at once; and
-/// Valkey tells new epochs so soon that nobody can claim a slot before.
-const NOT_TODAY: &str = "--skip raft:: --skip revision:: --skip commands:: --skip while_epochs_spread";
+/// The live tests of the core that need no Redis.
+const NOT_TODAY: &str = "--skip raft:: --skip revision::";
 
 /// The live tests that are about servers, on today's.
 fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
@@ -363,7 +363,7 @@ fn python() -> Vec<Step> {
 fn python_sources() -> Vec<Step> {
     let ruff = |what: &str| {
         cmd(format!(
-            "{PYTHON} -m ruff {what} --config bindings-python/pyproject.toml bindings-python tests examples benches"
+            "{PYTHON} -m ruff {what} --config bindings-python/pyproject.toml bindings-python tests examples benches docs/reference"
         ))
     };
     vec![
@@ -391,6 +391,7 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
             "node --test --test-reporter=spec tests/visualizer/lab.test.mjs tests/visualizer/stage.test.mjs",
         )
         .needs(&[Tool::Chromium, Tool::ChineseFont])
+        .in_real_time()
         .after(&[VISUALIZER]),
         step(
             "incident reports",
@@ -398,6 +399,7 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
             "node --test --test-reporter=spec tests/visualizer/incident.test.mjs",
         )
         .needs(&[Tool::Chromium, Tool::Redis, Tool::Etcd])
+        .in_real_time()
         .after(&[VISUALIZER]),
         step("node live", Count::Node, "node tests/js/run.mjs live/js")
             .live()
@@ -412,6 +414,7 @@ fn c(purpose: Purpose) -> Vec<Step> {
         Step::new(Language::C, "c tests", Count::Lines)
             .needs(&[Tool::Cc, Tool::Cxx, Tool::PkgConfig, Tool::Cmake, Tool::Valgrind])
             .after(&[C_LIBRARY])
+            .alone_in("target/consumer/c")
             .run(cmd(format!("bash tests/c/run.sh {prefix} {out}"))),
         Step::new(Language::C, "c live", Count::Lines)
             .needs(&C_TOOLS)
