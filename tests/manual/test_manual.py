@@ -73,7 +73,8 @@ def test_links(page):
 
 
 def test_every_page_is_listed_and_its_rust_is_a_doctest():
-    readme, doctests = ((ROOT / path).read_text("utf-8") for path in ("README.md", "xtask/whole/src/lib.rs"))
+    readme = (ROOT / "README.md").read_text("utf-8")
+    doctests = "".join((ROOT / crate / "src/lib.rs").read_text("utf-8") for crate in ("xtask/whole", "tests/live/rust"))
     for page in ROOT.glob("docs/*.md"):
         assert f"docs/{page.name}" in readme
         assert (f"docs/{page.name}" in doctests) == ("```rust" in page.read_text("utf-8")), page.name

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import importlib.util
 import time
 from collections.abc import Iterator
@@ -81,7 +80,6 @@ async def ride(old: Server, replicas: list[Server], sentinels: list[Sentinel]) -
             print(f"back after {time.monotonic() - began:.1f} s")
             assert finder.changes[-1] == writer.address
             assert not idle.is_open
-
 
             # A second failover may follow the first. What comes next needs one that is over.
             primary = await asyncio.to_thread(settle, sentinels, replicas)

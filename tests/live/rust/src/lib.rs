@@ -191,3 +191,7 @@ fn free_port() -> u16 {
         }
     }
 }
+
+#[cfg(doctest)]
+#[doc = include_str!("../../../../docs/client.md")]
+pub mod manual {}
