@@ -443,7 +443,25 @@ static void messages(network *net) {
     quorate_buffer_free(buffer);
 }
 
+static void human_name(void) {
+    quorate_cluster_node_config config = config_of(0);
+    quorate_cluster_node *node = NULL;
+    quorate_cluster_node_output output;
+    bool stored = false;
+    CHECK_STATUS(quorate_cluster_node_new(&config, 1, &node, NULL, 0), QUORATE_OK);
+    CHECK_STATUS(quorate_cluster_node_set_human_name(node, "a b", 1), QUORATE_ERR_INVALID_CONFIG);
+    CHECK_STATUS(quorate_cluster_node_set_human_name(node, "cache-0", 1), QUORATE_OK);
+    while (quorate_cluster_node_poll(node, &output) == QUORATE_OK) {
+        if (output.kind == QUORATE_CLUSTER_NODE_PERSIST) {
+            stored = strstr(output.as.persist.text, "nodename=cache-0") != NULL;
+        }
+    }
+    CHECK(stored);
+    quorate_cluster_node_free(node);
+}
+
 int main(void) {
+    human_name();
     network *net = network_new();
     failover(net);
     restart(net);

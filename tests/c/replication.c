@@ -492,7 +492,25 @@ static void misuse(void) {
     free(none);
 }
 
+static void failover(void) {
+    pair *p = pair_new(true);
+    quorate_replication_server *primary = p->servers[PRIMARY];
+    quorate_bytes args[2];
+    args[0] = bytes_of("FAILOVER"), args[1] = bytes_of("ABORT");
+    /* It has no replica yet. */
+    CHECK_STATUS(quorate_replication_server_failover(primary, args, 1, p->now), QUORATE_ERR_FAILOVER_REFUSED);
+    CHECK_STATUS(quorate_replication_server_replicate_from(p->servers[REPLICA], "10.0.0.1", 6379, p->now), QUORATE_OK);
+    run_for(p, 3000);
+    set(p, "unacknowledged");
+    CHECK_STATUS(quorate_replication_server_failover(primary, args, 1, p->now), QUORATE_OK);
+    CHECK(quorate_replication_server_is_failing_over(primary));
+    CHECK_STATUS(quorate_replication_server_failover(primary, args, 2, p->now), QUORATE_OK);
+    CHECK(!quorate_replication_server_is_failing_over(primary) && quorate_replication_server_is_primary(primary));
+    pair_free(p);
+}
+
 int main(void) {
+    failover();
     resync(true);
     resync(false);
     rules();

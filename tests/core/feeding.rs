@@ -190,3 +190,39 @@ fn a_string_that_is_waited_for_can_be_read_elsewhere() {
     assert!(decoder.poll().unwrap().is_none());
     assert_eq!(decoder.waiting_string(), None, "one inside an array is not");
 }
+
+#[test]
+fn leaves_and_polls_take_turns_wherever_the_input_is_cut() {
+    let wire = b"+OK\r\n$2\r\nab\r\n:-12345678901\r\n*2\r\n+a\r\n$1\r\nb\r\n|1\r\n+k\r\n+v\r\n+c\r\n-ERR\r\n$0\r\n\r\n?+OK\r\n";
+    let mut whole = Decoder::default();
+    whole.feed(wire);
+    let expected: Vec<_> = whole
+        .poll_all()
+        .expect("replies")
+        .map(|view| view.raw().to_vec())
+        .collect();
+    let error = whole.poll().expect_err("a question mark");
+    let mut leaves = 0;
+    for size in 1..=wire.len() {
+        let (mut decoder, mut replies) = (Decoder::default(), Vec::new());
+        for piece in wire.chunks(size) {
+            decoder.feed(piece);
+            loop {
+                if let Some((_, bytes)) = decoder.poll_leaf() {
+                    replies.push(bytes.to_vec());
+                    leaves += 1;
+                } else if let Ok(Some(view)) = decoder.poll() {
+                    replies.push(view.raw().to_vec());
+                } else {
+                    break;
+                }
+            }
+        }
+        assert_eq!(
+            (&replies, decoder.error()),
+            (&expected, Some(&error)),
+            "pieces of {size}"
+        );
+    }
+    assert!(leaves > wire.len());
+}

@@ -259,3 +259,12 @@ def test_wrong_types(net: Net) -> None:
     node.set_keys(5, 3)
     assert node.command(["CLUSTER", "COUNTKEYSINSLOT", 5], net.now) == 3
     node.set_replication(5, Unlinked(since=0), net.now)
+
+
+def test_a_human_name_is_stored() -> None:
+    node = Node(Config(id="a" * 40, port=7000, seed=1), now=1)
+    node.set_human_name("cache-0", now=1)
+    node.tick(1_000)
+    assert "nodename=cache-0" in [output.text for output in node.drain() if isinstance(output, Persist)][-1]
+    with pytest.raises(NodeError):
+        node.set_human_name("a b", now=1_000)

@@ -3,9 +3,11 @@ installed."""
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import subprocess
 import sys
+import tracemalloc
 import weakref
 from types import ModuleType
 from typing import Any
@@ -222,3 +224,26 @@ def test_installing() -> None:
     late = "import sys; sys.modules['hiredis'] = None; import redis; from quorate.compat import hiredis; hiredis.install()"
     done = subprocess.run([*run, late], capture_output=True, text=True, check=False, timeout=60)
     assert "RuntimeError: redis was imported already" in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("data", "refusal"),
+    [
+        pytest.param(b"*1\r\n" * 100_000, "1024", id="deep"),
+        pytest.param(b"*4294967295\r\n", "elements|values", id="wide"),
+        pytest.param(b"*10000000\r\n" * 16, "elements|values", id="wide and nested"),
+        pytest.param(b"$4611686018427387904\r\n", "bytes", id="long"),
+        pytest.param(b"$500000000\r\nx", None, id="a string that never comes"),
+        pytest.param(b"*100000000\r\n:1\r\n", None, id="an array that never comes"),
+    ],
+)
+def test_an_announced_size_makes_no_objects(data: bytes, refusal: str | None) -> None:
+    reader = ours.Reader()
+    tracemalloc.start()
+    try:
+        reader.feed(data)
+        with pytest.raises(ours.ProtocolError, match=refusal) if refusal else contextlib.nullcontext():
+            assert reader.gets() is False
+        assert tracemalloc.get_traced_memory()[1] < 1 << 20
+    finally:
+        tracemalloc.stop()

@@ -116,13 +116,10 @@ def test_etcd_loses_its_leader_under_a_watch(etcd_cluster):
 
 
 def keeps_its_first_map(servers):
-    """As clients that read the map again after MOVED alone: a master that is dead redirects nobody."""
-    owner = redis.Redis(port=servers.port, **ONCE)
-    for _ in range(30):
-        servers.advance("1s")
-        if "1" not in servers.ask("masters").split():
-            with contextlib.suppress(redis.ResponseError, redis.TimeoutError):
-                owner.get("b")
+    """redis-py reads its map again only after certain errors. A command for all masters goes to a former one."""
+    with redis.RedisCluster.from_url(servers.url) as client:
+        servers.advance("60s")  # Every fault is over.
+        client.flushall()
 
 
 def trusts_its_lock(servers):
@@ -151,7 +148,7 @@ def reads_from_a_replica(servers):
 @pytest.mark.parametrize(
     ("system", "scenario", "error", "settings"),
     [
-        ("cluster", keeps_its_first_map, "ConnectionError", {}),
+        ("cluster", keeps_its_first_map, "ReadOnlyError", {}),
         ("etcd", trusts_its_lock, "held twice", {}),
         ("sentinel", reads_from_a_replica, "has stopped", {"servers": 2}),
     ],
@@ -161,6 +158,23 @@ def test_a_storm_finds_a_known_bug_and_its_cause(system, scenario, error, settin
     assert error in trouble.error
     assert 1 <= len(trouble.faults) <= 2
     assert trouble.faults[0][0][1] in trouble.script
+
+
+def test_a_storm_runs_on_processes(tmp_path):
+    (tmp_path / "search.py").write_text("""
+from concurrent.futures import ProcessPoolExecutor
+from quorate.testing import storm
+def keeps_its_masters(servers):
+    servers.advance("60s")
+    assert servers.ask("masters") == "1 2 3"
+if __name__ == "__main__":
+    with ProcessPoolExecutor(2) as pool:
+        print(storm("cluster", keeps_its_masters, seeds=50, pool=pool))
+    print(storm("cluster", keeps_its_masters, seeds=50))
+""")
+    on_processes, on_threads = subprocess.check_output([sys.executable, "search.py"], cwd=tmp_path, text=True).splitlines()
+    assert on_processes.startswith("<Trouble seed=")
+    assert on_processes == on_threads
 
 
 def test_a_storm_that_finds_nothing_tries_every_seed():
