@@ -425,3 +425,71 @@ fn a_write_that_was_on_its_way_to_a_node_is_not_done_twice() {
         ]
     );
 }
+
+#[test]
+fn a_pipeline_that_has_to_wait_keeps_its_order() {
+    for (url, refusal) in [
+        ("redis://a:1", "-LOADING wait\r\n"),
+        ("redis-cluster://a:1", "-LOADING wait\r\n"),
+        ("redis-cluster://a:1", "-CLUSTERDOWN The cluster is down\r\n"),
+    ] {
+        let mut net = Net::new(url);
+        let requests: Vec<u64> = (0..20).map(|nth| net.submit(&format!("RPUSH b {nth}"))).collect();
+        let answer = |reply: &str, command: &str| {
+            Some(if command == "CLUSTER SLOTS" {
+                slots()
+            } else {
+                reply.into()
+            })
+        };
+        assert_eq!(net.wait(3_000, &mut |_, command| answer(refusal, command)), []);
+        let ended = net.wait(9_000, &mut |_, command| answer(OK, command));
+        assert_eq!(
+            ended.iter().map(|(request, _)| *request).collect::<Vec<_>>(),
+            requests,
+            "{url} {refusal}"
+        );
+    }
+}
+
+#[test]
+fn what_is_cancelled_in_any_order_is_never_sent_and_the_rest_is() {
+    for refusals in [0, 1] {
+        let mut net = Net::new("redis://a:1");
+        let mut left = BTreeMap::new();
+        for nth in 0..3_000_usize {
+            left.insert(net.submit(&format!("INCR {nth}")), format!("a:1: INCR {nth}"));
+            if nth % 500 < refusals {
+                net.settle(&mut |_, _| Some("-LOADING wait\r\n".into()));
+            }
+            if nth % 4 > 0 {
+                let request = *left.keys().nth(nth * 7_919 % left.len()).expect("one of them");
+                left.remove(&request);
+                assert_eq!(net.client.cancel(request, 0), Ok(()));
+                assert_eq!(net.client.cancel(request, 0), Err(Error::UnknownRequest(request)));
+            }
+        }
+        if refusals > 0 {
+            net.settle(&mut |_, _| Some("-LOADING wait\r\n".into()));
+        }
+        net.asked.clear();
+        assert_eq!(net.wait(9_000, &mut |_, _| Some(OK.into())).len(), left.len());
+        assert_eq!(net.asked, left.into_values().collect::<Vec<_>>());
+    }
+}
+
+#[test]
+fn the_connection_to_a_node_that_left_the_cluster_is_closed() {
+    let mut net = Net::new("redis-cluster://a:1");
+    for owner in ["a", "b"] {
+        net.submit("GET k");
+        net.wait(9_000, &mut |address, command| {
+            Some(match command {
+                "CLUSTER SLOTS" => format!("*1\r\n*3\r\n:0\r\n:16383\r\n*3\r\n+{owner}\r\n:1\r\n+{owner}\r\n"),
+                _ if address.starts_with(owner) => OK.into(),
+                _ => "-MOVED 7629 b:1\r\n".into(),
+            })
+        });
+        assert_eq!(net.links.values().collect::<Vec<_>>(), [&format!("{owner}:1")]);
+    }
+}

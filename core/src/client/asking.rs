@@ -190,18 +190,14 @@ impl Client {
             self.route_on();
             return Ok(());
         }
-        if let Some(place) = self.later.iter().position(|later| later.owed.request == request) {
-            self.later.remove(place);
-            return Ok(());
+        let place = self
+            .lines
+            .iter_mut()
+            .position(|line| line.cancel(request))
+            .ok_or(unknown)?;
+        if self.lines[place].purpose == Purpose::Alone && self.lines[place].is_owing() {
+            self.hang_up(place);
         }
-        let found = self.lines.iter_mut().enumerate().find_map(|(place, line)| {
-            let owed = line.owed.iter_mut().find(|owed| owed.request == request)?;
-            owed.request = NOBODY;
-            // What was not sent goes with the next look at the clock.
-            (owed.deadline, line.look_at) = (now, now);
-            Some(place)
-        });
-        self.expire(found.ok_or(unknown)?);
         Ok(())
     }
 

@@ -1,11 +1,12 @@
 //! What goes over one connection, and goes on over the next when that breaks: commands in their order, each until its reply.
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::greeting::Greeting;
 use super::pubsub::Held;
+use super::retries::Retries;
 use crate::cluster::{Address, CommandName};
 use crate::resp::{Decoder, Limits};
 
@@ -105,6 +106,7 @@ pub(super) struct Line {
     /// What the greeting has to say.
     pub(super) words: Vec<u8>,
     pub(super) owed: VecDeque<Owed>,
+    pub(super) retries: Retries,
     /// The subscriptions that the server has confirmed, or had before a connection was lost.
     pub(super) held: Held,
     pub(super) purpose: Purpose,
@@ -126,6 +128,11 @@ pub(super) struct Line {
     start: u64,
     /// Up to here it was given to the connection.
     handed: u64,
+    /// Where requests start on the wire, of those before `indexed`. Only cancelling needs it and makes it.
+    starts: BTreeMap<u64, u64>,
+    indexed: u64,
+    /// The bytes of commands that were cancelled before they were sent, and are still on the wire.
+    cancelled: u64,
 }
 
 /// How much of a wire may be left in front before it is moved.
@@ -154,6 +161,10 @@ impl Line {
             wire: Vec::new(),
             start: 0,
             handed: 0,
+            retries: Retries::default(),
+            starts: BTreeMap::new(),
+            indexed: 0,
+            cancelled: 0,
         }
     }
 
@@ -196,15 +207,60 @@ impl Line {
 
     /// What was not given to the connection yet, as a piece of the wire; it is given with this.
     pub(super) fn hand(&mut self) -> Range<usize> {
+        if self.cancelled > 0 {
+            self.drop_cancelled();
+        }
         let range = (self.handed - self.start) as usize..self.wire.len();
         self.handed = self.end();
         range
+    }
+
+    /// Makes a request nobody's, and says whether it was here. What was not sent never is.
+    pub(super) fn cancel(&mut self, request: u64) -> bool {
+        // The numbers on these are not requests.
+        if matches!(self.purpose, Purpose::Node { .. } | Purpose::Search { .. }) {
+            return false;
+        }
+        let Some(place) = self.place_of(request) else {
+            return self.retries.cancel(request);
+        };
+        let is_sent = self.is_sent(&self.owed[place]);
+        let owed = &mut self.owed[place];
+        (owed.request, owed.deadline) = (NOBODY, if is_sent { u64::MAX } else { 0 });
+        if !is_sent {
+            self.cancelled += owed.end - owed.start;
+            // Many at a time, so that cancelling all costs no more than submitting them.
+            if 2 * self.cancelled >= self.end() - self.handed {
+                self.drop_cancelled();
+            }
+        }
+        true
+    }
+
+    fn place_of(&mut self, request: u64) -> Option<usize> {
+        let new = self.owed.partition_point(|owed| owed.start < self.indexed);
+        self.starts
+            .extend(self.owed.range(new..).map(|owed| (owed.request, owed.start)));
+        self.indexed = self.end();
+        let start = self.starts.remove(&request)?;
+        let place = self.owed.partition_point(|owed| owed.start < start);
+        (self.owed.get(place)?.request == request).then_some(place)
+    }
+
+    fn drop_cancelled(&mut self) {
+        let first = self.owed.partition_point(|owed| self.is_sent(owed));
+        self.sift(first, |owed| owed.request != NOBODY || owed.deadline > 0);
+        self.cancelled = 0;
     }
 
     /// The first command has its reply.
     pub(super) fn settle(&mut self) -> Option<Owed> {
         let first = self.owed.pop_front()?;
         self.skipped = 0;
+        // It has at most twice as many as there are commands.
+        if self.starts.len() > 2 * self.owed.len() {
+            (self.starts, self.indexed) = Default::default();
+        }
         if self.owed.is_empty() {
             self.start = self.end();
             self.wire.clear();
@@ -226,6 +282,7 @@ impl Line {
         self.handed = self.start;
         self.wire.clear();
         self.look_at = u64::MAX;
+        self.starts.clear();
         self.skipped = 0;
         core::mem::take(&mut self.owed)
     }
@@ -259,8 +316,10 @@ impl Line {
             .map_or(self.wire.len(), |first| (first.start - self.start) as usize);
         let bytes = self.wire.split_off(at);
         let base = self.end();
+        self.indexed = self.indexed.min(base);
         let mut dropped = Vec::new();
         for owed in rest {
+            self.starts.remove(&owed.request);
             match stays(&owed) {
                 true => {
                     let range = (owed.start - base) as usize..(owed.end - base) as usize;

@@ -39,15 +39,6 @@ impl Told {
     }
 }
 
-/// A command that the server had no time for.
-#[derive(Clone, Debug)]
-pub(super) struct Later {
-    pub(super) at: u64,
-    pub(super) place: usize,
-    pub(super) owed: Owed,
-    pub(super) bytes: Vec<u8>,
-}
-
 const UNBOUNDED: Limits = Limits {
     max_depth: None,
     max_bulk: None,
@@ -69,7 +60,6 @@ pub struct Client {
     /// Lines that have something to read or to write.
     queue: VecDeque<usize>,
     pub(super) told: VecDeque<Told>,
-    pub(super) later: Vec<Later>,
     pub(super) random: Random,
     /// The last number that was given out, to requests and sessions.
     pub(super) numbers: u64,
@@ -103,7 +93,6 @@ impl Client {
             links: BTreeMap::new(),
             queue: VecDeque::new(),
             told: VecDeque::new(),
-            later: Vec::new(),
             random: Random::new(config.seed),
             numbers: NOBODY,
             opened: 0,
@@ -195,12 +184,7 @@ impl Client {
                 self.expire(place);
             }
             self.open(place);
-        }
-        let is_due = |later: &Later| later.at <= now;
-        if self.later.iter().any(is_due) {
-            let (due, later) = core::mem::take(&mut self.later).into_iter().partition(is_due);
-            self.later = later;
-            for Later { place, owed, bytes, .. } in due {
+            for (owed, bytes) in self.lines[place].retries.take_due(now) {
                 self.push(place, owed, now, |wire| wire.extend_from_slice(&bytes));
             }
         }
@@ -295,12 +279,11 @@ impl Client {
                 State::Up | State::Leaving => self.silence(line),
             };
             let deadline = (!line.owed.is_empty() && line.look_at < u64::MAX).then_some(line.look_at);
-            state.into_iter().chain(deadline)
+            state.into_iter().chain(deadline).chain(line.retries.at())
         });
         let of_search = self.search.as_ref().and_then(Search::next_tick_ms);
         let of_nodes = self.nodes.as_ref().and_then(Nodes::next_tick_ms);
-        let later = self.later.iter().map(|later| later.at);
-        of_lines.chain(later).chain(of_search).chain(of_nodes).min()
+        of_lines.chain(of_search).chain(of_nodes).min()
     }
 
     /// Which node of a cluster has which slots, as far as it is known. `None` for what is no cluster.
@@ -331,9 +314,10 @@ impl Client {
     pub(super) fn idle(&mut self) -> usize {
         let is_idle =
             |line: &Line| line.purpose == Purpose::Alone && line.owed.is_empty() && line.state != State::Leaving;
-        let waits = |place: usize| self.later.iter().any(|later| later.place == place);
-        let mut places = 0..self.lines.len();
-        let idle = places.find(|&place| is_idle(&self.lines[place]) && !waits(place));
+        let idle = self
+            .lines
+            .iter()
+            .position(|line| is_idle(line) && line.retries.at().is_none());
         self.known_or_new(idle, Purpose::Alone)
     }
 

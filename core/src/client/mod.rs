@@ -61,6 +61,7 @@ mod nodes;
 mod output;
 mod pubsub;
 mod reading;
+mod retries;
 mod search;
 mod session;
 mod shards;

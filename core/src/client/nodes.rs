@@ -1,6 +1,6 @@
 //! A cluster: each node has a line of its own, and what goes over them is the router's to say.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -190,14 +190,7 @@ impl Client {
                         Err(error) => Told::Failed(number, Error::Cluster(error)),
                     });
                 }
-                RouterOutput::Reconnect { node } => {
-                    for place in 0..self.lines.len() {
-                        let line = &self.lines[place];
-                        if matches!(line.purpose, Purpose::Node { .. }) && line.address == node {
-                            self.go(place);
-                        }
-                    }
-                }
+                RouterOutput::Reconnect { node } => self.leave(&node),
                 RouterOutput::Close { id } => {
                     let carries = |line: &Line| {
                         matches!(line.purpose, Purpose::Node { .. }) && line.owed.iter().any(|owed| owed.request == id)
@@ -207,6 +200,16 @@ impl Client {
                     }
                 }
                 RouterOutput::Changed(_) => {}
+            }
+        }
+    }
+
+    /// Closes the router's connections to a node, as soon as it owes nothing more.
+    fn leave(&mut self, node: &Address) {
+        for place in 0..self.lines.len() {
+            let line = &self.lines[place];
+            if matches!(line.purpose, Purpose::Node { .. }) && line.address == *node {
+                self.go(place);
             }
         }
     }
@@ -285,11 +288,14 @@ impl Client {
                 nodes.asked_until = None;
                 nodes.left.clear();
                 nodes.refusal = None;
+                let before = addresses(nodes.router.map());
                 nodes.router.topology(map, now);
+                let gone = &before - &addresses(nodes.router.map());
                 for place in core::mem::take(&mut nodes.unplaced) {
                     self.lines[place].state = State::Down { until: now };
                     self.open(place);
                 }
+                gone.iter().for_each(|node| self.leave(node));
             }
             None => {
                 nodes.refusal = refusal.or(nodes.refusal.take());
@@ -352,4 +358,8 @@ impl Client {
         }
         self.route_on();
     }
+}
+
+fn addresses(map: &SlotMap) -> BTreeSet<Address> {
+    map.nodes().iter().filter_map(|node| node.address.clone()).collect()
 }

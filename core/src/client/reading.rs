@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::error::Error;
 use super::greeting::Heard;
 use super::line::{NOBODY, Owed, Purpose, State};
-use super::machine::{Client, Later, Told, greeted_as};
+use super::machine::{Client, Told, greeted_as};
 use super::pubsub::{self, Came};
 use crate::cluster::Redirect;
 
@@ -192,7 +192,7 @@ impl Client {
             tries: first.tries + 1,
             ..first
         };
-        self.later.push(Later { at, place, owed, bytes });
+        self.lines[place].retries.push(at, owed, bytes);
         true
     }
 

@@ -780,8 +780,12 @@ impl Router {
             .saturating_mul(1 << retries.min(32))
             .clamp(1, most);
         let wait = wait - wait / 2 + self.random.below(wait / 2 + 1);
-        self.requests
-            .set(request, part, PartState::Waiting(now.saturating_add(wait)));
+        // What failed together is sent again together, or the jitter would shuffle a pipeline.
+        let at = self
+            .requests
+            .due_after(retries + 1, now)
+            .unwrap_or(now.saturating_add(wait));
+        self.requests.set(request, part, PartState::Waiting(at));
     }
 
     fn over(&mut self, id: u64, part: usize, reply: Option<Value>) {

@@ -199,6 +199,18 @@ impl Requests {
         due
     }
 
+    /// When the parts that have failed so often are sent again, if that is still to come. There is one such time for each number.
+    pub(super) fn due_after(&self, retries: u32, now: u64) -> Option<u64> {
+        let mut after = now;
+        loop {
+            let &(at, id, part) = self.waiting.range((after.checked_add(1)?, 0, 0)..).next()?;
+            if self.get(id)?.parts.get(part)?.retries == retries {
+                return Some(at);
+            }
+            after = at;
+        }
+    }
+
     /// When the next of them is due, or the next deadline.
     pub(super) fn next_due(&self) -> Option<u64> {
         let deadline = self.deadlines.first().map(|(at, _)| *at);
