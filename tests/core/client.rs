@@ -156,20 +156,42 @@ fn a_server_that_does_not_know_hello_is_greeted_in_its_own_words() {
 
 #[test]
 fn a_proxy_that_hangs_up_on_hello_is_not_greeted_so_again() {
-    let mut client = ready();
-    client.closed(1, 1).expect("it stood");
-    let request = client.submit(&["GET", "a"], 1).expect("a command");
-    assert_eq!(drained(&mut client), [Said::Connect(2)]);
-    client.connected(2, 1).expect("it was asked for");
-    drained(&mut client);
-    client.closed(2, 1).expect("it stood");
-    let at = client.next_tick_ms().expect("it tries again");
-    client.tick(at);
-    assert_eq!(drained(&mut client), [Said::Connect(3)]);
-    client.connected(3, at).expect("it was asked for");
-    assert_eq!(drained(&mut client), [Said::Send(3, "GET a".into())]);
-    client.received(3, b"$-1\r\n", at).expect("it stands");
-    assert_eq!(drained(&mut client), [Said::Done(request, "null".into())]);
+    let said = after_an_outage(|_, word| word == "HELLO");
+    assert_eq!(said, "HELLO PING HELLO PING INCR");
+}
+
+/// Load balancers, and Docker's published ports, accept a connection and close it while the server is down.
+#[test]
+fn a_write_waits_until_a_server_is_behind_the_port_and_goes_in_resp3() {
+    assert_eq!(after_an_outage(|link, _| link < 4), "HELLO PING HELLO INCR");
+    assert_eq!(after_an_outage(|link, _| link < 5), "HELLO PING HELLO PING HELLO INCR");
+}
+
+/// The first word of each write up to a command's, where a port hangs up on some of them.
+fn after_an_outage(hangs_up: fn(u64, &str) -> bool) -> String {
+    let (mut client, mut now, mut words) = (ready(), 0, Vec::new());
+    client.closed(1, now).expect("it stood");
+    client.submit(&["INCR", "a"], now).expect("a command");
+    loop {
+        match drained(&mut client).pop() {
+            Some(Said::Connect(link)) => client.connected(link, now).expect("it was asked for"),
+            Some(Said::Send(link, text)) => {
+                let word = text.split(' ').next().expect("a word");
+                words.push(word.to_owned());
+                let told = match word {
+                    "INCR" => return words.join(" "),
+                    _ if hangs_up(link, word) => client.closed(link, now),
+                    "PING" => client.received(link, b"+PONG\r\n", now),
+                    _ => client.received(link, b"%0\r\n+OK\r\n+OK\r\n", now),
+                };
+                told.expect("it stands");
+            }
+            _ => {
+                now = client.next_tick_ms().expect("it tries again");
+                client.tick(now);
+            }
+        }
+    }
 }
 
 #[test]
@@ -632,7 +654,6 @@ fn a_session_watches_and_is_over_when_its_connection_is() {
     );
 }
 
-/// Twemproxy answers `HELLO` by closing (go-redis#2616).
 #[test]
 fn a_login_that_is_renewed_is_told_to_connections_that_stand_and_to_those_to_come() {
     let mut client = ready();
@@ -685,6 +706,8 @@ fn a_proxy_that_hangs_up_on_the_first_hello_serves_the_first_command() {
     client.closed(1, 0).expect("it stood");
     assert_eq!(drained(&mut client), [Said::Connect(2)]);
     client.connected(2, 0).expect("it was asked for");
+    assert_eq!(drained(&mut client), [Said::Send(2, "PING".into())]);
+    client.received(2, b"+PONG\r\n", 0).expect("it stands");
     assert_eq!(drained(&mut client), [Said::Send(2, "GET a".into())]);
     client.received(2, b"$-1\r\n", 0).expect("it stands");
     assert_eq!(drained(&mut client), [Said::Done(request, "null".into())]);

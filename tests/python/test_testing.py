@@ -10,6 +10,7 @@ import pytest
 import redis
 from etcd3gw.client import Etcd3Client
 from etcd3gw.exceptions import Etcd3Exception
+from quorate import blocking
 from quorate.sim import SECOND, SimError, World
 from quorate.testing import Servers, storm
 from redis.backoff import NoBackoff
@@ -87,6 +88,13 @@ def test_a_master_that_is_cut_off_loses_what_it_promised_and_the_script_repeats_
     world = redis_sentinel.world
     again = World.from_script(world.to_script())
     assert (again.run().hash, again.findings()["lost"]) == (world.state_hash(), [lost])
+
+
+def test_a_pipeline_of_our_own_client_waits_out_a_failover_in_its_order(redis_cluster):
+    with blocking.connect(f"redis-cluster://127.0.0.1:{redis_cluster.ports[2]}") as client:
+        client.get("a")
+        redis_cluster.act("crash 1")
+        assert client.pipeline([["RPUSH", "b", nth] for nth in range(20)]) == list(range(1, 21))
 
 
 def test_a_retry_after_a_lost_reply_is_told(redis_server):

@@ -70,6 +70,12 @@ impl Greeting {
         Heard::More
     }
 
+    /// Waits for any reply, where nothing else has to be said.
+    pub(super) fn ping(&mut self, out: &mut Vec<u8>) -> Heard {
+        self.say(Word::Optional, &[b"PING"], out);
+        Heard::More
+    }
+
     /// In the words of RESP2.
     fn begin_old(&mut self, config: &Config, out: &mut Vec<u8>) -> Heard {
         self.is_old = false;

@@ -114,6 +114,8 @@ pub(super) struct Line {
     pub(super) skipped: u32,
     /// Whether a server behind it once hung up on `HELLO`.
     pub(super) is_old: bool,
+    /// Whether `HELLO` was tried again after a server had answered without it.
+    pub(super) is_rechecked: bool,
     /// Attempts to connect that failed in a row.
     pub(super) failures: u32,
     /// When something came last, or began to be waited for.
@@ -154,6 +156,7 @@ impl Line {
             purpose,
             skipped: 0,
             is_old: false,
+            is_rechecked: false,
             failures: 0,
             heard: 0,
             is_queued: false,

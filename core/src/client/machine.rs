@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::cache::Cache;
 use super::config::Config;
 use super::error::Error;
+use super::greeting::Heard;
 use super::line::{Line, NOBODY, Owed, Purpose, State};
 use super::nodes::Nodes;
 use super::output::Output;
@@ -67,6 +68,8 @@ pub struct Client {
     pub(super) now: u64,
     /// Whether a connection ever stood.
     pub(super) has_stood: bool,
+    /// Whether a server ever replied to `HELLO`.
+    pub(super) answers_hello: bool,
     /// What the greeting said last, for a driver that reads.
     pub(super) words: Vec<u8>,
     pub(super) sessions: BTreeMap<u64, usize>,
@@ -98,6 +101,7 @@ impl Client {
             opened: 0,
             now: 0,
             has_stood: false,
+            answers_hello: false,
             words: Vec::new(),
             sessions: BTreeMap::new(),
             subscriber: None,
@@ -125,7 +129,11 @@ impl Client {
         if let State::Opening { until } = line.state {
             line.state = State::Greeting { until };
             let config = greeted_as(line.purpose, &self.config, self.search.as_ref());
-            let heard = line.greeting.begin(config, !line.is_old, &mut line.words);
+            let mut heard = line.greeting.begin(config, !line.is_old, &mut line.words);
+            // A load balancer accepts connections without a server behind it. A write that went there would have an unknown outcome.
+            if heard == Heard::Ready && !matches!(line.purpose, Purpose::Search { .. }) {
+                heard = line.greeting.ping(&mut line.words);
+            }
             self.greeted(place, heard);
             self.look(place);
         }
