@@ -1,6 +1,6 @@
 //! Wheels for other machines than this one. Zig links them: it brings each machine's C library, the oldest that a wheel's name promises.
 
-use super::{PYTHON, Purpose, install, maturin};
+use super::{PYTHON, Purpose, absolute, install, maturin};
 use crate::cmd::{Cmd, cmd};
 use crate::step::{Language, Step};
 
@@ -50,7 +50,7 @@ pub(crate) fn wheels() -> Vec<Step> {
         Step::build(Language::Python, machine.step)
             .after(&[tools])
             .alone_in(Purpose::Release.alone())
-            .run(build.env("CARGO_ZIGBUILD_PYTHON_PATH", PYTHON))
+            .run(build.env("CARGO_ZIGBUILD_PYTHON_PATH", absolute(PYTHON)))
     };
     steps.extend(MACHINES.iter().map(wheel));
     steps
