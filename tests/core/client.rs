@@ -167,10 +167,15 @@ fn a_write_waits_until_a_server_is_behind_the_port_and_goes_in_resp3() {
     assert_eq!(after_an_outage(|link, _| link < 5), "HELLO PING HELLO PING HELLO INCR");
 }
 
-/// The first word of each write up to a command's, where a port hangs up on some of them.
 fn after_an_outage(hangs_up: fn(u64, &str) -> bool) -> String {
-    let (mut client, mut now, mut words) = (ready(), 0, Vec::new());
-    client.closed(1, now).expect("it stood");
+    let mut client = ready();
+    client.closed(1, 0).expect("it stood");
+    first_words(client, hangs_up)
+}
+
+/// The first word of each write up to a command's, where a port hangs up on some of them.
+fn first_words(mut client: Client, hangs_up: fn(u64, &str) -> bool) -> String {
+    let (mut now, mut words) = (0, Vec::new());
     client.submit(&["INCR", "a"], now).expect("a command");
     loop {
         match drained(&mut client).pop() {
@@ -696,21 +701,14 @@ fn a_session_may_look_at_what_a_server_is_asked() {
     assert_eq!(refused, Err("changes_connection"));
 }
 
+/// Twemproxy answers `HELLO` by closing (go-redis#2616).
 #[test]
 fn a_proxy_that_hangs_up_on_the_first_hello_serves_the_first_command() {
-    let mut client = client();
-    let request = client.submit(&["GET", "a"], 0).expect("a command");
-    drained(&mut client);
-    client.connected(1, 0).expect("it was asked for");
-    drained(&mut client);
-    client.closed(1, 0).expect("it stood");
-    assert_eq!(drained(&mut client), [Said::Connect(2)]);
-    client.connected(2, 0).expect("it was asked for");
-    assert_eq!(drained(&mut client), [Said::Send(2, "PING".into())]);
-    client.received(2, b"+PONG\r\n", 0).expect("it stands");
-    assert_eq!(drained(&mut client), [Said::Send(2, "GET a".into())]);
-    client.received(2, b"$-1\r\n", 0).expect("it stands");
-    assert_eq!(drained(&mut client), [Said::Done(request, "null".into())]);
+    assert_eq!(
+        first_words(client(), |_, word| word == "HELLO"),
+        "HELLO PING HELLO PING INCR"
+    );
+    assert_eq!(first_words(client(), |link, _| link == 1), "HELLO PING HELLO INCR");
 }
 
 /// Replies that came before the connection was lost are no replies to what is sent again.

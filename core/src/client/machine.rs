@@ -68,8 +68,6 @@ pub struct Client {
     pub(super) now: u64,
     /// Whether a connection ever stood.
     pub(super) has_stood: bool,
-    /// Whether a server ever replied to `HELLO`.
-    pub(super) answers_hello: bool,
     /// What the greeting said last, for a driver that reads.
     pub(super) words: Vec<u8>,
     pub(super) sessions: BTreeMap<u64, usize>,
@@ -101,7 +99,6 @@ impl Client {
             opened: 0,
             now: 0,
             has_stood: false,
-            answers_hello: false,
             words: Vec::new(),
             sessions: BTreeMap::new(),
             subscriber: None,

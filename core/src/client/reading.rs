@@ -113,20 +113,15 @@ impl Client {
         match heard {
             Heard::More => {}
             // It may only have been down when `HELLO` came, and RESP2 would change the types of its replies.
-            Heard::Ready
-                if line.is_old
-                    && self.answers_hello
-                    && !line.is_rechecked
-                    && !matches!(line.purpose, Purpose::Search { .. }) =>
-            {
+            Heard::Ready if line.is_old && !line.is_rechecked && !matches!(line.purpose, Purpose::Search { .. }) => {
                 (line.is_old, line.is_rechecked, line.failures) = (false, true, 0);
+                self.has_stood = true;
                 self.hang_up(place);
             }
             Heard::Ready => {
                 line.is_rechecked &= line.is_old;
                 line.state = State::Up;
                 line.failures = 0;
-                self.answers_hello |= !line.is_old;
                 line.heard = self.now;
                 match line.purpose {
                     Purpose::Search { link, .. } => self.search_connected(link),
