@@ -13,10 +13,10 @@ from etcd3gw.exceptions import Etcd3Exception
 from quorate import blocking
 from quorate.sim import SECOND, SimError, World
 from quorate.testing import Servers, storm
-from redis.backoff import NoBackoff
+from redis.backoff import ConstantBackoff, NoBackoff
 from redis.retry import Retry
 
-PATIENT = Retry(NoBackoff(), 200)
+PATIENT = Retry(ConstantBackoff(0.01), 500)
 ONCE = {"retry": Retry(NoBackoff(), 0), "socket_timeout": 2}
 
 
@@ -124,7 +124,7 @@ def test_etcd_loses_its_leader_under_a_watch(etcd_cluster):
 
 
 def keeps_its_first_map(servers):
-    """redis-py reads its map again only after certain errors. A command for all masters goes to a former one."""
+    """redis-py 8.1 reads its map again only after certain errors. A command for all masters goes to a former one."""
     with redis.RedisCluster.from_url(servers.url) as client:
         servers.advance("60s")  # Every fault is over.
         client.flushall()
