@@ -1,7 +1,8 @@
-//! Wheels for other machines than this one. Zig links them: it brings each machine's C library, the oldest that a wheel's name promises.
+//! Wheels for other machines than this one. Zig links most: it brings each machine's C library, the oldest that a wheel's name promises.
 
 use super::{PYTHON, Purpose, absolute, install, maturin};
 use crate::cmd::{Cmd, cmd};
+use crate::env::Tool;
 use crate::step::{Language, Step};
 
 const ZIG: &str = "ziglang==0.17.1";
@@ -40,17 +41,20 @@ pub(crate) fn wheels() -> Vec<Step> {
     ];
     let wheel = |machine: &Machine| {
         let build = maturin("build", Purpose::Release)
-            .arg("--zig")
             .arg("--target")
             .arg(machine.target)
             .arg("--compatibility")
             .arg(machine.promise)
             .arg("--out")
             .arg(Purpose::Release.dist());
-        Step::build(Language::Python, machine.step)
+        let step = Step::build(Language::Python, machine.step)
             .after(&[tools])
-            .alone_in(Purpose::Release.alone())
-            .run(build.env("CARGO_ZIGBUILD_PYTHON_PATH", absolute(PYTHON)))
+            .alone_in(Purpose::Release.alone());
+        match machine.target.contains("windows") {
+            // With Zig, maturin exports a wrong name for a module that is inside a package.
+            true => step.needs(&[Tool::Mingw]).run(build),
+            false => step.run(build.arg("--zig").env("CARGO_ZIGBUILD_PYTHON_PATH", absolute(PYTHON))),
+        }
     };
     steps.extend(MACHINES.iter().map(wheel));
     steps
