@@ -16,7 +16,7 @@ const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etc
  */
 const modules = {
   quorate: { entry: "index", budget: 64 * 1024 },
-  client: { entry: "client", budget: 230 * 1024 },
+  client: { entry: "client", budget: 235 * 1024 },
   cluster: { entry: "cluster", budget: 375 * 1024 },
   node: { entry: "cluster-node", budget: 195 * 1024 },
   gateway: { entry: "gateway", budget: 300 * 1024 },

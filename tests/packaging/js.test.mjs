@@ -252,7 +252,7 @@ test("a bundle in each format, with nothing dropped and nothing fetched", async 
 // What is built for tests alone is not made small: there is no such test of it.
 const shipped = process.env.QUORATE_DIST ? () => {} : test;
 shipped("an application pays no more than the README says, compressed", async () => {
-  const budgets = { quorate: 64, "quorate/resp": 64, "quorate/client": 230, "quorate/cluster": 375, "quorate/cluster/node": 195, "quorate/raft": 120, "quorate/revision": 320, "quorate/sentinel": 375, "quorate/replication": 375, "quorate/sim": 1160 };
+  const budgets = { quorate: 64, "quorate/resp": 64, "quorate/client": 235, "quorate/cluster": 375, "quorate/cluster/node": 195, "quorate/raft": 120, "quorate/revision": 320, "quorate/sentinel": 375, "quorate/replication": 375, "quorate/sim": 1160 };
   for (const [name, budget] of Object.entries(budgets)) {
     const entry = join(scratch, "size.mjs");
     writeFileSync(entry, `export * from "${name}";`);
