@@ -128,7 +128,7 @@ static inline void freeReplyObject(void *object) {
 /** A new reply, in its place in its parent; NULL without memory. */
 static inline redisReply *quorate_hiredis_new(const redisReadTask *task, int type) {
     /* Not calloc, which passes by the quickest lists of glibc. */
-redisReply *reply = (redisReply *)malloc(sizeof *reply);
+    redisReply *reply = (redisReply *)malloc(sizeof *reply);
     if (reply != NULL) {
         reply->type = type;
         reply->integer = 0;
