@@ -22,6 +22,7 @@ pub(crate) enum Tool {
     Node,
     Cc,
     Cxx,
+    ClangTidy,
     /// The linker for Windows.
     Mingw,
     PkgConfig,
@@ -61,6 +62,7 @@ impl Tool {
             Self::Node => Source::ByHand("install Node 20.19 or newer, with npm, from https://nodejs.org"),
             Self::Cc => Source::Apt("gcc libc6-dev"),
             Self::Cxx => Source::Apt("g++"),
+            Self::ClangTidy => Source::Apt("clang-tidy"),
             Self::Mingw => Source::Apt("gcc-mingw-w64-x86-64-win32"),
             Self::PkgConfig => Source::Apt("pkg-config"),
             Self::Cmake => Source::Apt("cmake make"),
@@ -87,6 +89,7 @@ impl Tool {
             Self::Node => runs("node", &["-e", NODE_IS_NEW]) && runs("npm", &["--version"]),
             Self::Cc => runs("cc", &["--version"]),
             Self::Cxx => runs("c++", &["--version"]),
+            Self::ClangTidy => runs("clang-tidy", &["--version"]),
             Self::Mingw => runs("x86_64-w64-mingw32-gcc", &["--version"]),
             Self::PkgConfig => runs("pkg-config", &["--version"]),
             Self::Cmake => runs("cmake", &["--version"]) && runs("make", &["--version"]),

@@ -7,7 +7,7 @@ use super::packages::{
     BUILD, C_LIBRARY, LAB, NPM_PACKAGE, PYTHON, Purpose, REQUIREMENTS, VISUALIZER, WHEEL, absolute, build_folder,
     install, install_wheel, packages, visualizer,
 };
-use super::{VERSION, r#gen, manual, target};
+use super::{VERSION, r#gen, lint, manual, target};
 use crate::args::Args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
@@ -61,6 +61,7 @@ fn steps() -> Vec<Step> {
     steps.extend(of_packages(purpose));
     steps.extend(r#gen::checks());
     steps.extend(python_sources());
+    steps.extend(lint::steps());
     steps.extend(on_todays_servers(purpose));
     steps.extend(on_etcd_3_5());
     steps.sort_by_key(|step| !matches!(step.count, Count::Nothing));
