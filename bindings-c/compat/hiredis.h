@@ -76,13 +76,14 @@ typedef struct redisReader {
     char errstr[128];
     /** Of no use here: memory is given back by itself. */
     size_t maxbuf;
-    /** Bounds of a reply, to be set before anything is fed. 0 switches one off. */
+    /** The most elements of each array, set or push, or pairs of each map; and the deepest nesting. Set them before anything is fed. 0 switches one off. */
     long long maxelements;
     int maxdepth;
     redisReplyObjectFunctions *fn;
     void *privdata;
     /** Private. */
     quorate_resp_decoder *decoder;
+    size_t checked;
 } redisReader;
 
 /** A reply. A map has `elements` for its keys and values in turn. */
@@ -297,8 +298,6 @@ static inline int redisReaderFeed(redisReader *reader, const char *buf, size_t l
         limits.max_depth = reader->maxdepth > 0 ? (uint64_t)reader->maxdepth : QUORATE_RESP_NO_LIMIT;
         if (reader->maxelements <= 0) {
             limits.max_elements = QUORATE_RESP_NO_LIMIT;
-        } else if ((uint64_t)reader->maxelements < limits.max_elements) {
-            limits.max_elements = (uint64_t)reader->maxelements;
         }
         reader->decoder = quorate_resp_decoder_new(&limits);
         if (reader->decoder == NULL) {
@@ -412,6 +411,48 @@ static inline void *quorate_hiredis_object(redisReader *reader, const redisReadT
     return object;
 }
 
+/** Returns whether an aggregate exceeds `maxelements`, and sets the reader's error if so. hiredis counts a map's pairs. */
+static inline bool quorate_hiredis_exceeds(redisReader *reader, enum quorate_resp_kind kind, uint64_t elements) {
+    uint64_t count = kind == QUORATE_RESP_MAP || kind == QUORATE_RESP_ATTRIBUTE ? elements / 2 : elements;
+    if (reader->maxelements <= 0 || count <= (uint64_t)reader->maxelements || kind == QUORATE_RESP_STREAMED_STRING) {
+        return false;
+    }
+    quorate_hiredis_refuse(reader, QUORATE_ERR_ELEMENTS_LIMIT);
+    return true;
+}
+
+/**
+ * Applies a lowered `maxelements` to the headers of an incomplete reply. Each check reads all of its tokens, so beyond 1 KiB it is
+ * repeated only when the reply has doubled in size. That keeps the total time linear.
+ */
+static inline int quorate_hiredis_check_incomplete(redisReader *reader) {
+    quorate_resp_token *tokens;
+    size_t buffered, count = 0, i;
+    if (reader->maxelements <= 0 || reader->maxelements >= REDIS_READER_MAX_ARRAY_ELEMENTS) {
+        return REDIS_OK;
+    }
+    buffered = quorate_resp_decoder_buffered(reader->decoder);
+    if (buffered > 1024 && buffered / 2 < reader->checked) {
+        return REDIS_OK;
+    }
+    reader->checked = buffered;
+    quorate_resp_decoder_tokens(reader->decoder, NULL, 0, &count);
+    if (count == 0) {
+        return REDIS_OK;
+    }
+    tokens = (quorate_resp_token *)calloc(count, sizeof *tokens);
+    if (tokens == NULL) {
+        quorate_hiredis_fail(reader, REDIS_ERR_OOM, "Out of memory");
+        return REDIS_ERR;
+    }
+    quorate_resp_decoder_tokens(reader->decoder, tokens, count, &count);
+    for (i = 0; i < count && reader->err == 0; i++) {
+        quorate_hiredis_exceeds(reader, tokens[i].kind, tokens[i].elements);
+    }
+    free(tokens);
+    return reader->err == 0 ? REDIS_OK : REDIS_ERR;
+}
+
 /** An aggregate that is being filled. */
 typedef struct quorate_hiredis_open {
     redisReadTask task;
@@ -419,7 +460,7 @@ typedef struct quorate_hiredis_open {
     struct quorate_hiredis_open *outer;
 } quorate_hiredis_open;
 
-/** Makes the objects of a reply, the outer ones first. Returns the outermost, or NULL without memory. */
+/** Makes the objects of a reply, the outer ones first. Returns the outermost, or NULL without memory or beyond `maxelements`. */
 static inline void *quorate_hiredis_build(redisReader *reader, quorate_resp_value *value) {
     quorate_hiredis_open *open = NULL;
     void *whole = NULL;
@@ -434,9 +475,11 @@ static inline void *quorate_hiredis_build(redisReader *reader, quorate_resp_valu
         task.elements = (long long)value->elements;
         task.parent = open == NULL ? NULL : &open->task;
         task.privdata = reader->privdata;
-        object = quorate_hiredis_is_plain(reader, value)
-                     ? quorate_hiredis_text(&task, REDIS_REPLY_STRING, (const char *)value->data, value->len)
-                     : quorate_hiredis_object(reader, &task, value);
+        if (quorate_hiredis_is_plain(reader, value)) {
+            object = quorate_hiredis_text(&task, REDIS_REPLY_STRING, (const char *)value->data, value->len);
+        } else {
+            object = quorate_hiredis_exceeds(reader, value->kind, value->elements) ? NULL : quorate_hiredis_object(reader, &task, value);
+        }
         if (open == NULL) {
             whole = object;
         }
@@ -494,15 +537,18 @@ static inline int redisReaderGetReply(redisReader *reader, void **reply) {
     }
     status = quorate_resp_decoder_poll(reader->decoder, &value);
     if (status == QUORATE_NEED_MORE) {
-        return REDIS_OK;
+        return quorate_hiredis_check_incomplete(reader);
     }
     if (status != QUORATE_OK) {
         quorate_hiredis_refuse(reader, status);
         return REDIS_ERR;
     }
+    reader->checked = 0;
     object = quorate_hiredis_build(reader, &value);
     if (object == NULL) {
-        quorate_hiredis_fail(reader, REDIS_ERR_OOM, "Out of memory");
+        if (reader->err == 0) {
+            quorate_hiredis_fail(reader, REDIS_ERR_OOM, "Out of memory");
+        }
         return REDIS_ERR;
     }
     if (reply != NULL) {

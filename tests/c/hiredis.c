@@ -178,6 +178,58 @@ static void test_depth(void) {
     redisReaderFree(reader);
 }
 
+/* `maxelements` bounds each aggregate, from its header on, and counts a map's pairs. */
+static void test_maxelements(void) {
+    static const struct {
+        const char *wire;
+        int status;
+    } cases[] = {
+        {"*2\r\n*2\r\n:1\r\n:1\r\n*2\r\n:1\r\n:1\r\n", REDIS_OK},
+        {"%2\r\n:1\r\n:1\r\n:2\r\n:2\r\n", REDIS_OK},
+        {"*2\r\n%2\r\n:1\r\n", REDIS_OK},
+        {"*3\r\n:1\r\n:1\r\n:1\r\n", REDIS_ERR},
+        {"*2\r\n+a\r\n~3\r\n:1\r\n:2\r\n:3\r\n", REDIS_ERR},
+        {"*3\r\n", REDIS_ERR},
+        {"*2\r\n:1\r\n%3\r\n", REDIS_ERR},
+    };
+    size_t i, at;
+    int bytewise;
+    for (i = 0; i < sizeof cases / sizeof *cases; i++) {
+        for (bytewise = 0; bytewise < 2; bytewise++) {
+            size_t len = strlen(cases[i].wire), step = bytewise ? 1 : len;
+            redisReader *reader = redisReaderCreate();
+            int status = REDIS_OK;
+            reader->maxelements = 2;
+            for (at = 0; at < len && status == REDIS_OK; at += step) {
+                CHECK(redisReaderFeed(reader, cases[i].wire + at, step) == REDIS_OK);
+                status = redisReaderGetReply(reader, NULL);
+            }
+            CHECK(status == cases[i].status);
+            CHECK(status == REDIS_OK || (reader->err == REDIS_ERR_PROTOCOL && strcmp(reader->errstr, "Multi-bulk length out of range") == 0));
+            redisReaderFree(reader);
+        }
+    }
+}
+
+/* An oversized array far into a reply is refused before the reply is complete. */
+static void test_maxelements_in_a_long_reply(void) {
+    redisReader *reader = redisReaderCreate();
+    int i, status = REDIS_OK;
+    reader->maxelements = 1000;
+    FEED(reader, "*1000\r\n");
+    for (i = 0; i < 999; i++) {
+        FEED(reader, ":1\r\n");
+        CHECK(next(reader) == NULL);
+    }
+    FEED(reader, "*100000\r\n");
+    for (i = 0; i < 1100 && status == REDIS_OK; i++) {
+        FEED(reader, ":1\r\n");
+        status = redisReaderGetReply(reader, NULL);
+    }
+    CHECK(status == REDIS_ERR && reader->err == REDIS_ERR_PROTOCOL);
+    redisReaderFree(reader);
+}
+
 #define FORMATS(expected, ...)                                                                                                     \
     do {                                                                                                                           \
         char *command = NULL;                                                                                                      \
@@ -211,6 +263,8 @@ int main(void) {
     test_errors();
     test_functions();
     test_depth();
+    test_maxelements();
+    test_maxelements_in_a_long_reply();
 #ifndef THEIRS
     test_more();
 #endif
