@@ -6,7 +6,7 @@
  *     ["1", "2", "3"]
  *
  * What is done here are sockets and a clock. All else a quorate_client decides, over one server, sentinels and a cluster alike. For rediss://,
- * compile it with -DWITH_TLS -lssl -lcrypto. */
+ * put tls.h beside it and compile it with -DWITH_TLS -lssl -lcrypto. */
 
 #define _POSIX_C_SOURCE 200809L
 #include <errno.h>
@@ -131,6 +131,12 @@ static void say(link_t *link, const quorate_bytes *wire) {
 }
 
 static void open_link(driver *it, const quorate_client_connect *wanted) {
+#ifndef WITH_TLS
+    if (wanted->tls) {
+        fprintf(stderr, "this URL needs TLS: compile poll.c with -DWITH_TLS -lssl -lcrypto\n");
+        exit(2);
+    }
+#endif
     int fd = it->count == LINKS ? -1 : connecting(&wanted->address);
     if (fd < 0) {
         quorate_client_closed(it->client, wanted->link, now_ms());
@@ -246,6 +252,20 @@ static void next_news(driver *it, quorate_client_output *output) {
     }
 }
 
+/* Prints a whole reply, or an error reply to stderr. Returns the exit status. */
+static int print_reply(const quorate_resp_reply *reply) {
+    bool is_error = reply->value.kind == QUORATE_RESP_SIMPLE_ERROR || reply->value.kind == QUORATE_RESP_BULK_ERROR;
+    size_t size = quorate_resp_value_text(reply->decoder, &reply->value, NULL, 0) + 1;
+    char *text = malloc(size);
+    if (text == NULL) {
+        abort();
+    }
+    quorate_resp_value_text(reply->decoder, &reply->value, text, size);
+    fprintf(is_error ? stderr : stdout, "%s\n", text);
+    free(text);
+    return is_error;
+}
+
 int main(int argc, char **argv) {
     driver it = {0};
     quorate_client_output output;
@@ -270,10 +290,7 @@ int main(int argc, char **argv) {
     } else {
         next_news(&it, &output);
         if (output.kind == QUORATE_CLIENT_DONE) {
-            const quorate_resp_reply *reply = &output.as.done.reply;
-            quorate_resp_value_text(reply->decoder, &reply->value, text, sizeof text);
-            puts(text);
-            failed = 0;
+            failed = print_reply(&output.as.done.reply);
         } else {
             fprintf(stderr, "%s: %s\n", quorate_status_str(output.as.failed.status), output.as.failed.message);
         }

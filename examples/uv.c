@@ -1,9 +1,10 @@
 /* A client of Redis or Valkey with libuv, for programs that have a loop: `uv URL COMMAND [ARGUMENT...]` sends a command and prints its reply.
  *
  * What is done here are sockets, a timer, and looking up names. All else a quorate_client decides, over one server, sentinels and a cluster
- * alike. */
+ * alike. Link it with -luv. It has no TLS, and refuses rediss://. */
 
 #include <quorate.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -122,7 +123,11 @@ static void looked_up(uv_getaddrinfo_t *request, int status, struct addrinfo *fo
 
 static void open_link(driver *it, const quorate_client_connect *wanted) {
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-    link_t *link = wanted->tls ? NULL : calloc(1, sizeof *link);
+    if (wanted->tls) {
+        fprintf(stderr, "this URL needs TLS, which uv.c does not have: see poll.c and tls.h\n");
+        exit(2);
+    }
+    link_t *link = calloc(1, sizeof *link);
     if (link == NULL) {
         quorate_client_closed(it->client, wanted->link, now_ms(it));
         return;
@@ -206,15 +211,25 @@ static void driver_close(driver *it) {
     it->client = NULL;
 }
 
+/* Prints a whole reply, or an error reply to stderr. Returns the exit status. */
+static int print_reply(const quorate_resp_reply *reply) {
+    bool is_error = reply->value.kind == QUORATE_RESP_SIMPLE_ERROR || reply->value.kind == QUORATE_RESP_BULK_ERROR;
+    size_t size = quorate_resp_value_text(reply->decoder, &reply->value, NULL, 0) + 1;
+    char *text = malloc(size);
+    if (text == NULL) {
+        abort();
+    }
+    quorate_resp_value_text(reply->decoder, &reply->value, text, size);
+    fprintf(is_error ? stderr : stdout, "%s\n", text);
+    free(text);
+    return is_error;
+}
+
 static int failed = 1;
 
 static void print(driver *it, const quorate_client_output *output) {
-    char text[4096];
     if (output->kind == QUORATE_CLIENT_DONE) {
-        const quorate_resp_reply *reply = &output->as.done.reply;
-        quorate_resp_value_text(reply->decoder, &reply->value, text, sizeof text);
-        puts(text);
-        failed = 0;
+        failed = print_reply(&output->as.done.reply);
     } else {
         fprintf(stderr, "%s: %s\n", quorate_status_str(output->as.failed.status), output->as.failed.message);
     }
@@ -232,6 +247,9 @@ int main(int argc, char **argv) {
         fprintf(stderr, "%s\n", text);
         return 2;
     }
+#ifdef SIGPIPE
+    signal(SIGPIPE, SIG_IGN); /* libuv leaves it on, so a write to a reset connection would end the process. */
+#endif
     uv_timer_init(uv_default_loop(), &it.timer);
     it.timer.data = &it;
     size_t count = (size_t)argc - 2;
