@@ -32,6 +32,7 @@ const REPLACE = "\nexport function __wbg_replace(module) { wasmModule = module; 
 rmSync(dist, { recursive: true, force: true });
 execFileSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", root], { stdio: "inherit" });
 for (const file of sources(ts)) write(join(dist, file.replace(/\.ts$/, ".js")), script(read(join(ts, file)), "ts"));
+write(join(dist, "compat/redis-parser.cjs"), read(join(ts, "compat/redis-parser.cjs")));
 for (const name of Object.keys(modules)) embed(name);
 // Worlds of Raft alone, behind the same glue: for pages that have to load fast.
 writeFileSync(join(dist, "sim-raft.wasm"), readFileSync(join(root, "pkg/sim-raft/sim_bg.wasm")));

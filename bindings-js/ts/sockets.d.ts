@@ -34,6 +34,8 @@ declare module "node:zlib" {
 declare module "node:fs" {
   export function mkdtempSync(prefix: string): string;
   export function writeFileSync(path: string, text: string): void;
+  export function readFileSync(path: string, encoding: "utf8"): string;
+  export function statSync(path: string, options: { throwIfNoEntry: false }): { isDirectory(): boolean } | undefined;
 }
 declare module "node:os" {
   export function tmpdir(): string;
@@ -44,16 +46,26 @@ declare module "node:process" {
   export function nextTick(run: () => void): void;
   export function cwd(): string;
   export function emitWarning(warning: string): void;
+  const process: { once(event: "exit", listener: () => void): void; emit(event: "warning", warning: Error): void };
+  export default process;
 }
 declare module "node:module" {
   export interface Require {
     (name: string): unknown;
     resolve(name: string): string;
-    cache: { [path: string]: object | undefined };
+    cache: { [path: string]: { exports?: unknown; loaded?: boolean } | undefined };
   }
   export function createRequire(from: string): Require;
+  export const Module: { prototype: { load(filename: string): unknown } };
 }
 declare module "node:path" {
   export function dirname(path: string): string;
   export function join(...parts: string[]): string;
+  export function resolve(path: string): string;
+}
+declare module "node:timers" {
+  export function setTimeout(run: () => void, ms: number): { unref(): void };
+}
+declare module "node:url" {
+  export function fileURLToPath(url: string): string;
 }

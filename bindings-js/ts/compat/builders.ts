@@ -1,9 +1,8 @@
 /** What a mapping of types makes of replies. */
 import { Buffer } from "../instance.js";
 import { Builder } from "../resp/tape.js";
-import { bufferOf, lossy } from "../resp/text.js";
 import { type Reply, bigNumber } from "../resp/value.js";
-import { RESP_TYPES, type TypeMapping } from "./typed-decoder.js";
+import { type DecoderOptions, RESP_TYPES, type TypeMapping } from "./typed-decoder.js";
 
 /** The classes of what is given out. */
 export interface Classes {
@@ -12,20 +11,22 @@ export interface Classes {
   VerbatimString: new (format: string, text: string) => String;
 }
 
+/** Returns the mapping that a decoder uses for all of its pushes. */
+export type PushMapping = (decoder: DecoderOptions) => TypeMapping;
+
 /** What `Buffer` is in a mapping. */
 const NodeBuffer = Buffer as unknown;
 
 /** What makes values, for each mapping that was asked for. */
 export class Builders {
   readonly #classes: Classes;
-  readonly #pushed: (mapping: TypeMapping) => TypeMapping;
+  readonly #pushMapping: PushMapping;
   readonly #choices: [type: number, classes: unknown[]][];
   readonly #known = new Map<number, Builder>();
 
-  /** @param pushed The mapping for pushes where that for replies is another. */
-  constructor(classes: Classes, pushed: (mapping: TypeMapping) => TypeMapping) {
+  constructor(classes: Classes, pushMapping: PushMapping) {
     this.#classes = classes;
-    this.#pushed = pushed;
+    this.#pushMapping = pushMapping;
     this.#choices = [
       [RESP_TYPES.SIMPLE_STRING, [NodeBuffer]],
       [RESP_TYPES.BLOB_STRING, [NodeBuffer]],
@@ -47,11 +48,15 @@ export class Builders {
     const key = this.#keyOf(mapping);
     let known = this.#known.get(key);
     if (known === undefined) {
-      const pushed = this.#pushed(mapping);
-      known = this.#make(mapping, this.#keyOf(pushed) === key ? undefined : this.#make(pushed, undefined));
+      known = this.#make(mapping);
       this.#known.set(key, known);
     }
     return known;
+  }
+
+  /** Returns the builder for a decoder's pushes. */
+  forPushes(decoder: DecoderOptions): Builder {
+    return this.of(this.#pushMapping(decoder));
   }
 
   /** A number for each mapping that makes other values; 0 for that which chooses nothing. */
@@ -62,7 +67,7 @@ export class Builders {
     return key;
   }
 
-  #make(mapping: TypeMapping, pushes: Builder | undefined): Builder {
+  #make(mapping: TypeMapping): Builder {
     const { SimpleError, BlobError, VerbatimString } = this.#classes;
     const { [RESP_TYPES.DOUBLE]: double, [RESP_TYPES.VERBATIM_STRING]: verbatim, [RESP_TYPES.MAP]: map } = mapping;
     return new Builder({
@@ -79,14 +84,11 @@ export class Builders {
       bigNumber: mapping[RESP_TYPES.BIG_NUMBER] === String ? (digits) => digits : bigNumber,
       error: (message, _, isBlob) => new (isBlob ? BlobError : SimpleError)(message),
       verbatim(format, content) {
-        if (verbatim === NodeBuffer) return bufferOf(content as Uint8Array);
-        const text = typeof content === "string" ? content : lossy(content);
-        return verbatim === VerbatimString ? new VerbatimString(format, text) : text;
+        return verbatim === VerbatimString ? new VerbatimString(format, String(content)) : content;
       },
       map: map === Array ? (flat) => flat : map === Map ? toMap : toObject,
       set: mapping[RESP_TYPES.SET] === Set ? (values) => new Set(values) : (values) => values,
       attributes: false,
-      pushes,
     });
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The decoder and the encoder of node-redis 5 and later on this package.
+ * The decoder and the encoder of node-redis 5 and 6 on this package.
  *
  * ```js
  * import "quorate/compat/redis";
@@ -11,14 +11,18 @@
  * @packageDocumentation
  */
 import { type Require, createRequire } from "node:module";
-import { dirname, join } from "node:path";
-import { cwd } from "node:process";
+import { join } from "node:path";
+import { cwd, emitWarning } from "node:process";
 import { ArgumentError, describe, isBytes } from "../error.js";
 import { Buffer } from "../instance.js";
 import "../inline.js";
-import { Builders, type Classes, textBuffer } from "./builders.js";
+import type { Buffers } from "../resp/reader.js";
+import { type Entry, usage } from "./active.js";
+import { Builders, type Classes, type PushMapping, textBuffer } from "./builders.js";
+import { noSuchParser, packageOf, resolveMain, usesRedisParser, versionError } from "./packages.js";
 import { type DecoderOptions, RESP_TYPES, type TypeMapping, TypedDecoder } from "./typed-decoder.js";
 
+export { isActive } from "./active.js";
 export { type DecoderOptions, RESP_TYPES, type TypeMapping };
 
 /** What is made of an error that the server sent. */
@@ -43,18 +47,25 @@ export class VerbatimString extends String {
 /** What pushes are made of. */
 export const PUSH_TYPE_MAPPING: TypeMapping = { [RESP_TYPES.BLOB_STRING]: Buffer };
 
+const PUSH_MAPPINGS: Record<Entry, PushMapping> = {
+  redis: () => PUSH_TYPE_MAPPING,
+  // ioredis makes pushes of what it makes replies of, but for long strings.
+  ioredis: (decoder) => ({ ...decoder.getTypeMapping(), ...PUSH_TYPE_MAPPING }),
+};
+
 /** The decoder that makes errors and verbatim strings of these classes. */
-function decoderOf(classes: Classes, pushed = (_: TypeMapping): TypeMapping => PUSH_TYPE_MAPPING): new (options: DecoderOptions) => TypedDecoder {
-  const builders = new Builders(classes, pushed);
+function decoderOf(classes: Classes, entry: Entry, buffers: Buffers): new (options: DecoderOptions) => TypedDecoder {
+  const builders = new Builders(classes, PUSH_MAPPINGS[entry]);
   return class Decoder extends TypedDecoder {
     constructor(options: DecoderOptions) {
-      super(options, builders);
+      super(options, builders, buffers);
+      usage.entries.add(entry);
     }
   };
 }
 
 /** Hands out what a server replies, as a mapping of types says that is asked for before each reply. */
-export const Decoder = decoderOf({ SimpleError, BlobError, VerbatimString });
+export const Decoder = decoderOf({ SimpleError, BlobError, VerbatimString }, "redis", "copies");
 export type Decoder = TypedDecoder;
 
 /**
@@ -102,46 +113,49 @@ function lengthOf(text: string): number {
   return length;
 }
 
+interface Writable {
+  write(chunk: Uint8Array): unknown;
+}
+
 /** What a client's module for decoding exports. */
 interface DecoderModule {
-  Decoder: new (options: DecoderOptions) => { write(chunk: Uint8Array): unknown };
+  Decoder: new (options: DecoderOptions) => Writable;
 }
 
 /**
- * Lets node-redis, or ioredis 6, read with this module, and node-redis write with it. Connections that are open go on as they were.
+ * Lets node-redis, or ioredis 6, read with this module, and node-redis write with it. Clients that exist already keep their decoder, with a warning.
  *
  * @param client The name of the client's package: `redis`, `@redis/client` or `ioredis`.
  * @param from A file or folder from which it is found. Default: the working directory.
- * @throws An error with the code `MODULE_NOT_FOUND` if there is none, or one without such a decoder.
+ * @throws An error with the code `MODULE_NOT_FOUND` if there is none, or one of an unsupported version.
  */
 export function install(client = "redis", from = `${cwd()}/`): void {
-  const main = createRequire(from).resolve(client);
+  const main = resolveMain(client, from);
   const require = createRequire(main);
-  const own = join(dirname(main), "resp");
-  if (has(require, join(own, "decoder.js"))) {
-    // ioredis makes pushes of what it makes replies of, but for long strings.
-    const pushed = (mapping: TypeMapping): TypeMapping => ({ ...mapping, ...PUSH_TYPE_MAPPING });
-    return replaceDecoder(require, own, own, pushed);
+  const named = packageOf(main);
+  if (usesRedisParser(named)) throw noSuchParser(`${named.name} ${named.version} uses redis-parser: call install() of quorate/compat/redis-parser`);
+  const hasDecoder = named.name === "ioredis" || named.name === "@redis/client";
+  const found = hasDecoder || versionError(named) ? named : packageOf(require.resolve("@redis/client"));
+  const error = versionError(found);
+  if (error) throw error;
+  if (found.name === "ioredis") {
+    const own = join(found.root, "built/resp");
+    return replaceDecoder(require, own, own, "ioredis");
   }
-  const lib = join(dirname(client === "@redis/client" ? main : require.resolve("@redis/client")), "lib");
-  replaceDecoder(require, join(lib, "RESP"), lib, () => PUSH_TYPE_MAPPING);
+  const lib = join(found.root, "dist/lib");
+  replaceDecoder(require, join(lib, "RESP"), lib, "redis");
   (require(join(lib, "RESP/encoder.js")) as { default: typeof encodeCommand }).default = encodeCommand;
 }
 
-function has(require: Require, path: string): boolean {
-  try {
-    return Boolean(require.resolve(path));
-  } catch {
-    return false;
-  }
-}
-
 /** Puts ours in the place of the decoder in a folder, with the classes of the client. Some clients want what callbacks throw to be thrown, and others to be returned. */
-function replaceDecoder(require: Require, folder: string, errors: string, pushed: (mapping: TypeMapping) => TypeMapping): void {
+function replaceDecoder(require: Require, folder: string, errors: string, entry: Entry): void {
   const module = require(join(folder, "decoder.js")) as DecoderModule;
+  const Theirs = module.Decoder;
+  if (usage.classes.has(Theirs)) return;
   const classes = { ...(require(join(errors, "errors.js")) as object), ...(require(join(folder, "verbatim-string.js")) as object) } as Classes;
-  const Ours = decoderOf(classes, pushed);
-  module.Decoder = throwsOn(module.Decoder)
+  // A client passes the chunks of a socket, which are never reused.
+  const Ours = decoderOf(classes, entry, "views");
+  module.Decoder = throwsOn(Theirs)
     ? class extends Ours {
         override write(chunk: Uint8Array): undefined {
           const errors = super.write(chunk);
@@ -149,6 +163,18 @@ function replaceDecoder(require: Require, folder: string, errors: string, pushed
         }
       }
     : Ours;
+  usage.classes.add(module.Decoder);
+  warnOnUse(Theirs.prototype as Writable, entry);
+}
+
+/** Warns once if a client that was created earlier goes on reading with its own decoder. */
+function warnOnUse(prototype: Writable, entry: Entry): void {
+  const { write } = prototype;
+  prototype.write = function (chunk) {
+    prototype.write = write;
+    emitWarning(`quorate/compat/${entry}: a client that was created before the drop-in was installed keeps its own parser`);
+    return write.call(this, chunk);
+  };
 }
 
 function throwsOn(Theirs: DecoderModule["Decoder"]): boolean {

@@ -1,5 +1,5 @@
 /**
- * The interface of redis-parser 3 on this package's decoder, for ioredis 5 and whoever else reads with it.
+ * The interface of redis-parser 3 on this package's decoder, for ioredis 4 and 5, iovalkey and whoever else reads with it.
  *
  * ```js
  * import "quorate/compat/ioredis"; // before ioredis
@@ -15,10 +15,14 @@ import { createRequire } from "node:module";
 import { cwd } from "node:process";
 import { type ProtocolError, QuorateError } from "../errors.js";
 import { ReplyError } from "../resp.js";
-import { Reader } from "../resp/reader.js";
+import { type Buffers, Reader } from "../resp/reader.js";
 import { Builder } from "../resp/tape.js";
 import { Verbatim, bigNumber } from "../resp/value.js";
 import { mapOf } from "../resp/shape.js";
+import { observed, usage } from "./active.js";
+import { isClient, noSuchParser, packageOf, resolveMain, usesRedisParser } from "./packages.js";
+
+export { isActive } from "./active.js";
 
 /** What came is not RESP. The parser begins anew with what comes next. */
 export class ParserError extends QuorateError {
@@ -58,13 +62,16 @@ interface Errors {
 export class Parser {
   /** The classes of errors: those of `redis-errors` where {@link install} found them. */
   static errors: Errors = { ReplyError, ParserError };
+  /** @internal */
+  static buffers: Buffers = "copies";
 
   declare returnReply: ParserOptions["returnReply"];
   declare returnError: ParserOptions["returnError"];
   declare returnFatalError: ParserOptions["returnError"];
   declare optionReturnBuffers: boolean;
   declare optionStringNumbers: boolean;
-  readonly #reader = new Reader();
+  readonly #class = this.constructor as typeof Parser;
+  readonly #reader = new Reader(undefined, this.#class.buffers);
   #builder!: Builder;
 
   constructor(options: ParserOptions) {
@@ -77,20 +84,21 @@ export class Parser {
     this.returnFatalError = options.returnFatalError ?? options.returnError;
     this.setReturnBuffers(!!options.returnBuffers);
     this.setStringNumbers(!!options.stringNumbers);
+    usage.entries.add("ioredis");
   }
 
   /** Whether strings are `Buffer`s, from the next reply on. */
   setReturnBuffers(returnBuffers: boolean): void {
     if (typeof returnBuffers !== "boolean") throw new TypeError("The returnBuffers argument has to be a boolean");
     this.optionReturnBuffers = returnBuffers;
-    this.#builder = builderOf(returnBuffers, this.optionStringNumbers);
+    this.#builder = builderOf(this.#class, returnBuffers, this.optionStringNumbers);
   }
 
   /** Whether integers are strings, from the next reply on. */
   setStringNumbers(stringNumbers: boolean): void {
     if (typeof stringNumbers !== "boolean") throw new TypeError("The stringNumbers argument has to be a boolean");
     this.optionStringNumbers = stringNumbers;
-    this.#builder = builderOf(this.optionReturnBuffers, stringNumbers);
+    this.#builder = builderOf(this.#class, this.optionReturnBuffers, stringNumbers);
   }
 
   /** Forgets what was read of a reply. */
@@ -103,7 +111,7 @@ export class Parser {
     const reader = this.#reader;
     const start = reader.end;
     try {
-      reader.run(chunk, this.#choose, this.#give);
+      reader.run(chunk, this.#choose, observed(this.#give));
     } catch (thrown) {
       const { error } = reader;
       if (error === undefined) throw thrown;
@@ -114,7 +122,7 @@ export class Parser {
   readonly #choose = (): Builder => this.#builder;
 
   readonly #give = (reply: unknown, isMixed: boolean): void => {
-    if (isMixed && reply instanceof Parser.errors.ReplyError) this.returnError(reply);
+    if (isMixed && reply instanceof this.#class.errors.ReplyError) this.returnError(reply);
     else this.returnReply(reply);
   };
 
@@ -122,11 +130,11 @@ export class Parser {
     this.#reader.reset();
     const found = JSON.stringify(String.fromCharCode(chunk[offset] ?? 0));
     const message = error.code === "unknown_type" ? `Protocol error, got ${found} as reply type byte` : error.message;
-    this.returnFatalError(new Parser.errors.ParserError(message, JSON.stringify(chunk), offset + 1));
+    this.returnFatalError(new this.#class.errors.ParserError(message, JSON.stringify(chunk), offset + 1));
   }
 }
 
-function builderOf(returnBuffers: boolean, stringNumbers: boolean): Builder {
+function builderOf(Class: typeof Parser, returnBuffers: boolean, stringNumbers: boolean): Builder {
   return new Builder({
     simpleBytes: returnBuffers,
     bulkBytes: returnBuffers,
@@ -139,12 +147,11 @@ function builderOf(returnBuffers: boolean, stringNumbers: boolean): Builder {
     double: undefined,
     boolean: undefined,
     bigNumber,
-    error: (message) => new Parser.errors.ReplyError(message),
+    error: (message) => new Class.errors.ReplyError(message),
     verbatim: (format, content) => new Verbatim(format, content),
     map: (flat) => mapOf(flat, "map"),
     set: (values) => values,
     attributes: false,
-    pushes: undefined,
   });
 }
 
@@ -153,13 +160,23 @@ function builderOf(returnBuffers: boolean, stringNumbers: boolean): Builder {
  *
  * @param client The name of its package.
  * @param from A file or folder from which it is found. Default: the working directory.
+ * @throws An error with the code `MODULE_NOT_FOUND` if there is none, or one without redis-parser; with `already_loaded` if it is too late.
  */
 export function install(client = "ioredis", from = `${cwd()}/`): void {
-  const require = createRequire(createRequire(from).resolve(client));
+  const main = resolveMain(client, from);
+  const found = packageOf(main);
+  if (isClient(found) && !usesRedisParser(found)) {
+    throw noSuchParser(`${found.name} ${found.version} does not use redis-parser: call install() of quorate/compat/node-redis`);
+  }
+  const require = createRequire(main);
   const path = require.resolve("redis-parser");
-  if (require.cache[path]) throw new Error(`${client} was loaded already: import quorate/compat/redis-parser before it, and install it`);
+  const cached = require.cache[path];
+  if (usage.classes.has(cached?.exports as object)) return;
+  if (cached?.loaded) throw new QuorateError("already_loaded", `${client} was loaded already: import quorate/compat/ioredis, or call install(), before it`);
   Parser.errors = createRequire(path)("redis-errors") as Errors;
-  require.cache[path] = { id: path, filename: path, loaded: true, exports: Parser, children: [], paths: [] };
+  usage.classes.add(Parser);
+  const module = { id: path, filename: path, loaded: true, exports: Parser, children: [], paths: [] };
+  require.cache[path] = module;
 }
 
 export default Parser;

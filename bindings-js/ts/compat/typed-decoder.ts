@@ -1,7 +1,8 @@
 /** A decoder whose values are chosen by a mapping from the types of RESP to classes, which may be another one for each reply: as node-redis and ioredis 6 have it. */
-import { Reader } from "../resp/reader.js";
-import type { Builder } from "../resp/tape.js";
+import { type Buffers, Reader } from "../resp/reader.js";
+import { type Batch, type Builder, isPushNext } from "../resp/tape.js";
 import { Push, type Reply } from "../resp/value.js";
+import { observed } from "./active.js";
 import type { Builders } from "./builders.js";
 
 /** The types of RESP: the bytes by which they begin. */
@@ -53,14 +54,16 @@ export class TypedDecoder {
   declare onErrorReply: DecoderOptions["onErrorReply"];
   declare onPush: DecoderOptions["onPush"];
   declare getTypeMapping: DecoderOptions["getTypeMapping"];
-  readonly #reader = new Reader();
+  readonly #reader: Reader;
   readonly #builders: Builders;
   #mapping: TypeMapping | undefined;
   #builder: Builder | undefined;
+  #pushBuilder: Builder | undefined;
   #errors: unknown[] | undefined;
 
   /** @internal */
-  constructor(options: DecoderOptions, builders: Builders) {
+  constructor(options: DecoderOptions, builders: Builders, buffers: Buffers) {
+    this.#reader = new Reader(undefined, buffers);
     this.onReply = options.onReply;
     this.onErrorReply = options.onErrorReply;
     this.onPush = options.onPush;
@@ -81,11 +84,13 @@ export class TypedDecoder {
    */
   write(chunk: Uint8Array): unknown[] | undefined {
     this.#errors = undefined;
-    this.#reader.run(chunk, this.#choose, this.#give);
+    this.#reader.run(chunk, this.#choose, observed(this.#give));
     return this.#errors;
   }
 
-  readonly #choose = (): Builder => {
+  readonly #choose = (batch?: Batch): Builder => {
+    // node-redis 5 has a mapping only while a command waits for its reply.
+    if (batch !== undefined && isPushNext(batch)) return (this.#pushBuilder ??= this.#builders.forPushes(this));
     const mapping = this.getTypeMapping();
     if (mapping !== this.#mapping || this.#builder === undefined) {
       this.#mapping = mapping;

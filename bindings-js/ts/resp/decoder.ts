@@ -230,7 +230,6 @@ function shape(options: DecoderOptions): Shape {
     map: (flat) => mapOf(flat, maps),
     set: (values) => setOf(values, sets),
     attributes,
-    pushes: undefined,
   };
 }
 

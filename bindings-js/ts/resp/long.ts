@@ -1,5 +1,6 @@
 /** A long string that is read outside the instance, whose memory would grow by it for good and be missed by all others. */
 import { Buffer } from "../instance.js";
+import type { Buffers } from "./reader.js";
 import type { Builder } from "./tape.js";
 import type { Token } from "./token.js";
 import type { Reply } from "./value.js";
@@ -84,12 +85,16 @@ export class LongString {
   }
 
   /** What it holds, once all is there. It lets go of it. */
-  take(builder: Builder): Reply {
+  take(builder: Builder, buffers: Buffers): Reply {
     const bytes = this.#bytes;
     this.#bytes = NONE;
     // What is left of an earlier string is nothing for the owner of this one.
     const reply = builder.string(bytes.length === this.#length ? bytes : bytes.fill(0, this.#length).subarray(0, this.#length));
-    if (typeof reply === "string" && !this.#isLent && bytes.length <= AT_FIRST) spare = bytes;
+    if (typeof reply === "string") {
+      if (!this.#isLent && bytes.length <= AT_FIRST) spare = bytes;
+    } else if (this.#isLent && buffers === "copies") {
+      return builder.string(new Uint8Array(bytes));
+    }
     return reply;
   }
 

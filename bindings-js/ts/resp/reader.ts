@@ -26,12 +26,18 @@ const NOTHING_YET = new Uint8Array(0);
 /** Gets a reply, and whether it may be an error or a push: looking each one up would cost as much as making it. */
 type Give = (reply: Reply, isMixed: boolean) => void;
 
+/** Returns the builder for a complete reply: the next of the batch, or else a long string. It is never called without one. */
+type Choose = (batch?: Batch) => Builder;
+
+/** Whether buffers in replies may be views of the chunks given to `run`. That is faster, but safe only if the caller never reuses a chunk. */
+export type Buffers = "copies" | "views";
+
 /** A raw decoder, and what was read of it ahead. */
 export class Reader {
   readonly #handle: Handle<raw.RawDecoder>;
   /** Where the instance reports to, in units of four bytes. */
   readonly #report: number;
-  readonly #batch: Batch = { tape: 0, tokens: 0, next: 0, bytes: 0, limit: 0, classes: 0, isMixed: false, window: new Window(), slab: new Slab() };
+  readonly #batch: Batch = { tape: 0, tokens: 0, u32: new Uint32Array(0), next: 0, bytes: 0, limit: 0, classes: 0, isMixed: false, window: new Window(), slab: new Slab() };
   /** Whether the batch is known to be the last until more comes. */
   #isLast = false;
   /** Whether strings were wanted as text once: only then it is looked up which of them are. */
@@ -50,13 +56,13 @@ export class Reader {
   #room = 0;
   /** The absolute offset of the next byte to come. */
   #end = 0;
-  /** Before this absolute offset, everything was given out. */
-  #unread = 0;
   /** The chunk that {@link run} was given, and the offset of its first byte. */
   #chunk: Uint8Array | undefined;
   #chunkStart = 0;
+  readonly #buffers: Buffers;
 
-  constructor(limits?: Limits) {
+  constructor(limits?: Limits, buffers: Buffers = "copies") {
+    this.#buffers = buffers;
     const [depth, bulk, line, elements, reply] = numbers(
       limits,
       ["maxDepth", "maxBulk", "maxLine", "maxElements", "maxReply"],
@@ -118,9 +124,10 @@ export class Reader {
   /** Puts the next reply into `out`. False if there is none. */
   next(builder: Builder, out: (Reply | undefined)[]): boolean {
     const batch = this.#batch;
-    if (batch.next === batch.tokens || !(this.#isText || builder.bytesOnly)) {
+    this.#switchesToText(builder);
+    if (batch.next === batch.tokens) {
       if (this.#giveLong(builder, out)) return true;
-      if (!this.#hasMore() || !this.#read(this.#ahead, builder)) return false;
+      if (!this.#hasMore() || !this.#read(this.#ahead)) return false;
       this.#ahead = Math.min(this.#ahead * 2, ALL);
     }
     this.#make(builder, out, 1);
@@ -129,12 +136,13 @@ export class Reader {
 
   /** All replies that are complete. */
   all(builder: Builder): Reply[] {
+    this.#switchesToText(builder);
     this.settle();
     const long: Reply[] = [];
     const replies: Reply[] = [];
     const hasLong = this.#giveLong(builder, long);
     try {
-      if (this.#hasMore() && this.#read(ALL, builder)) this.#make(builder, replies, -1);
+      if (this.#hasMore() && this.#read(ALL)) this.#make(builder, replies, -1);
     } catch (error) {
       // The next poll says it again.
       if (!hasLong || !(error instanceof ProtocolError)) throw error;
@@ -143,10 +151,9 @@ export class Reader {
   }
 
   /**
-   * Takes a chunk in, and hands out what is complete as {@link each} does. Buffers are views of the chunk where they can be, and no more of a long
-   * string than its start is copied to the instance.
+   * Takes a chunk in, and hands out what is complete as {@link each} does. No more of a long string than its start is copied to the instance.
    */
-  run(chunk: Uint8Array, builder: () => Builder, give: Give): void {
+  run(chunk: Uint8Array, builder: Choose, give: Give): void {
     // One that is being handed out comes before it.
     this.#takeRest();
     if (this.#long?.takesAll(chunk)) {
@@ -157,7 +164,7 @@ export class Reader {
     const end = start + chunk.length;
     this.#chunk = chunk;
     this.#chunkStart = start;
-    this.#batch.slab.share(start, chunk);
+    if (this.#buffers === "views") this.#batch.slab.share(start, chunk);
     try {
       while (this.#end < end) {
         const at = this.#end - start;
@@ -170,7 +177,7 @@ export class Reader {
       }
     } finally {
       if (this.#chunk === chunk) this.#takeRest();
-      this.#batch.slab.release(this.#unread);
+      this.#batch.slab.release();
     }
   }
 
@@ -187,23 +194,19 @@ export class Reader {
    * Hands each complete reply to `give`, made by what `builder` returns right before. Where `give` throws, or feeds this reader, the replies behind
    * stay; after a reset there are none.
    */
-  each(builder: () => Builder, give: Give): void {
+  each(builder: Choose, give: Give): void {
     const batch = this.#batch;
     const one = this.#one;
     for (;;) {
-      const made = builder();
-      if (batch.next === batch.tokens || !(this.#isText || made.bytesOnly)) {
-        if (this.#giveLong(made, one)) {
-          this.#portion = PEEK;
-          give(taken(one), false);
-          continue;
-        }
-        if (!this.#hasMore() || !this.#read(ALL, made)) {
-          // It may have found one that is complete.
-          if (this.#long?.missing === 0) continue;
-          return;
-        }
+      if (batch.next === batch.tokens && !(this.#hasMore() && this.#read(ALL))) {
+        if (this.#long?.missing !== 0) return;
+        this.#giveLong(builder(), one);
+        this.#portion = PEEK;
+        give(taken(one), false);
+        continue;
       }
+      const made = builder(batch);
+      if (this.#switchesToText(made)) continue;
       const leaf = made.leaf(batch);
       if (leaf !== undefined) {
         give(leaf, false);
@@ -219,7 +222,6 @@ export class Reader {
     const batch = this.#batch;
     if (batch.next === batch.tokens) return;
     this.#handle.live.take_back(batch.next);
-    this.#unread = 0;
     batch.tokens = batch.next;
     this.#isLast = false;
     this.#ahead = Math.max(1, this.#ahead >> 2);
@@ -232,8 +234,7 @@ export class Reader {
     this.#long = undefined;
     this.#chunk = undefined;
     this.#end = 0;
-    this.#unread = 0;
-    this.#batch.slab.release(Infinity);
+    this.#batch.slab.release();
     decoder.reset();
   }
 
@@ -333,6 +334,14 @@ export class Reader {
     this.#batch.slab.clear();
   }
 
+  /** Returns whether this builder is the first that wants text. Replies that were read ahead as bytes must then be read again. */
+  #switchesToText(builder: Builder): boolean {
+    if (this.#isText || builder.bytesOnly) return false;
+    this.#isText = true;
+    this.settle();
+    return true;
+  }
+
   /** Whether the instance may have another reply. */
   #hasMore(): boolean {
     this.#from = this.#batch.tokens;
@@ -340,11 +349,9 @@ export class Reader {
   }
 
   /** Reads up to `max` replies from where the last ones ended. */
-  #read(max: number, builder: Builder): boolean {
-    this.settle();
+  #read(max: number): boolean {
     const decoder = this.#handle.live;
     const batch = this.#batch;
-    this.#isText ||= !builder.bytesOnly;
     this.#from = 0;
     batch.next = 0;
     batch.tokens = 0;
@@ -362,6 +369,7 @@ export class Reader {
       return false;
     }
     if (status !== BATCH && status !== LAST) throw protocolError();
+    batch.u32 = u32;
     batch.tape = u32[report]! >>> 2;
     batch.tokens = u32[report + 1]!;
     batch.bytes = u32[report + 2]!;
@@ -369,10 +377,11 @@ export class Reader {
     batch.classes = u32[report + 4]!;
     this.#isLast = status === LAST;
     // What was copied before is not what is there.
-    const isMoved = u32[report + 6] !== 0;
-    if (isMoved) this.#clear();
-    batch.slab.place(batch.limit, isMoved ? undefined : this.#end);
-    this.#unread = this.#end - (batch.limit - u32[report + 7]!);
+    if (u32[report + 6] !== 0) {
+      this.#clear();
+      batch.slab.release();
+    }
+    batch.slab.place(batch.limit, this.#end);
     return true;
   }
 
@@ -393,7 +402,6 @@ export class Reader {
     this.#long = new LongString(offset, u8.slice(start - header, start), length, u8.subarray(start, start + size), isThere ? chunk.subarray(at, after) : undefined);
     if (isThere) this.#end = end;
     decoder.skip_to(end);
-    this.#unread = end;
   }
 
   /** Makes the next `max` replies of the batch. One that cannot be made, for what the caller makes of an error throws, is passed over. */
@@ -415,7 +423,7 @@ export class Reader {
     if (long === undefined || long.missing > 0) return false;
     this.#given = long;
     this.#long = undefined;
-    out[0] = long.take(builder);
+    out[0] = long.take(builder, this.#buffers);
     return true;
   }
 

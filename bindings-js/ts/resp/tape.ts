@@ -65,8 +65,6 @@ export interface Shape {
   set: (values: Reply[]) => unknown;
   /** Whether attributes are given out. */
   attributes: boolean;
-  /** What makes pushes, if it is not what makes replies. */
-  pushes: Builder | undefined;
 }
 
 /** Where a batch lies in the instance's memory. */
@@ -74,6 +72,8 @@ export interface Batch {
   /** The tape, in units of four bytes, and how many tokens it has. */
   tape: number;
   tokens: number;
+  /** The memory as it was when the batch was read. It is empty once the memory has grown. */
+  u32: Uint32Array;
   /** The first token that no value was made of. */
   next: number;
   /** The bytes that the tape's positions count from, and where the decoder's input ends. */
@@ -109,14 +109,14 @@ export class Builder {
 
   constructor(shape: Shape) {
     this.#shape = shape;
-    this.bytesOnly = shape.simpleBytes && shape.bulkBytes && shape.pushes?.bytesOnly !== false;
+    this.bytesOnly = shape.simpleBytes && shape.bulkBytes;
   }
 
   /** What becomes of a bulk string that was read outside the instance. */
   string(bytes: Uint8Array): Reply {
     const { bulkBytes, buffers, lossy } = this.#shape;
     if (bulkBytes || bytes.length > LONGEST) return buffers ? bufferOf(bytes) : plainOf(bytes);
-    return lossy ? lossyText(bytes) : (textOf(bytes) ?? bytes);
+    return lossy ? lossyText(bytes) : (textOf(bytes) ?? plainOf(bytes));
   }
 
   /** The next reply of a batch, if it is an integer or a common string. This spares most replies the preparations of {@link build}. */
@@ -152,7 +152,7 @@ export class Builder {
     const views = memory();
     const { u32, u8, f64 } = views;
     const shape = this.#shape;
-    const { simpleBytes, bulkBytes, buffers, keyed, lossy, copyStrings: copy, integers, pushes } = shape;
+    const { simpleBytes, bulkBytes, buffers, keyed, lossy, copyStrings: copy, integers } = shape;
     const stack = this.#stack;
     if (stack.length > 0) stack.length = 0;
     batch.isMixed = false;
@@ -213,10 +213,15 @@ export class Builder {
         }
         case Kind.Verbatim: {
           const start = bytes + u32[word]!;
+          let body = content(views, start, start + low, shape.verbatimBytes, classes === 0 ? Text.Ascii : u8[classes + token]!);
+          if (typeof body !== "string") {
+            if (lossy && !shape.verbatimBytes && low <= LONGEST) body = lossyText(body);
+            else if (buffers) body = bufferOf(body);
+          }
           value = shape.verbatim(
             // The format is right before the text, and a colon between them.
             String.fromCharCode(u8[start - 4]!, u8[start - 3]!, u8[start - 2]!),
-            content(views, start, start + low, shape.verbatimBytes, classes === 0 ? Text.Ascii : u8[classes + token]!),
+            body,
           ) as Reply;
           break;
         }
@@ -238,15 +243,6 @@ export class Builder {
         case Kind.Set:
         case Kind.Push:
           batch.isMixed ||= type === Kind.Push;
-          if (type === Kind.Push && pushes !== undefined && target === out) {
-            const one: Reply[] = [];
-            batch.next = token;
-            pushes.build(batch, one, 1);
-            value = one[0]!;
-            token = batch.next - 1;
-            batch.isMixed = true;
-            break;
-          }
           if (low !== 0) {
             stack.push({ target, at, left, kind, attributes });
             // The count can be trusted by now: every one of these values is on the tape.
@@ -322,6 +318,14 @@ export function endOf(batch: Batch, token: number): number {
     const end = kind >= Kind.Array && kind <= Kind.StreamedString ? u32[word + 3]! : at + 1;
     if (kind !== Kind.Attribute) return end;
     at = end;
+  }
+}
+
+/** Returns whether the next reply of a batch is a push. */
+export function isPushNext({ tape, next, u32 }: Batch): boolean {
+  for (let word = tape + next * 4; ; word = tape + memory().u32[word + 3]! * 4) {
+    const kind = (((u32[word + 1] ?? memory().u32[word + 1]!) >>> 24) & 31) as Kind;
+    if (kind !== Kind.Attribute) return kind === Kind.Push;
   }
 }
 

@@ -59,84 +59,55 @@ const NodeViews = (Buffer as unknown as { [Symbol.species]?: Views } | undefined
 export class Slab {
   #start = 0;
   #end = 0;
-  #memory: ArrayBufferLike = NONE.memory;
-  /** What the caller has of the input, in its order, and that of it from which the last view was made. */
-  readonly #chunks: Chunk[] = [];
-  #chunk = NONE;
-  #next = 0;
-  /** What makes an absolute offset of an address. */
+  #memory!: ArrayBufferLike;
+  /** What turns an address into an offset in that memory. */
   #shift = 0;
+  /** A chunk of the caller's that buffers may be views of, with its absolute offset. */
+  #chunk = NONE;
+  /** The address at which the absolute offset 0 would be. */
+  #origin = 0;
 
   /** Forgets what was copied: the instance's memory there is about to change. What was given out stays. */
   clear(): void {
     this.#end = 0;
   }
 
-  /** Says that from an absolute offset on the input is what these bytes are, of which buffers may be views. */
+  /** Lets buffers be views of a chunk, which is the input from an absolute offset on. */
   share(start: number, { buffer, byteOffset, length }: Uint8Array): void {
-    this.#chunks.push({ start, end: start + length, memory: buffer, at: byteOffset });
+    this.#chunk = { start, length, memory: buffer, at: byteOffset };
   }
 
-  /** Lets go of all that is before an offset. */
-  release(before: number): void {
-    const chunks = this.#chunks;
-    let gone = 0;
-    while (gone < chunks.length && chunks[gone]!.end <= before) gone += 1;
-    if (gone === 1) chunks.shift();
-    else if (gone > 1) chunks.splice(0, gone);
+  /** Lets go of that chunk. */
+  release(): void {
     this.#chunk = NONE;
   }
 
-  /** Says where the byte at an absolute offset is. Without, the input is not what came. */
-  place(address: number, offset = Infinity): void {
-    this.#shift = offset - address;
-    this.#next = 0;
+  /** Says where the byte at an absolute offset is. */
+  place(address: number, offset: number): void {
+    this.#origin = address - offset;
   }
 
   /** The `length` bytes at `at`; bytes up to `limit` may be asked for next. */
   slice(views: Memory, at: number, length: number, limit: number): Uint8Array {
-    const offset = at + this.#shift;
-    let chunk = this.#chunk;
-    if (offset >= chunk.end) chunk = this.#find(offset);
-    if (offset >= chunk.start && offset + length <= chunk.end) return view(chunk.memory, chunk.at + offset - chunk.start, length);
-    return this.#copy(views, at, length, limit);
-  }
-
-  /** The same for bytes that lie in no one chunk. */
-  #copy({ u8, node }: Memory, at: number, length: number, limit: number): Uint8Array {
-    // What follows the end of a chunk is in the next, so this string alone is copied. Node has a pool for short ones.
-    if (this.#chunk !== NONE) {
-      const copy = Buffer!.allocUnsafe(length);
-      node!.copy(copy, 0, at, at + length);
-      return copy;
-    }
-    if (length >= LONG) return view(u8.slice(at, at + length).buffer, 0, length);
+    const chunk = this.#chunk;
+    const inChunk = at - this.#origin - chunk.start;
+    if (inChunk >= 0 && inChunk + length <= chunk.length) return view(chunk.memory, chunk.at + inChunk, length);
     if (at < this.#start || at + length > this.#end) {
+      // The copy ends where the chunk begins.
+      const end = Math.max(at + length, Math.min(limit, at + STRETCH, inChunk < 0 ? at - inChunk : limit));
+      // Node takes short ones from its pool.
+      const copy = Buffer!.allocUnsafe(end - at);
+      views.node!.copy(copy, 0, at, end);
       this.#start = at;
-      this.#end = Math.max(at + length, Math.min(limit, at + STRETCH));
-      this.#memory = u8.slice(at, this.#end).buffer;
+      this.#end = end;
+      this.#memory = copy.buffer;
+      this.#shift = copy.byteOffset - at;
     }
-    return view(this.#memory, at - this.#start, length);
-  }
-
-  /** The chunk with the byte at an offset, which is behind those that were asked for before. */
-  #find(offset: number): Chunk {
-    const chunks = this.#chunks;
-    while (this.#next < chunks.length && chunks[this.#next]!.end <= offset) this.#next += 1;
-    this.#chunk = chunks[this.#next] ?? NONE;
-    return this.#chunk;
+    return view(this.#memory, at + this.#shift, length);
   }
 }
 
-/** Bytes of the input, by absolute offsets, and where in which memory they are. */
-interface Chunk {
-  start: number;
-  end: number;
-  memory: ArrayBufferLike;
-  at: number;
-}
-
-const NONE: Chunk = { start: 0, end: 0, memory: new ArrayBuffer(0), at: 0 };
+const NONE = { start: 0, length: -1, memory: new ArrayBuffer(0) as ArrayBufferLike, at: 0 };
 
 /** A buffer that is kept keeps so much alive. */
 const STRETCH = 1 << 16;

@@ -4,28 +4,27 @@
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
-import * as nodeRedis from "quorate/compat/node-redis";
-import * as redisParser from "quorate/compat/redis-parser";
+import { isActive } from "quorate/compat/node-redis";
 
 const { client: name, over, port, protocol, ours } = JSON.parse(process.argv[2]);
 const from = fileURLToPath(new URL("../../../bindings-js/package.json", import.meta.url));
 const require = createRequire(from);
 const KEY = "{quorate:live}";
 
-if (ours) (name === "ioredis" ? redisParser : nodeRedis).install(name, from);
-const told = await (name === "redis" ? withNodeRedis() : withIoredis(require(name)));
+if (ours) await import(name.startsWith("redis") ? "quorate/compat/redis" : "quorate/compat/ioredis");
+const told = await (name.startsWith("redis") ? withNodeRedis() : withIoredis(require(name)));
 process.stdout.write(JSON.stringify(told));
 
 async function withIoredis(Redis) {
-  if (name === "ioredis") assert.equal(createRequire(require.resolve(name))("redis-parser") === redisParser.Parser, ours);
   const node = { host: "127.0.0.1", port };
-  const options = name === "ioredis" ? {} : { protocol };
+  const options = name === "ioredis6" ? { protocol } : {};
   const make = {
     server: () => new Redis({ ...node, ...options }),
     cluster: () => new Redis.Cluster([node], { redisOptions: options }),
     sentinel: () => new Redis({ sentinels: [node], name: "mymaster", ...options }),
   }[over];
   const redis = make();
+  assert.equal(await isActive(redis), ours);
   const refused = async (promise) => promise.then(String, (error) => [error.name, error.message, error instanceof Redis.ReplyError]);
   const told = [await redis.set(KEY, "v\u20ac"), await redis.get(KEY), await redis.getBuffer(KEY), await redis.get(`${KEY}:none`)];
   told.push(await refused(redis.lpush(KEY, 1)), await redis.hset(`${KEY}:h`, { a: 1, b: "two" }), await redis.hgetall(`${KEY}:h`));
@@ -44,7 +43,7 @@ async function withIoredis(Redis) {
 }
 
 async function withNodeRedis() {
-  const redis = require("redis");
+  const redis = require(name);
   const node = { host: "127.0.0.1", port };
   const client = {
     server: () => redis.createClient({ socket: node, RESP: protocol }),
@@ -53,6 +52,7 @@ async function withNodeRedis() {
   }[over]();
   client.on("error", (error) => process.stderr.write(`${error.stack}\n`));
   await client.connect();
+  assert.equal(await isActive(client), ours);
   const refused = async (promise) => promise.then(String, (error) => [error.constructor.name, error.message, error instanceof redis.ErrorReply]);
   const buffers = client.withTypeMapping({ [redis.RESP_TYPES.BLOB_STRING]: Buffer });
   const told = [await client.set(KEY, "v\u20ac"), await client.get(KEY), await buffers.get(KEY), await client.get(`${KEY}:none`)];

@@ -1,4 +1,4 @@
-// ioredis 5 and 6 and node-redis do on the drop-ins of their parsers what they do on their own: the same operations, in a process each, over a server,
+// ioredis 4 to 6, iovalkey and node-redis 5 and 6 do on the drop-ins of their parsers what they do on their own: the same operations, in a process each, over a server,
 // a cluster and a master that a sentinel knows.
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
@@ -18,7 +18,8 @@ if (skip) console.error(skip);
 const CLIENT = fileURLToPath(new URL("drop-in-client.mjs", import.meta.url));
 
 async function operate(options) {
-  const { stdout } = await promisify(execFile)(process.execPath, [CLIENT, JSON.stringify(options)], { timeout: 60_000, maxBuffer: 1 << 26 });
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, [CLIENT, JSON.stringify(options)], { timeout: 60_000, maxBuffer: 1 << 26 });
+  assert.equal(stderr, "");
   return JSON.parse(stdout);
 }
 
@@ -61,7 +62,7 @@ describe("drop-ins", { skip }, () => {
     await cluster.stop();
   });
 
-  for (const [client, protocols] of [["ioredis", [2]], ["ioredis6", [2, 3]], ["redis", [2, 3]]]) {
+  for (const [client, protocols] of [["ioredis4", [2]], ["ioredis", [2]], ["ioredis6", [2, 3]], ["iovalkey", [2]], ["redis5.0", [2, 3]], ["redis5.8", [2, 3]], ["redis5", [2, 3]], ["redis", [2, 3]]]) {
     for (const over of ["server", "cluster", "sentinel"]) {
       test(`${client} over a ${over}`, async () => {
         for (const protocol of protocols) {
