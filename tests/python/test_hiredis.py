@@ -208,10 +208,15 @@ def test_a_reader_that_refers_to_itself_is_collected() -> None:
 
 
 def test_what_hiredis_loses_is_not_lost() -> None:
-    twice, key, attribute = read(
-        ours.Reader(), b"%2\r\n+a\r\n:1\r\n+a\r\n:2\r\n%1\r\n*0\r\n:1\r\n*1\r\n|1\r\n+ttl\r\n:9\r\n:3\r\n"
-    )
-    assert (twice, key, attribute) == ([(b"a", 1), (b"a", 2)], [([], 1)], [3])
+    key, attribute = read(ours.Reader(), b"%1\r\n*0\r\n:1\r\n*1\r\n|1\r\n+ttl\r\n:9\r\n:3\r\n")
+    assert (key, attribute) == ([([], 1)], [3])
+
+
+def test_a_repeated_key_keeps_its_last_value(hiredis: ModuleType) -> None:
+    adjacent, apart = read(hiredis.Reader(), b"%2\r\n+a\r\n:1\r\n+a\r\n:2\r\n%3\r\n+a\r\n:1\r\n+b\r\n:2\r\n+a\r\n:3\r\n")
+    assert adjacent == {b"a": 2}
+    # hiredis-py gives each value to the newest key of the dict.
+    assert apart == ({b"a": 3, b"b": 2} if hiredis is ours else {b"a": None, b"b": 3})
 
 
 def test_installing() -> None:

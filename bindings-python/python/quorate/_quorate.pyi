@@ -1738,10 +1738,10 @@ class Reader:
 
     `protocolError` and `replyError` are called with a message: what the first makes is raised where the input stops being RESP, what the second makes
     stands for an error of the server's. With `encoding` strings are `str`, and `errors` is as in `bytes.decode`. `notEnoughData` is what `gets` returns
-    while no reply is complete.
+    while no reply is complete. With ``convertSetsToLists=False`` a set is a `set`, as with libvalkey-py.
     """
-    def __init__(self, /, protocolError: Any | None = None, replyError: Any | None = None, encoding: str | None = None, errors: str | None = None, notEnoughData: Any = ...) -> None: ...
-    def __new__(cls, /, *_args, **_kwargs) -> Reader:
+    def __init__(self, /, protocolError: Any | None = None, replyError: Any | None = None, encoding: str | None = None, errors: str | None = None, notEnoughData: Any = ..., *, convertSetsToLists: bool = True) -> None: ...
+    def __new__(cls, /, *_args: "Any", **_kwargs: "Any") -> Reader:
         """
         What it is made with is told to `__init__`, so that subclasses may take arguments of their own.
         """
@@ -3579,7 +3579,7 @@ def move_slot(slot: SupportsIndex, from_: tuple[tuple[str, int], str], to: tuple
     step is a script that refuses if there are keys in another database than 0: they would be lost.
     """
 
-def pack_command(cmd: tuple) -> bytes:
+def pack_command(cmd: "tuple[Any, ...]") -> bytes:
     """
     The bytes of a command: a `tuple` of its name and arguments.
     """

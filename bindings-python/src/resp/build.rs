@@ -31,7 +31,7 @@ pub(super) struct Shapes {
     pub(super) sets_as_sets: bool,
     pub(super) attributes: bool,
     /// For users of hiredis: what makes an object of a push's list. Then verbatim strings and big numbers are strings like others, and an error's message
-    /// has U+FFFD where it is not UTF-8.
+    /// has U+FFFD where it is not UTF-8. A repeated key of a map keeps its last value.
     pub(super) as_hiredis: Option<Py<PyAny>>,
 }
 
@@ -401,7 +401,7 @@ impl Builder {
         let dict = if self.shapes.maps_as_pairs {
             None
         } else {
-            dict(&self.values[base..])?
+            dict(&self.values[base..], self.shapes.as_hiredis.is_some())?
         };
         let map = match dict {
             Some(dict) => dict,
@@ -577,8 +577,10 @@ fn call(class: *mut ffi::PyObject, argument: Object) -> Result<Object, Raised> {
 }
 
 /// A `dict` of keys and values in turn, or `None` if it would not hold them all. Takes none of them over.
+///
+/// With `last_value_wins`, a repeated key is no reason for `None`.
 #[inline]
-fn dict(items: &[Object]) -> Result<Option<Object>, Raised> {
+fn dict(items: &[Object], last_value_wins: bool) -> Result<Option<Object>, Raised> {
     // SAFETY: the objects are live, and `dict` is owned until it is returned or let go of.
     unsafe {
         let dict = owned(ffi::PyDict_New())?;
@@ -589,7 +591,7 @@ fn dict(items: &[Object]) -> Result<Option<Object>, Raised> {
             }
         }
         // A key that equals an earlier one took its place.
-        if ffi::PyDict_Size(dict.as_ptr()) as usize == items.len() / 2 {
+        if last_value_wins || ffi::PyDict_Size(dict.as_ptr()) as usize == items.len() / 2 {
             return Ok(Some(dict));
         }
         ffi::Py_DECREF(dict.as_ptr());

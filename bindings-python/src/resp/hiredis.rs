@@ -22,7 +22,7 @@ const MAX_BUFFER: usize = 16 << 10;
 ///
 /// `protocolError` and `replyError` are called with a message: what the first makes is raised where the input stops being RESP, what the second makes
 /// stands for an error of the server's. With `encoding` strings are `str`, and `errors` is as in `bytes.decode`. `notEnoughData` is what `gets` returns
-/// while no reply is complete.
+/// while no reply is complete. With ``convertSetsToLists=False`` a set is a `set`, as with libvalkey-py.
 #[pyclass(subclass, frozen, module = "quorate.compat.hiredis")]
 pub(crate) struct Reader {
     machine: Lock<Machine>,
@@ -60,7 +60,7 @@ impl FromPyObject<'_, '_> for NotEnough {
 impl Reader {
     /// What it is made with is told to `__init__`, so that subclasses may take arguments of their own.
     #[new]
-    #[pyo3(signature = (*_args, **_kwargs))]
+    #[pyo3(signature = (*_args: "Any", **_kwargs: "Any"))]
     fn new(_args: &Bound<'_, PyTuple>, _kwargs: Option<&Bound<'_, PyDict>>) -> Self {
         Self {
             machine: Lock::new(Machine {
@@ -73,7 +73,8 @@ impl Reader {
     }
 
     #[expect(non_snake_case, reason = "so hiredis calls them")]
-    #[pyo3(signature = (protocolError=None, replyError=None, encoding=None, errors=None, notEnoughData=NotEnough(None)))]
+    #[expect(clippy::too_many_arguments, reason = "the signature is that of libvalkey-py")]
+    #[pyo3(signature = (protocolError=None, replyError=None, encoding=None, errors=None, notEnoughData=NotEnough(None), *, convertSetsToLists=true))]
     fn __init__(
         &self,
         py: Python<'_>,
@@ -82,6 +83,7 @@ impl Reader {
         encoding: Option<&str>,
         errors: Option<&str>,
         notEnoughData: NotEnough,
+        convertSetsToLists: bool,
     ) -> PyResult<()> {
         let module = py.import("quorate.compat.hiredis")?;
         let callable = |given: Option<Py<PyAny>>, name: &str, class: &str| match given {
@@ -103,6 +105,7 @@ impl Reader {
         machine.builder = Builder::new(Shapes {
             text,
             reply_error: Some(made_with.reply_error.clone_ref(py)),
+            sets_as_sets: !convertSetsToLists,
             as_hiredis: Some(made_with.push.clone_ref(py)),
             ..Shapes::default()
         });
@@ -205,6 +208,7 @@ impl Reader {
 
 /// The bytes of a command: a `tuple` of its name and arguments.
 #[pyfunction]
+#[pyo3(signature = (cmd: "tuple[Any, ...]"))]
 pub(crate) fn pack_command<'py>(cmd: &Bound<'py, PyTuple>) -> PyResult<Bound<'py, PyBytes>> {
     encode_command(cmd)
 }

@@ -1,5 +1,5 @@
-"""Seats among the clients that people run: modules with the interfaces of others' parsers, on Quorate's decoder."""
+"""Drop-in replacements for the parsers of redis-py and valkey-py, on Quorate's decoder."""
 
-from . import hiredis
+from . import hiredis, libvalkey
 
-__all__ = ["hiredis"]
+__all__ = ["hiredis", "libvalkey"]

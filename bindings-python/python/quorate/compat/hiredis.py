@@ -8,16 +8,16 @@
 ['hello', 1]
 
 Some results differ, for hiredis loses or misreads what was sent: attributes are passed over, and are no reply of their own;
-``!`` is an error of the server's; a map with a key that a `dict` cannot have, or has already, is a list of pairs; a push inside
-a reply comes out before it.
+``!`` is an error of the server's; a map with a key that a `dict` cannot have is a list of pairs; a repeated key keeps its last
+value; a push inside a reply comes out before it.
 """
 
 from __future__ import annotations
 
-import sys
 from typing import Any
 
 from .._quorate import Reader, pack_command
+from . import _clients
 
 __all__ = [
     "HiredisError",
@@ -27,6 +27,7 @@ __all__ = [
     "ReplyError",
     "__version__",
     "install",
+    "is_active",
     "pack_command",
 ]
 
@@ -51,14 +52,19 @@ class PushNotification(list[Any]):
 
 
 def install() -> None:
-    """Makes this module what ``import hiredis`` gives, so that redis-py uses it, blocking and with asyncio.
+    """Makes redis-py and valkey-py read with Quorate, blocking and with asyncio.
 
-    Raises `RuntimeError` if redis-py was imported before and found no hiredis, for it reads with its own parser then.
+    ``import hiredis`` then gives this module, and ``import libvalkey`` gives `quorate.compat.libvalkey`.
+
+    Raises `RuntimeError` if redis-py was imported before and found no hiredis, for it reads with its own parser then. Gives a
+    `RuntimeWarning` for valkey-py in that state, for connections that keep another parser, and for an unsupported version.
     """
-    this = sys.modules[__name__]
-    if "redis" in sys.modules:
-        if not getattr(sys.modules.get("redis.utils"), "HIREDIS_AVAILABLE", False):
-            raise RuntimeError("redis was imported already: call quorate.compat.hiredis.install() before")
-        # It packs commands with what it found when it was imported.
-        vars(sys.modules["redis.connection"])["hiredis"] = this
-    sys.modules["hiredis"] = this
+    _clients.install()
+
+
+def is_active() -> bool:
+    """Returns whether redis-py and valkey-py read with Quorate, on open connections and on new ones.
+
+    A connection that is given its own ``parser_class`` uses that class, and does not count.
+    """
+    return _clients.is_active()
