@@ -3,21 +3,26 @@
 use core::fmt::{self, Debug};
 use core::ops::{Deref, DerefMut};
 
+use crate::hash::{Pinned, Text};
+
 /// A field that was added to a machine since states of it were stored. While it has its default value the machine hashes as before, and states
 /// without it open. It is not to be the first field of its struct. `SINCE` is the first version of states that has it.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Added<T, const SINCE: usize = 2>(pub(crate) T);
 
-/// What a field writes into a [hash](crate::hash::of_text) if there is nothing to say. No text is written so: it would be escaped.
-pub(crate) const NOTHING: &str = "\0";
-
-impl<T: Debug + Default + PartialEq, const SINCE: usize> Debug for Added<T, SINCE> {
+impl<T: Debug, const SINCE: usize> Debug for Added<T, SINCE> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Only hashes ask for text with this flag.
-        if f.sign_minus() && self.0 == T::default() {
-            return f.write_str(NOTHING);
-        }
         self.0.fmt(f)
+    }
+}
+
+impl<T: Pinned + Default + PartialEq, const SINCE: usize> Pinned for Added<T, SINCE> {
+    fn write(&self, text: &mut Text) {
+        self.0.write(text);
+    }
+
+    fn is_omitted(&self) -> bool {
+        self.0.is_omitted() || self.0 == T::default()
     }
 }
 

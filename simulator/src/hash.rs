@@ -1,6 +1,11 @@
 //! FNV-1a of 64 bits, as the core's state hashes: the same everywhere, and no defence against an adversary.
 
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
 use core::fmt;
+
+use quorate::text::quoted;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Hasher(u64);
@@ -37,6 +42,17 @@ impl fmt::Write for Hasher {
         self.raw(text.as_bytes());
         Ok(())
     }
+}
+
+/// Writes an option as `Some(value)` or `None`. Run hashes must not depend on `Debug`, whose text may change.
+pub(crate) fn optional(value: Option<impl fmt::Display>) -> String {
+    value.map_or_else(|| "None".into(), |value| format!("Some({value})"))
+}
+
+/// Writes strings as `["a", "b"]`, for run hashes.
+pub(crate) fn quoted_list(strings: &[String]) -> String {
+    let quoted: Vec<String> = strings.iter().map(|string| quoted(string)).collect();
+    format!("[{}]", quoted.join(", "))
 }
 
 /// The hash of some bytes.

@@ -10,6 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
+use crate::hash::optional;
 use crate::invariant::{Invariant, Violation};
 use crate::operation::{Fate, Op, Operation};
 use crate::time::Time;
@@ -149,7 +150,13 @@ impl History {
             ..
         } in &self.operations
         {
-            let _ = writeln!(into, "c{client}#{serial} {op} {asked} {ended:?} {fate:?}");
+            let fate = match fate {
+                Fate::Pending => "Pending".into(),
+                Fate::Done(answer) => alloc::format!("Done({})", quorate::text::quoted(answer)),
+                Fate::Refused => "Refused".into(),
+                Fate::Unknown => "Unknown".into(),
+            };
+            let _ = writeln!(into, "c{client}#{serial} {op} {asked} {} {fate}", optional(*ended));
         }
     }
 }

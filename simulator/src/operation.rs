@@ -6,6 +6,7 @@ use core::fmt::Write as _;
 
 use crate::config::Config;
 use crate::event::What;
+use crate::hash::optional;
 use crate::random::Random;
 use crate::time::Time;
 
@@ -169,6 +170,6 @@ pub(crate) fn describe(history: &[Operation], into: &mut String) {
             fate,
             ..
         } = operation;
-        let _ = writeln!(into, "c{client}#{serial} {op} {asked} {ended:?} {fate}");
+        let _ = writeln!(into, "c{client}#{serial} {op} {asked} {} {fate}", optional(*ended));
     }
 }

@@ -89,6 +89,7 @@ mod revision_unkind;
 mod revision_versions;
 #[path = "saved.rs"]
 mod saved;
+mod saved_across_languages;
 #[path = "sentinel_commands.rs"]
 mod sentinel_commands;
 #[path = "sentinel_convergence.rs"]

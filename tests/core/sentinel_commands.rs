@@ -740,3 +740,19 @@ fn valkeys_words_are_understood() {
     assert_eq!(bare.ask_as(1, &set), [Value::SimpleString(b"OK".as_slice().into())]);
     assert!(bare.sentinel.lines().iter().any(|line| line.ends_with("m 7000")));
 }
+
+#[test]
+fn a_reply_is_encoded_in_the_protocol_of_its_time() {
+    let mut sentinel = Bare::new(Config::new(&"a".repeat(40), 1)).sentinel;
+    for command in ["UNSUBSCRIBE", "HELLO 3", "UNSUBSCRIBE", "HELLO 2", "UNSUBSCRIBE"] {
+        let argv: Vec<&[u8]> = command.split(' ').map(str::as_bytes).collect();
+        sentinel.command(1, &argv, 0);
+    }
+    let replies: Vec<Vec<u8>> = std::iter::from_fn(|| Some(sentinel.poll_encoded()?.1)).collect();
+    let in_resp2 = b"*3\r\n$11\r\nunsubscribe\r\n$-1\r\n:0\r\n";
+    assert_eq!(replies[0], in_resp2);
+    assert_eq!(replies[1][0], b'%');
+    assert_eq!(replies[2], b">3\r\n$11\r\nunsubscribe\r\n_\r\n:0\r\n");
+    assert_eq!(replies[3][0], b'*');
+    assert_eq!(replies[4], in_resp2);
+}

@@ -7,8 +7,10 @@ use core::ops::RangeInclusive;
 use super::SLOTS;
 use super::address::Address;
 use super::map::{ClusterNode, Health, NodeRole, SlotMap};
+use crate::hash::pinned;
 
 /// Why slots changed hands.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Why {
@@ -23,6 +25,7 @@ pub enum Why {
 }
 
 /// Something that differs between two maps. Nodes go by their names, or by their addresses where they have none.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

@@ -9,8 +9,10 @@ use core::ops::RangeInclusive;
 
 use super::address::Address;
 use super::{SLOTS, key_slot};
+use crate::hash::{Pinned, Text, pinned, serde_names};
 
 /// What a node is for its shard.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum NodeRole {
@@ -21,6 +23,7 @@ pub enum NodeRole {
 }
 
 /// How a node does, as the one that was asked sees it.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Health {
@@ -35,6 +38,7 @@ pub enum Health {
 }
 
 /// A node of a cluster, as far as the answer told. `CLUSTER NODES` tells most.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ClusterNode {
@@ -104,6 +108,7 @@ impl ClusterNode {
 }
 
 /// A primary and its replicas. Nodes are places in [`SlotMap::nodes`].
+#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Shard {
@@ -114,6 +119,7 @@ pub struct Shard {
 }
 
 /// A slot on its way from one node to another.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct OpenSlot {
@@ -126,6 +132,7 @@ pub struct OpenSlot {
 }
 
 /// Which way a slot goes.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum OpenWay {
@@ -136,6 +143,7 @@ pub enum OpenWay {
 }
 
 /// Slots, one after the other, that one shard serves.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SlotRange {
@@ -391,6 +399,7 @@ impl SlotMap {
 
 /// A map as serde writes it: ranges in place of the table.
 #[cfg(feature = "serde")]
+#[serde_names("Saved nodes shards ranges open")]
 #[derive(serde::Serialize, serde::Deserialize)]
 struct Saved {
     nodes: Vec<ClusterNode>,
@@ -441,5 +450,14 @@ impl fmt::Debug for SlotMap {
             .field("ranges", &self.ranges())
             .field("open", &self.open)
             .finish()
+    }
+}
+
+impl Pinned for SlotMap {
+    fn write(&self, text: &mut Text) {
+        text.record(
+            "SlotMap nodes shards ranges open",
+            &[&self.nodes, &self.shards, &self.ranges(), &self.open],
+        );
     }
 }

@@ -7,6 +7,7 @@ use super::message::{ConfChangeKind, ConfChangeSingle, ConfChangeV2, ConfState, 
 use super::progress::{Progress, Window};
 use super::quorum::{self, Acked, VoteResult};
 use super::saved::{Saved, Sink, Source, saved};
+use crate::hash::serde_names;
 
 /// A sorted set of members. Groups are small, so a sorted array is quicker than any tree.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -198,6 +199,7 @@ impl MembershipError {
 /// assert_eq!(joint.leave_joint()?.config().to_string(), "voters=(1 2 3)");
 /// # Ok::<(), MembershipError>(())
 /// ```
+#[serde_names("Members config progress window")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Members {

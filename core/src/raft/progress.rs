@@ -5,6 +5,7 @@ use core::fmt;
 
 use super::saved::saved;
 use super::step::LIMIT;
+use crate::hash::serde_names;
 
 /// How a leader sends entries to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -19,6 +20,10 @@ pub enum ProgressState {
 }
 
 /// What a leader knows of one member.
+#[serde_names(
+    "Progress matched next sent_commit state pending_snapshot recent_active flow_paused inflights is_learner
+     commit_group"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Progress {
@@ -209,6 +214,7 @@ impl fmt::Display for Progress {
 }
 
 /// How much may be sent to a member and not acknowledged.
+#[serde_names("Window messages bytes")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Window {
@@ -218,6 +224,7 @@ pub(super) struct Window {
 }
 
 /// The messages that were sent to a member and not acknowledged, by their last entry.
+#[serde_names("Inflights window bytes messages")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Inflights {

@@ -4,10 +4,13 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::fmt;
 
+use crate::hash::{Pinned, Text, serde_names};
+
 /// The last bytes of the stream, each known by its offset. The first byte that a history ever has is at offset 1.
 ///
 /// It holds at most as many bytes as its size says, and grows as bytes come. A server of version 7 keeps its backlog in blocks of
 /// 16 KiB and more, and forgets whole blocks: there, up to one block more may still be had.
+#[serde_names("Backlog size first bytes digest")]
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Backlog {
@@ -100,6 +103,20 @@ impl fmt::Debug for Backlog {
             self.size,
             self.digest
         )
+    }
+}
+
+impl Pinned for Backlog {
+    fn write(&self, text: &mut Text) {
+        text.token("Backlog(");
+        text.decimal(self.first);
+        text.token("..");
+        text.decimal(self.next());
+        text.token(" of ");
+        text.decimal(self.size);
+        text.token(", ");
+        text.hex(self.digest, 16);
+        text.token(")");
     }
 }
 

@@ -3,8 +3,10 @@
 use alloc::string::String;
 
 use super::error::ConfigError;
+use crate::hash::pinned;
 
 /// Settings of a [`Server`](super::Server). Names and defaults are those of `redis.conf` of version 7.0.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Config {

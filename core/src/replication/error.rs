@@ -3,6 +3,7 @@
 use alloc::string::String;
 
 use super::{ClientId, ReplicaId};
+use crate::hash::pinned;
 
 /// Why an input was refused. The state is as it was before.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -95,6 +96,7 @@ impl Error {
 }
 
 /// Why a client's command is refused for reasons of replication. [`reply`](Self::reply) is what the server answers.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

@@ -7,8 +7,10 @@ use super::error::Error;
 use super::primary::{Replica, integer};
 use super::replica::PrimaryAddress;
 use super::server::Server;
+use crate::hash::pinned;
 
 /// A failover that is under way.
+#[pinned("Failover to until_ms force")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Failover {

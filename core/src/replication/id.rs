@@ -4,6 +4,7 @@ use alloc::string::String;
 use core::fmt;
 use core::str::FromStr;
 
+use crate::hash::{Pinned, Text};
 use crate::random::Random;
 
 /// How many hexadecimal digits an id has.
@@ -42,6 +43,14 @@ impl fmt::Display for ReplicationId {
 impl fmt::Debug for ReplicationId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
+    }
+}
+
+impl Pinned for ReplicationId {
+    fn write(&self, text: &mut Text) {
+        for byte in self.0 {
+            text.hex(byte.into(), 2);
+        }
     }
 }
 

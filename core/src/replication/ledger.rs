@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::id::ReplicationId;
 use super::output::HistoryCause;
 use super::psync::History;
-use crate::hash;
+use crate::hash::{self, pinned};
 
 /// What a server is called by whoever keeps the ledger.
 pub type ServerId = u64;
@@ -44,6 +44,7 @@ pub enum Risk {
 }
 
 /// Writes that were lost at one moment, all of one history.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Loss {
@@ -120,6 +121,7 @@ impl DuplicateWrite {
 /// assert_eq!(ledger.status(7), Some(WriteStatus::Lost { at_ms: 13_000 }));
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
+#[pinned("Ledger servers forks writes places losses")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ledger {
@@ -131,6 +133,7 @@ pub struct Ledger {
     losses: Vec<Loss>,
 }
 
+#[pinned("Position id offset")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Position {
@@ -139,6 +142,7 @@ struct Position {
 }
 
 /// Where a history grew out of another.
+#[pinned("Fork parent shared")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Fork {
@@ -147,6 +151,7 @@ struct Fork {
     shared: u64,
 }
 
+#[pinned("Entry offset write acked_ms lost_ms")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Entry {

@@ -7,8 +7,10 @@ use alloc::vec::Vec;
 use super::psync::History;
 use super::trace::Trace;
 use super::{ClientId, ReplicaId};
+use crate::hash::pinned;
 
 /// What the caller must do, or may want to know.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -116,6 +118,7 @@ pub enum Output {
 }
 
 /// Why a server's history has another name.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum HistoryCause {
@@ -131,6 +134,7 @@ pub enum HistoryCause {
 }
 
 /// What stands around a snapshot on the wire.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Framing {
@@ -159,6 +163,7 @@ impl Framing {
 }
 
 /// Keeps what there is to say until it is asked for.
+#[pinned("Outbox trace queue")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Outbox {

@@ -10,9 +10,11 @@ use super::psync::{self, PsyncRequest, Resync};
 use super::replica::LinkState;
 use super::server::Server;
 use super::trace::Trace;
+use crate::hash::pinned;
 use crate::resp::encode_command;
 
 /// How a replica stands with the server that it is attached to.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReplicaState {
@@ -41,6 +43,7 @@ impl ReplicaState {
 }
 
 /// A replica, as the server that it is attached to knows it.
+#[pinned("Replica id ip port eof psync2 state ack_offset ack_s held snapshot_offset starts_on_ack heard_s")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Replica {
@@ -82,6 +85,7 @@ impl Replica {
 }
 
 /// All replicas of a server.
+#[pinned("Replicas list good snapshot selected none_since_s loops")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Replicas {
@@ -98,6 +102,7 @@ pub(super) struct Replicas {
 }
 
 /// The snapshot that is under way: there is one at a time.
+#[pinned("Snapshot diskless taken")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Snapshot {

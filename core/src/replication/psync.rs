@@ -4,8 +4,10 @@ use alloc::vec::Vec;
 
 use super::backlog::Backlog;
 use super::id::ReplicationId;
+use crate::hash::pinned;
 
 /// What a server's data is the result of.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct History {
@@ -18,6 +20,7 @@ pub struct History {
 }
 
 /// A history that another grew out of.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SecondId {
@@ -44,6 +47,7 @@ impl History {
 }
 
 /// What a replica asks for: `PSYNC id offset`.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PsyncRequest {
@@ -85,6 +89,7 @@ impl PsyncRequest {
 }
 
 /// How a replica comes up to date.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Resync {
@@ -105,6 +110,7 @@ pub enum Resync {
 }
 
 /// Why a replica cannot go on where it was.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -128,6 +134,7 @@ pub enum FullReason {
 }
 
 /// What is lost of a replica's data when it starts anew: the bytes that are in its history and not in ours.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Discarded {

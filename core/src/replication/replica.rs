@@ -10,12 +10,14 @@ use super::psync::{History, PsyncRequest};
 use super::server::Server;
 use super::stream::{Stream, Transfer};
 use super::trace::Trace;
+use crate::hash::pinned;
 use crate::resp::encode_command;
 
 /// The longest line that a primary answers a step of the handshake with, and announces a snapshot with.
 const MAX_LINE: usize = 1_024;
 
 /// Where a primary is.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PrimaryAddress {
@@ -26,6 +28,7 @@ pub struct PrimaryAddress {
 }
 
 /// How far a replica's connection to its primary is (`repl_state`).
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum LinkState {
@@ -73,6 +76,7 @@ impl LinkState {
 }
 
 /// The way to the primary.
+#[pinned("Link primary state attempt line transfer_s heard_s transfer stream cached down_since_s closed")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {

@@ -15,7 +15,7 @@ use super::replica::{Link, LinkState, PrimaryAddress};
 use super::trace::Trace;
 use super::wait::Waits;
 use crate::added::Added;
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::random::Random;
 
 /// How often the server looks after its replication (`replicationCron`), in milliseconds.
@@ -42,6 +42,7 @@ pub enum Access {
 }
 
 /// The replication of one Redis server. See the [module](super) for the contract.
+#[pinned("Server config now_ms random history backlog replicas link waits out cron_at_ms failover")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Server {

@@ -5,12 +5,14 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::id::ReplicationId;
+use crate::hash::{Pinned, Text, pinned};
 use crate::resp::{RequestDecoder, RequestLimits};
 
 /// How long the mark is that stands behind a snapshot of unknown length.
 const MARK: usize = 40;
 
 /// A snapshot on its way.
+#[pinned("Transfer history end loading")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Transfer {
@@ -20,6 +22,7 @@ pub(super) struct Transfer {
 }
 
 /// Where a snapshot ends.
+#[pinned("Bytes, Mark mark tail")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum End {
@@ -186,6 +189,14 @@ impl Eq for Stream {}
 impl fmt::Debug for Stream {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Stream({})", self.rest().escape_ascii())
+    }
+}
+
+impl Pinned for Stream {
+    fn write(&self, text: &mut Text) {
+        text.token("Stream(");
+        text.escaped_bytes(self.rest());
+        text.token(")");
     }
 }
 

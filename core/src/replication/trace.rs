@@ -6,8 +6,10 @@ use super::ReplicaId;
 use super::error::Refusal;
 use super::psync::{History, PsyncRequest, Resync};
 use super::replica::LinkState;
+use crate::hash::pinned;
 
 /// One thing that happened inside a server.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

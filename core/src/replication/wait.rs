@@ -7,8 +7,10 @@ use super::error::Error;
 use super::output::{Outbox, Output};
 use super::server::Server;
 use super::trace::Trace;
+use crate::hash::pinned;
 
 /// Who waits.
+#[pinned("Waits waiting")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Waits {
@@ -16,6 +18,7 @@ pub(super) struct Waits {
     waiting: Vec<Wait>,
 }
 
+#[pinned("Wait client offset replicas deadline_ms")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Wait {

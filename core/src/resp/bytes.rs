@@ -7,6 +7,8 @@ use core::fmt;
 use core::hash::{Hash, Hasher};
 use core::ops::Deref;
 
+use crate::hash::{Pinned, Text};
+
 /// An owned byte string of 40 bytes, made for replies: up to 38 bytes lie within it, longer ones on the heap. Most strings of a
 /// reply are short, and an allocation costs more than reading them does.
 #[derive(Clone)]
@@ -185,6 +187,14 @@ impl Hash for Bytes {
 impl fmt::Debug for Bytes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "\"{}\"", self.escape_ascii())
+    }
+}
+
+impl Pinned for Bytes {
+    fn write(&self, text: &mut Text) {
+        text.token("\"");
+        text.escaped_bytes(self);
+        text.token("\"");
     }
 }
 

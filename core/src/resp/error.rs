@@ -4,6 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
+use crate::hash::serde_names;
+
 /// What is wrong with the input. Each has a stable [`code`](Self::code), the same in every binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -108,6 +110,7 @@ impl ErrorKind {
 const EXCERPT: usize = 24;
 
 /// Input that is not RESP, or that exceeds a limit. It stays until [`Decoder::reset`](super::Decoder::reset).
+#[serde_names("Error kind offset limit found_len found")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Error {

@@ -25,11 +25,13 @@ use super::value::Value;
 pub struct Links(BTreeMap<u64, Decoder>);
 
 /// Why what came over a connection was not taken.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotTaken<E> {
     /// The bytes are no replies.
+    #[error("{0}")]
     Protocol(Error),
     /// Whoever takes the replies refused one.
+    #[error("{0}")]
     Refused(E),
 }
 
@@ -37,6 +39,17 @@ impl Links {
     /// A connection is opened.
     pub fn open(&mut self, link: u64) {
         self.0.insert(link, Decoder::default());
+    }
+
+    #[cfg(feature = "sentinel")]
+    pub(crate) fn open_if_missing(&mut self, link: u64) {
+        self.0.entry(link).or_default();
+    }
+
+    /// Returns whether a connection is in the middle of a reply.
+    #[cfg(all(feature = "sentinel", feature = "serde"))]
+    pub(crate) fn has_unread_bytes(&self) -> bool {
+        self.0.values().any(|decoder| !decoder.unread().is_empty())
     }
 
     /// A connection is closed, and what was left of it is nobody's.

@@ -8,11 +8,13 @@ use super::message::{RequestOp, TxnRequest, WatchCreateRequest};
 use super::range::End;
 use super::request::Request;
 use super::store::Store;
+use crate::hash::pinned;
 
 /// The role that may do everything.
 pub(super) const ROOT: &str = "root";
 
 /// What a role may do with a range of keys.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "UPPERCASE"))]
@@ -103,6 +105,7 @@ fn span(key: &[u8], range_end: &[u8]) -> Span {
 /// assert_eq!(auth.check("ada", &write, &store), Err(AuthError::PermissionDenied));
 /// # Ok::<(), AuthError>(())
 /// ```
+#[pinned("Auth users roles")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Auth {

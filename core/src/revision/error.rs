@@ -2,10 +2,13 @@
 
 use alloc::string::ToString;
 
+use crate::hash::pinned;
+
 /// Why a request was refused. The state is as it was before, unless [`class`](Self::class) is [`ErrorClass::Transient`]: then a server may have
 /// carried it out all the same. Texts are those that etcd's clients compare with (`api/v3rpc/rpctypes/error.go`).
 ///
 /// A [`Store`](super::Store) alone refuses with those before [`Server`](Self::Server); the others are what servers say.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 #[cfg(feature = "serde")]
 use super::json;
+use crate::hash::pinned;
 
 /// A message: every field has its default, and may be left out as JSON. What is read has the names of protocol buffers or those that these give
 /// to JSON, which are said here behind `as`.
@@ -14,6 +15,7 @@ macro_rules! messages {
         $($(#[$field_doc:meta])+ pub $field:ident: $type:ty $(= $rename:literal)? $(as $json_name:literal)?,)*
     })+) => {$(
         $(#[$doc])+
+        #[pinned]
         #[derive(Clone, Debug, Default, PartialEq, Eq)]
         #[cfg_attr(feature = "serde", derive(serde::Deserialize), serde(default))]
         pub struct $name {
@@ -58,6 +60,7 @@ macro_rules! words {
         $($(#[$word_doc:meta])+ $word:ident = $text:literal,)+
     })+) => {$(
         $(#[$doc])+
+        #[pinned]
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
         pub enum $name {
             #[default]
@@ -486,6 +489,7 @@ words! {
 }
 
 /// What every answer says of the store that gave it.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(
@@ -504,6 +508,7 @@ pub struct ResponseHeader {
 }
 
 /// A request of a transaction.
+#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(try_from = "fields::RequestOp", into = "fields::RequestOp"))]
@@ -522,6 +527,7 @@ pub enum RequestOp {
 }
 
 /// What a request of a transaction did.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(from = "fields::ResponseOp", into = "fields::ResponseOp"))]

@@ -9,6 +9,7 @@ use super::message::{
 };
 use super::range::{End, prefix_end};
 use super::request::{Request, Response};
+use crate::hash::serde_names;
 
 /// Puts a prefix in front of all keys that go to a store, and takes it off those that come back. Ranges end where the prefix does: one that is
 /// open has all of the namespace, and nothing behind it.
@@ -27,6 +28,7 @@ use super::request::{Request, Response};
 /// assert_eq!((found.count, &*found.kvs[0].key), (1, &b"a"[..]));
 /// # Ok::<(), quorate::revision::Error>(())
 /// ```
+#[serde_names("Namespace prefix")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Namespace {

@@ -10,10 +10,12 @@ use super::message::{
     PutRequest, PutResponse, RangeRequest, RangeResponse, TxnRequest, TxnResponse,
 };
 use super::store::Store;
+use crate::hash::pinned;
 
 macro_rules! requests {
     ($($(#[$doc:meta])+ $name:ident($request:ty) -> $response:ty = $path:literal $(| $also:literal)*, |$store:ident, $of:ident, $now:ident| $apply:expr;)+) => {
         /// A request, whichever it is.
+        #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
         #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -21,6 +23,7 @@ macro_rules! requests {
         pub enum Request { $($(#[$doc])+ $name($request),)+ }
 
         /// The answer to a [`Request`], of the same name.
+        #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
         #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

@@ -6,8 +6,10 @@ use alloc::vec::Vec;
 use super::error::Error;
 use super::message::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use super::request::{Request, Response};
+use crate::hash::pinned;
 
 /// What a client says on a stream. The first one opens it.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Ask {
@@ -31,6 +33,7 @@ pub enum Ask {
 }
 
 /// What comes back on a stream.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Reply {

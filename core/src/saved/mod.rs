@@ -1,7 +1,7 @@
-//! Machines as bytes: what one language wrote, any other takes up.
+//! Machines as bytes. A state that one language saves opens in the other three, and in later releases.
 //!
 //! ```
-//! use quorate::saved;
+//! use quorate::saved::Saved;
 //! use quorate::sentinel::discovery::{Config, Discovery};
 //!
 //! let mut config = Config::default();
@@ -9,16 +9,22 @@
 //! config.sentinels = vec![quorate::sentinel::Address::new("10.0.0.9", 26379)];
 //! let discovery = Discovery::new(config)?;
 //!
-//! let bytes = saved::to_bytes("discovery", discovery.state_hash(), &discovery);
+//! let bytes = discovery.state();
 //! assert!(bytes.starts_with(b"quorate-state 3 discovery "));
-//! let again: Discovery = saved::from_bytes("discovery", &bytes, Discovery::state_hash)?;
-//! assert_eq!(again.state_hash(), discovery.state_hash());
+//! assert_eq!(Discovery::from_state(&bytes)?.state_hash(), discovery.state_hash());
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! The format has a version of its own. States of all earlier ones are read; they began with `quorate 0.1.0` in the first.
+//! # Format
+//! A state is the line `quorate-state 3 KIND sum=CHECKSUM STATE_HASH`, followed by the machine's fields as [`encode`]
+//! writes them. The checksum is the 64-bit FNV-1a of the kind, the state hash and the fields' bytes.
+//!
+//! States of earlier releases have no `sum=`, and are verified by their state hash instead. Version 1 begins with
+//! `quorate 0.1.0`.
 
 mod compact;
+mod envelope;
+mod machines;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -27,8 +33,23 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use compact::{Reader, Writer};
+use envelope::Envelope;
 
-/// Bytes are not the state of such a machine.
+/// A machine that can be saved as bytes and restored, in any language.
+///
+/// Raft's nodes have inherent methods of the same names.
+pub trait Saved: Sized {
+    /// Returns the machine as bytes, including outputs that have not been polled.
+    fn state(&self) -> Vec<u8>;
+
+    /// Restores a machine that this release or an earlier one saved.
+    ///
+    /// # Errors
+    /// [`InvalidState`] if the bytes are damaged, hold another kind of machine, or have a later format version.
+    fn from_state(bytes: &[u8]) -> Result<Self, InvalidState>;
+}
+
+/// The bytes are not a valid state of the requested machine.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expected {expected}")]
 pub struct InvalidState {
@@ -41,51 +62,44 @@ impl InvalidState {
     pub fn code(&self) -> &'static str {
         "invalid_state"
     }
+
+    fn new(expected: impl Into<String>) -> Self {
+        Self {
+            expected: expected.into(),
+        }
+    }
 }
 
-/// A machine as bytes: a line that says of which version it is, what `kind` of machine, and what it hashes to; then its fields.
+/// Saves any serializable value under the name `kind`. For Quorate's own machines, use [`Saved::state`].
 pub fn to_bytes<M: Serialize>(kind: &str, hash: u64, machine: &M) -> Vec<u8> {
-    let mut bytes = header(kind, hash).into_bytes();
-    write(machine, &mut bytes);
-    bytes
+    envelope::seal(kind, hash, &encode(machine))
 }
 
-fn write(data: &impl Serialize, bytes: &mut Vec<u8>) {
-    // What serde derives for plain data does not fail.
-    let _ = data.serialize(&mut Writer(bytes));
-}
-
-/// The machine that [`to_bytes`] wrote, in this release or an earlier one. What does not hash to what it says is refused: places in it might
-/// lead nowhere.
+/// Restores what [`to_bytes`] wrote. For Quorate's own machines, use [`Saved::from_state`].
+///
+/// `hash` is only called for a state without a checksum.
 ///
 /// # Errors
-/// [`InvalidState`], also for the state of a later version.
+/// As [`Saved::from_state`].
 pub fn from_bytes<M: DeserializeOwned>(
     kind: &str,
     bytes: &[u8],
     hash: impl FnOnce(&M) -> u64,
 ) -> Result<M, InvalidState> {
-    let refuse = |expected: String| Err(InvalidState { expected });
-    let end = bytes.iter().position(|&byte| byte == b'\n').map_or(0, |end| end + 1);
-    let (head, body) = bytes.split_at(end);
-    let written = |version: &str| head.starts_with(alloc::format!("{version} {kind} ").as_bytes());
-    let Some(place) = VERSIONS.into_iter().position(written) else {
-        return refuse(alloc::format!(
-            "the state of a {kind}, of this release or an earlier one"
-        ));
-    };
-    let machine = whole(Reader::of_version(place + 1, body))?;
-    match head.ends_with(alloc::format!(" {:016x}\n", hash(&machine)).as_bytes()) {
-        true => Ok(machine),
-        false => refuse("a state that hashes to what it says".into()),
-    }
+    let mut envelope = Envelope::open(kind, bytes)?;
+    let machine = read(&mut envelope.body)?;
+    #[cfg(feature = "sentinel")]
+    machines::skip_idle_links(kind, &mut envelope.body)?;
+    envelope.finish(|stored| stored == hash(&machine))?;
+    Ok(machine)
 }
 
 /// Plain data alone, for two sides of one version: fields in their order, without names. Numbers are LEB128, signed ones in zigzag; what may be
 /// absent, text, bytes and lists come after one number; of enums the number of the variant is written.
 pub fn encode(data: &impl Serialize) -> Vec<u8> {
     let mut bytes = Vec::new();
-    write(data, &mut bytes);
+    // What serde derives for plain data does not fail.
+    let _ = data.serialize(&mut Writer(&mut bytes));
     bytes
 }
 
@@ -94,21 +108,19 @@ pub fn encode(data: &impl Serialize) -> Vec<u8> {
 /// # Errors
 /// [`InvalidState`].
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, InvalidState> {
-    whole(Reader::new(bytes))
+    let mut reader = Reader::new(bytes);
+    let data = read(&mut reader)?;
+    expect_end(&reader)?;
+    Ok(data)
 }
 
-fn whole<T: DeserializeOwned>(mut reader: Reader<'_>) -> Result<T, InvalidState> {
-    let data = T::deserialize(&mut reader).ok().filter(|_| reader.is_empty());
-    data.ok_or_else(|| InvalidState {
-        expected: "a whole state".into(),
-    })
+fn read<T: DeserializeOwned>(reader: &mut Reader<'_>) -> Result<T, InvalidState> {
+    T::deserialize(reader).map_err(|_| InvalidState::new("a whole state"))
 }
 
-/// What a state begins with.
-const VERSION: &str = "quorate-state 3";
-/// What those of each version begin with. They differ in the fields that were [`Added`](crate::added::Added).
-const VERSIONS: [&str; 3] = ["quorate 0.1.0", "quorate-state 2", VERSION];
-
-fn header(kind: &str, hash: u64) -> String {
-    alloc::format!("{VERSION} {kind} {hash:016x}\n")
+fn expect_end(reader: &Reader<'_>) -> Result<(), InvalidState> {
+    match reader.is_empty() {
+        true => Ok(()),
+        false => Err(InvalidState::new("a whole state")),
+    }
 }

@@ -5,7 +5,10 @@ use alloc::string::String;
 use core::fmt;
 use core::net::IpAddr;
 
+use crate::hash::pinned;
+
 /// Where an instance is (`sentinelAddr`).
+#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Address {

@@ -61,7 +61,7 @@ impl Sentinel {
             // An error is one line.
             Value::SimpleError(text.replace(['\r', '\n'], " ").into())
         });
-        self.push(Output::Reply { client, value });
+        self.push_reply(client, value);
     }
 
     pub(super) fn speaks_resp3(&self, client: ClientId) -> bool {
@@ -296,7 +296,7 @@ impl Sentinel {
         let count = i64::try_from(session.subscriptions()).unwrap_or(i64::MAX);
         let channel = channel.map_or(Value::Null, |channel| Value::BulkString(channel.into()));
         let value = session.push(Vec::from([bulk(command), channel, Value::Integer(count)]));
-        self.push(Output::Reply { client, value });
+        self.push_reply(client, value);
     }
 }
 

@@ -7,8 +7,10 @@ use alloc::vec::Vec;
 
 use super::Millis;
 use super::error::Error;
+use crate::hash::pinned;
 
 /// Settings of a [`Sentinel`](super::Sentinel).
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {
@@ -97,6 +99,7 @@ pub(super) fn is_run_id(text: &str) -> bool {
 }
 
 /// Whether epochs are handled as real sentinels do, or as they should be.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -113,6 +116,7 @@ pub enum Profile {
 }
 
 /// Settings of one master.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MasterConfig {
@@ -187,6 +191,7 @@ impl MasterConfig {
 }
 
 /// Periods and limits in milliseconds: constants of the server, which only `SENTINEL DEBUG` changes.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Timing {

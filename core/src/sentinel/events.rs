@@ -2,7 +2,10 @@
 
 use alloc::string::String;
 
+use crate::hash::pinned;
+
 /// One event, as a real sentinel publishes it: the channel is the name of its kind, the payload its message.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Event {
@@ -17,6 +20,7 @@ pub struct Event {
 }
 
 /// How loud an event is. Warnings start the notification script of their master; debugging ones are not published.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -34,6 +38,7 @@ pub enum Level {
 macro_rules! kinds {
     ($($(#[$doc:meta])* $name:ident = $text:literal,)*) => {
         /// What happened.
+        #[pinned]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
         #[non_exhaustive]

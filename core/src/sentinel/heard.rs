@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::server::{Millis, Sentinel};
+use crate::hash::{Pinned, Text};
 
 /// The most bytes of a hello that is kept.
 const LONGEST: usize = 256;
@@ -116,5 +117,11 @@ impl Eq for Heard {}
 impl fmt::Debug for Heard {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Heard")
+    }
+}
+
+impl Pinned for Heard {
+    fn write(&self, text: &mut Text) {
+        text.token("Heard");
     }
 }

@@ -7,8 +7,10 @@ use core::ops::{BitOr, BitOrAssign};
 use super::address::Address;
 use super::config::MasterConfig;
 use super::server::{Millis, NEVER};
+use crate::hash::pinned;
 
 /// What an instance is held for.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -33,6 +35,7 @@ impl InstanceKind {
 }
 
 /// What an instance says that it is.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -46,6 +49,7 @@ pub enum Role {
 }
 
 /// What is known about an instance in yes and no.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Flags(u16);
@@ -128,6 +132,7 @@ impl BitOrAssign for Flags {
 }
 
 /// How far a failover is.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -165,6 +170,10 @@ impl FailoverState {
 }
 
 /// A master and all that hangs on it.
+#[pinned(
+    "Group config master replicas sentinels config_epoch leader leader_epoch failover_state failover_epoch
+     failover_state_change failover_start failover_delay_told promoted answered"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Group {
@@ -212,6 +221,10 @@ impl Group {
 }
 
 /// One process that is monitored: under each master that it belongs to there is an entry of its own.
+#[pinned(
+    "Instance serial live kind group name run_id address link flags down_after last_pub s_down_since o_down_since
+     reboot_since info_refresh info role_reported role_reported_time replica peer"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Instance {
@@ -253,6 +266,10 @@ impl Instance {
 }
 
 /// What a replica says of itself.
+#[pinned(
+    "ReplicaState priority offset announced link_down_time link_up master_host master_port conf_change_time
+     reconf_sent_time"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct ReplicaState {
@@ -268,6 +285,7 @@ pub(super) struct ReplicaState {
 }
 
 /// What another sentinel told.
+#[pinned("PeerState last_hello last_down_reply leader leader_epoch")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct PeerState {

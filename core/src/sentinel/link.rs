@@ -11,9 +11,11 @@ use super::hello::HELLO_CHANNEL;
 use super::instance::{Flags, InstanceKind};
 use super::server::{LinkId, Millis, NEVER, Output, Sentinel};
 use super::trace::Trace;
+use crate::hash::pinned;
 use crate::resp::{Bytes, Value};
 
 /// What a link is for.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -25,6 +27,10 @@ pub enum LinkKind {
 }
 
 /// The connections to an instance (`instanceLink`). All entries of one sentinel, under whatever masters, share one.
+#[pinned(
+    "Link users disconnected command pubsub pending pubsub_pending act_ping last_ping last_avail last_pong
+     command_since pubsub_since pubsub_activity last_reconnect resolving"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
@@ -83,6 +89,7 @@ impl Link {
 }
 
 /// A command that waits for its reply.
+#[pinned("Pending kind owner serial")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Pending {
@@ -93,6 +100,7 @@ pub(super) struct Pending {
 }
 
 /// What is done with the reply.
+#[pinned("Ping, Info, Hello, Ask, Ignore")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum PendingKind {

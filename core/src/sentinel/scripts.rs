@@ -10,6 +10,7 @@ use super::address::Address;
 use super::error::Error;
 use super::events::{Event, EventKind, Level};
 use super::server::{Millis, NEVER, Output, ScriptExit, ScriptId, Sentinel};
+use crate::hash::pinned;
 
 /// How many scripts wait or run at once; then the oldest that waits is dropped.
 const MAX_QUEUE: usize = 256;
@@ -19,6 +20,7 @@ const MAX_RUNNING: usize = 16;
 const MAX_TRIES: u32 = 10;
 
 /// The scripts that wait or run, oldest first.
+#[pinned("Scripts queue next")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Scripts {
@@ -32,6 +34,7 @@ impl Scripts {
     }
 }
 
+#[pinned("Script argv tries start run killed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Script {

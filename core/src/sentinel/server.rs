@@ -14,9 +14,9 @@ use super::link::{Link, LinkKind};
 use super::scripts::Scripts;
 use super::session::Session;
 use super::trace::Trace;
-use crate::hash;
+use crate::hash::{self, Pinned, Text, pinned, serde_names};
 use crate::random::Random;
-use crate::resp::{Bytes, Protocol, Value};
+use crate::resp::{Bytes, Encoder, Protocol, Value};
 
 /// A time, or a span of time, in milliseconds. The clock may start anywhere and go backwards.
 pub type Millis = i64;
@@ -37,6 +37,7 @@ pub type ScriptId = u64;
 pub(super) const NEVER: Millis = i64::MIN / 4;
 
 /// What the driver must do, or may want to know.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -73,8 +74,8 @@ pub enum Output {
         /// The lines, without line ends.
         lines: Vec<String>,
     },
-    /// Answer a client, or tell it of a message that it has subscribed to, in the protocol that it speaks
-    /// ([`Sentinel::protocol`]).
+    /// Answer a client, or tell it of a message that it has subscribed to, in the protocol that it speaks.
+    /// [`Sentinel::poll_encoded`] returns the bytes to write.
     Reply {
         /// Which client.
         client: ClientId,
@@ -126,6 +127,11 @@ pub enum ScriptExit {
 }
 
 /// A Redis Sentinel. See the [module](super) for the contract.
+#[pinned(
+    "Sentinel config current_epoch groups masters free_groups instances due order order_stale free_instances links
+     free_links open next_link next_serial tilt tilt_start previous_time random tick_period crash_after_election
+     crash_after_promotion scripts clients names heard outputs changes durable writing"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Sentinel {
@@ -174,12 +180,33 @@ pub struct Sentinel {
 }
 
 /// What waits to be given out.
+#[serde_names("Output, Barrier, Reply client value resp3")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Item {
     Output(Output),
     /// What follows must wait until this change is durable.
     Barrier(u64),
+    /// An [`Output::Reply`] with the protocol that the client used at the time. A later `HELLO` must not change it.
+    Reply {
+        client: ClientId,
+        value: Value,
+        resp3: bool,
+    },
+}
+
+impl Pinned for Item {
+    fn write(&self, text: &mut Text) {
+        match self {
+            Self::Output(output) => text.tuple("Output", &[output]),
+            Self::Barrier(change) => text.tuple("Barrier", &[change]),
+            // Earlier releases queued replies as plain outputs, and the hash must not change.
+            Self::Reply { client, value, .. } => {
+                let (client, value) = (*client, value.clone());
+                text.tuple("Output", &[&Output::Reply { client, value }]);
+            }
+        }
+    }
 }
 
 impl Sentinel {
@@ -232,26 +259,43 @@ impl Sentinel {
 
     /// The next thing to do, or `None` when there is nothing, or when a write must be answered first.
     pub fn poll(&mut self) -> Option<Output> {
-        loop {
-            match self.outputs.front()? {
-                Item::Output(_) => match self.outputs.pop_front()? {
-                    Item::Output(output) => return Some(output),
-                    Item::Barrier(_) => {}
-                },
-                Item::Barrier(change) if *change <= self.durable => {
-                    self.outputs.pop_front();
+        self.next_output().map(|(output, _)| output)
+    }
+
+    /// As [`poll`](Self::poll), but also returns the bytes to write for an [`Output::Reply`]. They are empty for other
+    /// outputs.
+    ///
+    /// A reply is encoded in the protocol that its client used at that point, even if a pipelined `HELLO` followed.
+    pub fn poll_encoded(&mut self) -> Option<(Output, Vec<u8>)> {
+        let (output, protocol) = self.next_output()?;
+        let Output::Reply { client, value } = &output else {
+            return Some((output, Vec::new()));
+        };
+        let mut encoder = Encoder::new(protocol.unwrap_or_else(|| self.protocol(*client)));
+        // A sentinel's own replies are always well formed.
+        let _ = encoder.value(value);
+        Some((output, encoder.take()))
+    }
+
+    /// Returns the next output, with its protocol if it is a reply that this release queued.
+    fn next_output(&mut self) -> Option<(Output, Option<Protocol>)> {
+        while !matches!(self.outputs.front()?, Item::Barrier(change) if *change > self.durable) {
+            match self.outputs.pop_front()? {
+                Item::Output(output) => return Some((output, None)),
+                Item::Reply { client, value, resp3 } => {
+                    let protocol = if resp3 { Protocol::Resp3 } else { Protocol::Resp2 };
+                    return Some((Output::Reply { client, value }, Some(protocol)));
                 }
-                Item::Barrier(_) if self.writing.is_some() => return None,
-                Item::Barrier(_) => {
-                    // The lines tell of all changes up to now, so that one write serves several.
-                    self.writing = Some(self.changes);
-                    return Some(Output::Persist {
-                        ticket: self.changes,
-                        lines: self.lines(),
-                    });
-                }
+                Item::Barrier(_) => {}
             }
         }
+        if self.writing.is_some() {
+            return None;
+        }
+        // The lines tell of all changes up to now, so that one write serves several.
+        self.writing = Some(self.changes);
+        let (ticket, lines) = (self.changes, self.lines());
+        Some((Output::Persist { ticket, lines }, None))
     }
 
     /// Appends all outputs to `into`: one call for a loop of them.
@@ -397,6 +441,11 @@ impl Sentinel {
 
     pub(super) fn push(&mut self, output: Output) {
         self.outputs.push_back(Item::Output(output));
+    }
+
+    pub(super) fn push_reply(&mut self, client: ClientId, value: Value) {
+        let resp3 = self.speaks_resp3(client);
+        self.outputs.push_back(Item::Reply { client, value, resp3 });
     }
 
     /// Something changed that must be durable before anything else leaves (`sentinelFlushConfig`).

@@ -5,10 +5,12 @@ use alloc::vec::Vec;
 
 use super::events::{Event, Level};
 use super::server::{ClientId, Output, Sentinel};
+use crate::hash::pinned;
 use crate::resp::{Bytes, Value};
 use crate::text::glob;
 
 /// What is known of a client that is not as all are at first.
+#[pinned("Session resp3 authenticated channels patterns")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Session {
@@ -59,7 +61,7 @@ impl Sentinel {
         self.notify(&event);
         self.push(Output::Event(event));
         for (client, value) in messages {
-            self.push(Output::Reply { client, value });
+            self.push_reply(client, value);
         }
     }
 }

@@ -4,8 +4,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Millis;
+use crate::hash::pinned;
 
 /// One reason. Groups are named by their master's name, replicas by `host:port`, sentinels by their run id.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -78,6 +80,7 @@ pub enum Trace {
 }
 
 /// Why an instance is held for down (`sentinelCheckSubjectivelyDown`).
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(missing_docs, reason = "fields are named after what they hold")]
@@ -91,6 +94,7 @@ pub enum DownReason {
 }
 
 /// Why a replica is not promoted (`sentinelSelectSlave`).
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(missing_docs, reason = "fields are named after what they hold")]
@@ -110,6 +114,7 @@ pub enum ReplicaRefusal {
 }
 
 /// Why an instance is not put right yet.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum RepairDelay {
@@ -124,6 +129,7 @@ pub enum RepairDelay {
 }
 
 /// Why a hello was ignored (`sentinelProcessHelloMessage`).
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum HelloRefusal {

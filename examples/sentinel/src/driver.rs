@@ -10,7 +10,7 @@ use std::process::{Child, Command, ExitCode, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use quorate::resp::{Encoder, encode_command};
+use quorate::resp::encode_command;
 use quorate::sentinel::{ClientId, Error as SentinelError, LinkId, Millis, Output, ScriptExit, ScriptId, Sentinel};
 
 use crate::file::ConfigFile;
@@ -96,7 +96,7 @@ impl Driver {
 
     /// 3. Does what the sentinel says, in order, until it says nothing, or to end.
     fn obey(&mut self) -> Result<Option<ExitCode>, Box<dyn Error>> {
-        while let Some(output) = self.sentinel.poll() {
+        while let Some((output, reply)) = self.sentinel.poll_encoded() {
             match output {
                 Output::Connect { link, address, .. } => {
                     let connection = network::connect(link, address.target(), address.port, self.events.clone());
@@ -117,14 +117,9 @@ impl Driver {
                     self.file.persist(lines)?;
                     self.sentinel.persisted(ticket)?;
                 }
-                Output::Reply { client, value } => {
-                    let mut encoder = Encoder::new(self.sentinel.protocol(client));
-                    encoder.value(&value)?;
-                    if !self
-                        .clients
-                        .get(&client)
-                        .is_some_and(|connection| connection.send(encoder.take()))
-                    {
+                Output::Reply { client, .. } => {
+                    let connection = self.clients.get(&client);
+                    if !connection.is_some_and(|connection| connection.send(reply)) {
                         self.clients.remove(&client);
                         self.sentinel.client_closed(client);
                     }

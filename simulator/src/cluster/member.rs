@@ -19,6 +19,7 @@ use super::transfer::Transfer;
 use super::{Fact, machine, name};
 use crate::error::Error;
 use crate::event::What;
+use crate::hash::optional;
 use crate::network::GUESTS;
 use crate::network::{Address, Numbers};
 use crate::payload::Effects;
@@ -611,11 +612,11 @@ impl Member {
             None => writeln!(into, "node {} down", self.name),
             Some(life) => writeln!(
                 into,
-                "node {} links {} waiting {} paused {:?}\n{}{}",
+                "node {} links {} waiting {} paused {}\n{}{}",
                 self.name,
                 life.links.len(),
                 life.waiting.len(),
-                life.paused,
+                optional(life.paused),
                 life.node.nodes_text(),
                 life.node.info_text(),
             ),

@@ -10,12 +10,14 @@ use quorate::sentinel::{
     Config as CoreConfig, Error as SentinelError, Event, EventKind, LinkId, MasterConfig, MasterStatus, Output,
     Sentinel, Status, Ticket, Timing,
 };
+use quorate::text::quoted;
 
 use super::config::SentinelConfig;
 use super::{Fact, SENTINEL_PORT, group_name, group_named, node_of};
 use crate::config::Config;
 use crate::error::Error;
 use crate::event::What;
+use crate::hash::{optional, quoted_list};
 use crate::network::{Address, Numbers};
 use crate::numbered::Numbered;
 use crate::payload::{Effects, MessageKind};
@@ -477,27 +479,36 @@ impl Watcher {
         for master in &status.masters {
             let _ = writeln!(
                 into,
-                "{} {} now {} config {} vote {:?} {} failover {} of {} promoted {:?} {:?}",
+                "{} {} now {} config {} vote {} {} failover {} of {} promoted {} {}",
                 master.name,
                 master.instance.address,
                 master.current_address,
                 master.config_epoch,
-                master.leader,
+                optional(master.leader.as_deref().map(quoted)),
                 master.leader_epoch,
                 master.failover_state.name(),
                 master.failover_epoch,
-                master.promoted,
-                master.instance.flags
+                optional(master.promoted.as_deref().map(quoted)),
+                quoted_list(&master.instance.flags)
             );
             for replica in &master.replicas {
                 let instance = &replica.instance;
-                let _ = writeln!(into, "{} {:?} {}", instance.name, instance.flags, replica.offset);
+                let _ = writeln!(
+                    into,
+                    "{} {} {}",
+                    instance.name,
+                    quoted_list(&instance.flags),
+                    replica.offset
+                );
             }
             for peer in &master.sentinels {
                 let _ = writeln!(
                     into,
-                    "{} {:?} {:?} {}",
-                    peer.instance.name, peer.instance.flags, peer.leader, peer.leader_epoch
+                    "{} {} {} {}",
+                    peer.instance.name,
+                    quoted_list(&peer.instance.flags),
+                    optional(peer.leader.as_deref().map(quoted)),
+                    peer.leader_epoch
                 );
             }
         }

@@ -5,8 +5,10 @@ use alloc::vec::Vec;
 use super::error::BusError;
 use super::message::Message;
 use super::wire::{HEADER_LENGTH, LIGHT_LENGTH, check_start};
+use crate::hash::pinned;
 
 /// Cuts the bytes of one connection into messages.
+#[pinned("BusDecoder buffer start limit failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct BusDecoder {

@@ -1,6 +1,9 @@
 //! Why bytes are no message.
 
+use crate::hash::pinned;
+
 /// Why bytes are no message of the cluster bus.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

@@ -4,6 +4,8 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use core::fmt;
 
+use crate::hash::{Pinned, Text};
+
 /// The name of a node: 40 hex digits. On the bus it is 40 bytes of any kind.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId([u8; 40]);
@@ -63,6 +65,12 @@ impl fmt::Debug for NodeId {
     }
 }
 
+impl Pinned for NodeId {
+    fn write(&self, text: &mut Text) {
+        text.token(&self.text());
+    }
+}
+
 /// An IP address as text in 46 bytes, of which those behind the first zero do not count.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct IpText([u8; 46]);
@@ -105,6 +113,12 @@ impl IpText {
 impl fmt::Debug for IpText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.text())
+    }
+}
+
+impl Pinned for IpText {
+    fn write(&self, text: &mut Text) {
+        text.string(&self.text());
     }
 }
 

@@ -7,8 +7,10 @@ use core::fmt;
 
 use super::id::{IpText, NodeId};
 use super::slots::SlotSet;
+use crate::hash::{Pinned, Text, pinned};
 
 /// A message of the cluster bus.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Message {
@@ -19,6 +21,7 @@ pub struct Message {
 }
 
 /// What every message says of its sender.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Header {
@@ -75,6 +78,7 @@ impl Header {
 }
 
 /// What a message says.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -223,6 +227,7 @@ impl MessageKind {
 }
 
 /// What pings, pongs and meets carry.
+#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ping {
@@ -233,6 +238,7 @@ pub struct Ping {
 }
 
 /// What the sender knows of another node.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Gossip {
@@ -257,6 +263,7 @@ pub struct Gossip {
 }
 
 /// Something that not every version says.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Extension {
@@ -350,6 +357,7 @@ impl Extension {
 }
 
 /// What is special about a message: three bytes of bits.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MessageFlags(pub [u8; 3]);
@@ -423,8 +431,9 @@ impl NodeFlags {
 }
 
 /// As `CLUSTER NODES` writes them.
-impl fmt::Display for NodeFlags {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl NodeFlags {
+    /// Writes the flags as `CLUSTER NODES` does. State hashes depend on each `write_str` here.
+    fn write_names(self, f: &mut dyn fmt::Write) -> fmt::Result {
         let names = [
             (Self::MYSELF, "myself"),
             (Self::MASTER, "master"),
@@ -446,8 +455,23 @@ impl fmt::Display for NodeFlags {
     }
 }
 
+impl fmt::Display for NodeFlags {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.write_names(f)
+    }
+}
+
 impl fmt::Debug for NodeFlags {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{self}:{:x}", self.0)
+    }
+}
+
+impl Pinned for NodeFlags {
+    fn write(&self, text: &mut Text) {
+        // Appending a token cannot fail.
+        let _ = self.write_names(text);
+        text.token(":");
+        text.hex(self.0.into(), 0);
     }
 }

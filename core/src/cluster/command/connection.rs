@@ -3,8 +3,10 @@
 use core::fmt;
 
 use super::Folded;
+use crate::hash::pinned;
 
 /// The right way for a command that would change a connection for all who share it.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -90,6 +92,7 @@ pub(crate) fn instead_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<(&'static str, In
 }
 
 /// How long a command may keep its connection waiting, by its own word: milliseconds, or `None` for ever.
+#[pinned("No, Alone, InLine")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(crate) enum Waits {

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 #[cfg(feature = "serde")]
 use super::by_name;
 use super::{BeginSearch, CommandFlag, CommandInfo, CommandName, FindKeys, KeySpec};
+use crate::hash::pinned;
 
 macro_rules! access {
     ($($(#[doc = $doc:literal])+ $name:ident = $bit:literal, $text:literal;)+) => {
@@ -65,6 +66,7 @@ impl KeyPosition {
 }
 
 /// Why a command's keys cannot be told.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

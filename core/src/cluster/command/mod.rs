@@ -10,6 +10,8 @@ mod table;
 
 use core::fmt;
 
+use crate::hash::pinned;
+
 pub use connection::Instead;
 pub(crate) use connection::{Waits, instead_of, waits_of};
 pub(super) use keys::known_keys;
@@ -27,6 +29,7 @@ pub(crate) use recent::{Nature, Recent};
 /// assert!(mget.is_readonly());
 /// assert_eq!(mget.request_policy, RequestPolicy::MultiShard);
 /// ```
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommandInfo {
     /// Its name in small letters; a subcommand's behind a `|`.
@@ -104,6 +107,7 @@ flags! {
 }
 
 /// How one kind of keys is found among the arguments, and what is done to them.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct KeySpec {
     /// Where the search begins.
@@ -115,6 +119,7 @@ pub struct KeySpec {
 }
 
 /// Where the search for keys begins.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BeginSearch {
     /// At that argument.
@@ -126,6 +131,7 @@ pub enum BeginSearch {
 }
 
 /// Which arguments are keys.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FindKeys {
     /// From the beginning to `last` (counted from there, or from the end if it is negative), each `step`-th. A `limit` of 2 or more
@@ -152,6 +158,7 @@ pub enum FindKeys {
 }
 
 /// Which nodes a command goes to (`request_policy` among the command's tips).
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum RequestPolicy {
@@ -168,6 +175,7 @@ pub enum RequestPolicy {
 }
 
 /// What becomes of the replies to a command that went to several nodes (`response_policy` among the command's tips).
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ResponsePolicy {

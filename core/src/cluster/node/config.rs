@@ -5,8 +5,10 @@ use alloc::string::String;
 use super::error::Error;
 use super::machine::Millis;
 use crate::cluster::bus::NodeId;
+use crate::hash::pinned;
 
 /// Whose rules hold where servers differ.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -22,6 +24,7 @@ pub enum Profile {
 }
 
 /// Settings of a [`Node`](super::Node). Names are those of `redis.conf`, without `cluster-`.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {

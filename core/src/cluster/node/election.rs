@@ -4,8 +4,10 @@ use super::machine::{Millis, Node, ReplicationLink};
 use super::trace::{CannotFailOver, Trace};
 use crate::added::Added;
 use crate::cluster::bus::{Body, MessageFlags, NodeFlags};
+use crate::hash::pinned;
 
 /// The last election of this node, or the next.
+#[pinned("Election time votes sent rank epoch reason shard_rank")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Election {

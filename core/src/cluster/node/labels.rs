@@ -10,8 +10,10 @@ use super::error::Error;
 use super::machine::{Millis, Node};
 use super::peer::At;
 use crate::cluster::bus::{Extension, NodeId};
+use crate::hash::pinned;
 
 /// What a node is called beside its name.
+#[pinned("Labels shard human_name")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Labels {

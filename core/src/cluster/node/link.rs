@@ -7,10 +7,12 @@ use super::machine::{LinkId, Millis, Node};
 use super::output::Output;
 use super::peer::At;
 use crate::cluster::bus::{Body, BusDecoder, Message, MessageFlags, MessageKind, NodeFlags};
+use crate::hash::pinned;
 
 /// So many messages wait for a connection to stand; with one more it is given up.
 const MAX_WAITING: usize = 1_024;
 
+#[pinned("Link peer inbound created up peer_ip own_ip decoder waiting")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {

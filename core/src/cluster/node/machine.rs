@@ -14,7 +14,7 @@ use super::peer::{At, Peer, SlotTable};
 use super::trace::Trace;
 use crate::cluster::bus::{Body, BusError, Message, MessageFlags, NodeFlags, NodeId, SlotSet};
 use crate::cluster::{Address, Owner, SLOTS, SlotMap, SlotServing, key_slot};
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::Value;
 
@@ -28,6 +28,7 @@ pub type LinkId = u64;
 pub type Ticket = u64;
 
 /// How a replica's connection to its master does. A master's does not matter.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -45,6 +46,11 @@ pub enum ReplicationLink {
 }
 
 /// A node of a cluster. See the [module](super) for the contract.
+#[pinned(
+    "Node config random now peers free order me no_slots owners unclaimed migrating importing keys current_epoch
+     last_vote_epoch state size links next_link ticks suspects first_state_check among_minority forgotten election
+     manual offset replication replicating todo sent received outputs mark queued next_ticket waiting"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Node {
@@ -98,6 +104,7 @@ pub struct Node {
 }
 
 /// What is left to do at the end of an input (`clusterBeforeSleep`).
+#[pinned("Todo manual_failover failover update_state save fsync")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Todo {
@@ -109,6 +116,7 @@ pub(super) struct Todo {
 }
 
 /// What waits to be given out.
+#[pinned("Output, Persist fsync")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(

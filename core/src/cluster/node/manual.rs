@@ -5,6 +5,7 @@ use super::output::Output;
 use super::peer::At;
 use super::trace::Trace;
 use crate::cluster::bus::{Body, MessageFlags, MessageKind, NodeFlags};
+use crate::hash::pinned;
 use crate::resp::Value;
 
 use super::command::{error, ok};
@@ -12,6 +13,7 @@ use super::command::{error, ok};
 /// So long may it take (`CLUSTER_MF_TIMEOUT`); clients are held back for twice as long at the most.
 const TIMEOUT: Millis = 5_000;
 
+#[pinned("ManualFailover end replica offset can_start")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct ManualFailover {

@@ -6,8 +6,10 @@ use alloc::vec::Vec;
 use super::machine::{LinkId, Millis, Ticket};
 use super::trace::Trace;
 use crate::cluster::bus::{Message, NodeId, SlotSet};
+use crate::hash::pinned;
 
 /// Whether a node takes the cluster to be working.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -19,6 +21,7 @@ pub enum ClusterState {
 }
 
 /// What the driver must do, or may want to know.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

@@ -5,8 +5,10 @@ use alloc::string::String;
 use super::machine::Millis;
 use super::output::ClusterState;
 use crate::cluster::bus::NodeId;
+use crate::hash::pinned;
 
 /// Why something happened, or did not.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -211,6 +213,7 @@ pub enum Trace {
 }
 
 /// Why a replica does not take its master's place at present (`clusterLogCantFailover`).
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -227,6 +230,7 @@ pub enum CannotFailOver {
 }
 
 /// Why a vote was refused (`clusterSendFailoverAuthIfNeeded`).
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]

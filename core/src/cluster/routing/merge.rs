@@ -5,9 +5,11 @@ use core::fmt;
 
 use super::plan::{Plan, Scope};
 use crate::cluster::command::ResponsePolicy;
+use crate::hash::pinned;
 use crate::resp::Value;
 
 /// A part that failed.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PartFailure {
@@ -18,6 +20,7 @@ pub struct PartFailure {
 }
 
 /// What the rule of a command needs of its replies.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -38,6 +41,7 @@ impl fmt::Display for Expected {
 }
 
 /// Why replies do not make one.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

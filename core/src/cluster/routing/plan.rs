@@ -3,15 +3,17 @@
 use alloc::vec::Vec;
 
 use super::read::ReadRouter;
-#[cfg(feature = "serde")]
 use crate::cluster::command::by_name;
 use crate::cluster::command::{
     CommandInfo, CommandName, FindKeys, KeyPosition, KeysError, RequestPolicy, ResponsePolicy, known_keys,
 };
 use crate::cluster::map::SlotMap;
 use crate::cluster::slots::{SlotGroups, key_slot, key_slots};
+#[cfg(feature = "serde")]
+use crate::hash::pinned;
 
 /// Why a command cannot be sent.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -54,6 +56,7 @@ impl PlanError {
 }
 
 /// What a command is about: keys of one slot, of several, or the whole.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Scope {
@@ -70,6 +73,7 @@ pub enum Scope {
 }
 
 /// What one node gets of a command.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Part {
@@ -98,6 +102,7 @@ impl Part {
 }
 
 /// Where a command goes.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Plan {

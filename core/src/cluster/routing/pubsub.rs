@@ -6,10 +6,11 @@ use alloc::vec::Vec;
 use crate::cluster::address::Address;
 use crate::cluster::key_slot;
 use crate::cluster::map::SlotMap;
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::resp::Value;
 
 /// What [`ShardSubscriptions`] wants done, in order.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -50,6 +51,7 @@ pub enum SubscriptionOutput {
     },
 }
 
+#[pinned("Wanted, Asked, Confirmed")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Standing {
@@ -61,6 +63,7 @@ enum Standing {
     Confirmed,
 }
 
+#[pinned("Channel node standing")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Channel {
@@ -89,6 +92,7 @@ struct Channel {
 /// assert!(matches!(subscriptions.poll(), Some(SubscriptionOutput::Unsubscribe { node, .. }) if node == a));
 /// assert!(matches!(subscriptions.poll(), Some(SubscriptionOutput::Subscribe { node, .. }) if node == b));
 /// ```
+#[pinned("ShardSubscriptions map channels leaving outputs")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ShardSubscriptions {

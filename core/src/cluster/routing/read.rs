@@ -5,10 +5,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::cluster::map::{ClusterNode, Health, Shard, SlotMap};
+use crate::hash::pinned;
 use crate::random::Random;
 
 /// Which node of a shard reads go to. Whoever reads from replicas may read what is out of date, and has to say `READONLY` to them
 /// once a connection.
+#[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -33,6 +35,7 @@ pub enum ReadPolicy {
 }
 
 /// Chooses nodes for reads, by one policy. It is a plain value: the same seed and questions give the same choices.
+#[pinned("ReadRouter policy random turns latencies")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReadRouter {

@@ -9,6 +9,7 @@ use super::session::{Session, SessionConfig};
 use super::stm::Stm;
 use super::tracker::WatchTracker;
 use super::worker::Worker;
+use crate::hash::{Unicode, of_text_in};
 use crate::revision::message::WatchResponse;
 use crate::revision::request::{Request, Response};
 
@@ -177,7 +178,20 @@ impl Client {
 
     /// A hash of everything that it knows, the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
-        each!(self, client => client.state_hash())
+        self.state_hash_in(Unicode::V17)
+    }
+
+    pub(crate) fn state_hash_in(&self, unicode: Unicode) -> u64 {
+        match self {
+            Self::Session(client) => of_text_in(client, unicode),
+            Self::Mutex(client) => of_text_in(client, unicode),
+            Self::Election(client) => of_text_in(client, unicode),
+            Self::Observer(client) => of_text_in(client, unicode),
+            Self::Stm(client) => of_text_in(client, unicode),
+            Self::WatchTracker(client) => of_text_in(client, unicode),
+            Self::WatchCache(client) => client.state_hash_in(unicode),
+            Self::Worker(client) => of_text_in(client, unicode),
+        }
     }
 }
 

@@ -4,7 +4,7 @@ use super::call::{CallFailure, Caller};
 use super::output::Output;
 use super::tracker::{TrackerConfig, WatchTracker};
 use crate::added::Added;
-use crate::hash::StateHasher;
+use crate::hash::{StateHasher, Unicode, of_text_in, pinned, serde_names};
 use crate::revision::config::Config;
 use crate::revision::message::{WatchCreateRequest, WatchResponse};
 use crate::revision::output::Output as News;
@@ -39,6 +39,7 @@ const FRESH_MS: u64 = 1_000;
 ///
 /// Drive it as a [`WatchTracker`]. What it says changed is in the store already. Each second without news it asks how far etcd is, or more often
 /// if [`TrackerConfig::progress_ms`] says so: so what is read is hardly older, also while nothing happens to its keys.
+#[serde_names("WatchCache window tracker store refresh")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WatchCache {
@@ -53,6 +54,7 @@ pub struct WatchCache {
 const HURRY_MS: u64 = 100;
 
 /// The wish to be as far as etcd is.
+#[pinned("Refresh caller wanted output")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Refresh {
@@ -236,11 +238,15 @@ impl WatchCache {
 
     /// A hash of everything that it knows, the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
+        self.state_hash_in(Unicode::V17)
+    }
+
+    pub(super) fn state_hash_in(&self, unicode: Unicode) -> u64 {
         let mut hash = StateHasher::new();
-        hash.u64(self.tracker.state_hash());
+        hash.u64(of_text_in(&self.tracker, unicode));
         hash.u64(self.store.state_hash());
         if let Some(refresh) = &*self.refresh {
-            hash.u64(crate::hash::of_text(refresh));
+            hash.u64(of_text_in(refresh, unicode));
         }
         hash.finish()
     }

@@ -1,10 +1,12 @@
 //! One request at a time, tried again until it is answered.
 
 use crate::added::Added;
+use crate::hash::pinned;
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::request::{Request, Response};
 
 /// A request to be sent.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Call {
@@ -31,6 +33,7 @@ const FIRST: u64 = 50;
 const LONGEST: u64 = 2_000;
 
 /// What a machine has asked, and when it asks again.
+#[pinned("Caller last pending again_at wait needs_token")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Caller {

@@ -9,7 +9,7 @@ use super::queue::{Confirm, Place, Said, Step};
 use super::session::Session;
 use super::silence::Silence;
 use crate::added::Added;
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::revision::error::Error;
 use crate::revision::message::{
     Compare, Event, EventType, KeyValue, LeaderKey, RangeRequest, SortOrder, SortTarget, WatchCreateRequest,
@@ -19,6 +19,7 @@ use crate::revision::range::prefix_end;
 use crate::revision::request::{Request, Response};
 
 /// A candidate for a name. See [`Mutex`](super::Mutex): it works alike.
+#[pinned("Election name place caller outputs")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Election {
@@ -196,6 +197,7 @@ impl Election {
 }
 
 /// Somebody who wants to know who leads, without being a candidate.
+#[pinned("Observer prefix leader known caller outputs silence failed")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Observer {

@@ -4,7 +4,7 @@ use super::call::CallFailure;
 use super::output::Output;
 use super::queue::{Confirm, Place, Step};
 use super::session::Session;
-use crate::hash;
+use crate::hash::{self, pinned, serde_names};
 use crate::revision::message::{Compare, WatchResponse};
 use crate::revision::request::{Request, Response};
 
@@ -33,6 +33,7 @@ use crate::revision::request::{Request, Response};
 ///
 /// Several locks can share a lease: make each by its number, as soon as the session has said [`Output::Started`], and tell them when it ends
 /// ([`session_ended`](Self::session_ended)).
+#[pinned("Mutex place")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Mutex {
@@ -153,6 +154,7 @@ impl Mutex {
 }
 
 /// What a resource that a lock protects has to do, if it is not etcd itself: remember the greatest token, and refuse lesser ones.
+#[serde_names("Fence greatest")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Fence {

@@ -4,10 +4,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::call::Call;
+use crate::hash::pinned;
 use crate::revision::error::Error;
 use crate::revision::message::{Event, KeyValue, LeaderKey, WatchCreateRequest};
 
 /// What a client wants done, or says. The first four are for the driver, and alike for all; of the others each client says its own.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -105,6 +107,7 @@ pub enum Output {
 }
 
 /// Why a session ended.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -118,6 +121,7 @@ pub enum EndReason {
 }
 
 /// Why a tracker asks what there is.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -134,6 +138,7 @@ pub enum RelistReason {
 }
 
 /// Why a client gave up.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

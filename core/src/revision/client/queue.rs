@@ -13,6 +13,7 @@ use super::output::{EndReason, Failure, Output};
 use super::session::Session;
 use super::silence::Silence;
 use crate::added::Added;
+use crate::hash::pinned;
 use crate::revision::error::Error;
 use crate::revision::message::{
     Compare, CompareTarget, DeleteRangeRequest, EventType, PutRequest, RangeRequest, RequestOp, ResponseOp, SortOrder,
@@ -25,6 +26,7 @@ use crate::revision::request::{Request, Response};
 const OWN_CALLS: u64 = 1 << 48;
 
 /// What a place in a queue wants done.
+#[pinned("Call, Watch, EndWatch, First token revision, Left, Failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum Step {
@@ -41,6 +43,7 @@ pub(super) enum Step {
 }
 
 /// Whether who is first is asked with the request that makes the key: locks do, elections do not.
+#[pinned("Yes, No")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum Confirm {
@@ -48,6 +51,7 @@ pub(super) enum Confirm {
     No,
 }
 
+#[pinned("Out, Joining, Saying, Looking, Waiting, Confirming, First, Leaving, Finding")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
@@ -71,6 +75,7 @@ enum Phase {
 }
 
 /// What is wanted as soon as what is under way has its answer.
+#[pinned("Nothing, Leave, Join")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Next {
@@ -90,6 +95,10 @@ pub(super) enum Said {
     Gone,
 }
 
+#[pinned(
+    "Place prefix key lease value confirm phase token revision impatient caller steps next failure changed silence
+     session"
+)]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Place {

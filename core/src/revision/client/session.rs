@@ -5,12 +5,13 @@ use alloc::collections::VecDeque;
 use super::call::{CallFailure, Caller};
 use super::output::{EndReason, Output};
 use crate::added::Added;
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::revision::error::Error;
 use crate::revision::message::{LeaseGrantRequest, LeaseKeepAliveRequest, LeaseRevokeRequest};
 use crate::revision::request::{Request, Response};
 
 /// Settings of a [`Session`].
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct SessionConfig {
@@ -33,6 +34,7 @@ impl Default for SessionConfig {
     }
 }
 
+#[pinned("New, Granting, Alive, Revoking, Over")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
@@ -45,6 +47,7 @@ enum Phase {
 
 /// A lease of one's own. It is kept alive three times in its life. It says [`Output::Started`], and is over with [`Output::Ended`], or
 /// [`Output::Failed`] if the server refused it.
+#[pinned("Session config phase lease ttl_ms asked heard caller outputs untimed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Session {

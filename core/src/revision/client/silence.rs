@@ -1,9 +1,7 @@
 //! How long a watch may say nothing. A member that is cut off from the others keeps its watches open, and so does a network that forgot the
 //! connection: what they would have told is looked up after a while.
 
-use core::fmt;
-
-use crate::added::NOTHING;
+use crate::hash::{Pinned, Text, serde_names};
 
 /// After how many milliseconds of silence a client that waits looks for itself, if it was not told otherwise.
 const PATIENCE_MS: u64 = 30_000;
@@ -12,7 +10,8 @@ const FIRST_WAIT: u64 = 50;
 const LONGEST_WAIT: u64 = 5_000;
 
 /// When a client looks again that waits for something to happen.
-#[derive(Clone, Copy, Default, PartialEq, Eq)]
+#[serde_names("Silence patience_ms now look_at wait")]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Silence {
     patience_ms: Option<u64>,
@@ -24,12 +23,11 @@ pub(super) struct Silence {
 }
 
 /// Hashes leave it out: how long somebody has waited is no part of what it knows, and runs that were stored end with hashes without it.
-impl fmt::Debug for Silence {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if f.sign_minus() {
-            return f.write_str(NOTHING);
-        }
-        write!(f, "until {}", self.look_at)
+impl Pinned for Silence {
+    fn write(&self, _: &mut Text) {}
+
+    fn is_omitted(&self) -> bool {
+        true
     }
 }
 

@@ -1,6 +1,9 @@
 //! Ids of a time, a worker's number and a sequence, which need nobody to be asked.
 
+use crate::hash::pinned;
+
 /// What is done when the clock is behind the last id.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(
     feature = "serde",
@@ -18,6 +21,7 @@ pub enum WhenBehind {
 }
 
 /// Settings of a [`Snowflake`]. All who make ids of one kind have the same epoch and bits.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 #[non_exhaustive]
@@ -94,6 +98,7 @@ impl IdError {
 /// assert_eq!(ids.next_id(1_799_999_999_995), Err(IdError::Wait(5)));
 /// # Ok::<(), IdError>(())
 /// ```
+#[pinned("Snowflake config worker last_ms sequence clock_ms")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Snowflake {

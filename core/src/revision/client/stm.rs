@@ -7,7 +7,7 @@ use super::call::{CallFailure, Caller};
 use super::output::Output;
 use super::stm_ranges::{Ranges, unchanged, within};
 use crate::added::Added;
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::message::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest, RequestOp,
@@ -17,6 +17,7 @@ use crate::revision::range::contains;
 use crate::revision::request::{Request, Response};
 
 /// What a transaction may see of others.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
@@ -69,6 +70,7 @@ pub enum Read {
 /// }
 /// assert_eq!(store.revision(), 2);
 /// ```
+#[pinned("Stm isolation reads fetched fetched_at revision writes asked committing caller outputs ranges")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stm {

@@ -3,12 +3,14 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use crate::hash::pinned;
 use crate::revision::range::{End, contains};
 use crate::revision::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, RequestOp};
 
 /// A key and a range end, as requests have them.
 pub(super) type Range = (Vec<u8>, Vec<u8>);
 
+#[pinned("Ranges read deleted asked")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Ranges {

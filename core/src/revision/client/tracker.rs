@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use super::call::{CallFailure, Caller};
 use super::output::{Failure, Output, RelistReason};
 use crate::added::Added;
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::message::{
     Event, EventType, KeyValue, RangeRequest, RangeResponse, ResponseHeader, WatchCreateRequest, WatchResponse,
@@ -18,6 +18,7 @@ use crate::revision::message::{
 use crate::revision::request::{Request, Response};
 
 /// Settings of a [`WatchTracker`].
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct TrackerConfig {
@@ -47,6 +48,7 @@ impl Default for TrackerConfig {
     }
 }
 
+#[pinned("Listing, Opening, Live, Checking, Down, Over")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
@@ -62,6 +64,10 @@ enum Phase {
 }
 
 /// A watch with a memory: which keys there are, and since when they are as they are.
+#[pinned(
+    "WatchTracker config phase next cluster known fragments heard as_of asked wait caller outputs claimed doubted
+     quiet_from owed was_silent"
+)]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct WatchTracker {

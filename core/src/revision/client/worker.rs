@@ -11,12 +11,14 @@ use super::call::{CallFailure, Caller};
 use super::output::{Failure, Output};
 use super::session::{Session, SessionConfig};
 use super::snowflake::{IdError, Snowflake, SnowflakeConfig, most};
+use crate::hash::pinned;
 use crate::revision::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest};
 use crate::revision::{Request, RequestOp, Response, ResponseOp, TxnRequest, TxnResponse, prefix_end};
 
 /// After how long an id is asked for again whose time is being reserved.
 const ROUND_TRIP_MS: u64 = 10;
 
+#[pinned("Idle, Looking, Claiming, Claimed, Held, Leaving")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
@@ -48,6 +50,7 @@ enum Phase {
 /// assert!(worker.next_id(1_800_000_000_001, 1)? < worker.next_id(1_800_000_000_001, 1)?);
 /// # Ok::<(), quorate::revision::client::IdError>(())
 /// ```
+#[pinned("Worker name phase session ids token clock ahead_ms reserved_ms wanted_ms reserves_at caller outputs")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Worker {

@@ -4,6 +4,7 @@ use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::hash::pinned;
 use crate::revision::range::contains;
 use crate::revision::{RangeRequest, RangeResponse, Request, RequestOp};
 
@@ -11,6 +12,7 @@ use crate::revision::{RangeRequest, RangeResponse, Request, RequestOp};
 const ANSWERS: usize = 1_024;
 const BYTES: usize = 64 << 10;
 
+#[pinned("Cache entries written")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Cache {
     /// The newest first.
@@ -19,6 +21,7 @@ pub(super) struct Cache {
     written: i64,
 }
 
+#[pinned("Entry token request response until")]
 #[derive(Clone, Debug)]
 pub(super) struct Entry {
     pub(super) token: String,

@@ -5,11 +5,13 @@ use alloc::string::String;
 
 use super::Proxy;
 use super::cache::Entry;
+use crate::hash::pinned;
 use crate::revision::{Ask, Error, ErrorClass, Reply, Request, Response, StreamId};
 
 /// How long the stream of keep-alives stays open without any.
 const IDLE_MS: u64 = 60_000;
 
+#[pinned("Calls waiting keeping")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Calls {
     /// What waits on each stream to a member, the oldest first.
@@ -18,6 +20,7 @@ pub(super) struct Calls {
     keeping: BTreeMap<String, StreamId>,
 }
 
+#[pinned("Call client ask tries since")]
 #[derive(Clone, Debug)]
 struct Call {
     client: StreamId,

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::Proxy;
 use super::watchers::Name;
+use crate::hash::pinned;
 use crate::revision::{Ask, Event, ResponseHeader, StreamId, WatchCreateRequest, WatchResponse};
 
 /// How many changes a feed keeps for those who join it late.
@@ -13,6 +14,7 @@ const WINDOW: usize = 1_000;
 /// How long a feed waits before it tries the next member.
 const AGAIN_MS: u64 = 100;
 
+#[pinned("Feeds all of")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Feeds {
     pub(super) all: BTreeMap<u64, Feed>,
@@ -21,6 +23,7 @@ pub(super) struct Feeds {
 }
 
 /// What watches must have in common to share a feed.
+#[pinned("Subject token key range_end")]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Subject {
     pub(super) token: String,
@@ -28,6 +31,7 @@ pub(super) struct Subject {
     pub(super) range_end: Vec<u8>,
 }
 
+#[pinned("Down, Opening, Live, Asked")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Phase {
     Down,
@@ -37,6 +41,7 @@ enum Phase {
     Asked,
 }
 
+#[pinned("Feed subject stream phase watchers window from next created reached claim opened_at failures")]
 #[derive(Clone, Debug)]
 pub(super) struct Feed {
     subject: Subject,

@@ -30,8 +30,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Ask, Reply, ResponseHeader, StreamId};
+use crate::hash::pinned;
 
 /// Settings of a [`Proxy`].
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Config {
@@ -55,6 +57,7 @@ impl Config {
 }
 
 /// What a [`Proxy`] wants done, in order.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
     /// Say this to a member. A watch is opened with [`HAS_LEADER`](super::client::HAS_LEADER).
@@ -78,6 +81,7 @@ pub enum Output {
 }
 
 /// See the [module](self).
+#[pinned("Proxy config now member header last_number upstreams deadlines calls feeds clients ready cache outputs")]
 #[derive(Clone, Debug)]
 pub struct Proxy {
     config: Config,
@@ -100,6 +104,7 @@ pub struct Proxy {
 }
 
 /// A stream to a member.
+#[pinned("Upstream member token deadline feed")]
 #[derive(Clone, Debug)]
 struct Upstream {
     member: u32,

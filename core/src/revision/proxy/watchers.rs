@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::Proxy;
 use super::feeds::Subject;
+use crate::hash::pinned;
 use crate::revision::{
     Event, EventType, Reply, ResponseHeader, StreamId, WatchCreateRequest, WatchFilter, WatchResponse,
 };
@@ -12,6 +13,7 @@ use crate::revision::{
 /// A client's stream, and the number of a watch on it.
 pub(super) type Name = (StreamId, i64);
 
+#[pinned("Client watchers next_id queue unconfirmed asks_progress")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Client {
     watchers: BTreeMap<i64, Watcher>,
@@ -22,6 +24,7 @@ pub(super) struct Client {
     asks_progress: bool,
 }
 
+#[pinned("Watcher request feed next progress")]
 #[derive(Clone, Debug)]
 pub(super) struct Watcher {
     request: WatchCreateRequest,

@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::super::Address;
+use crate::hash::pinned;
 use crate::resp::Value;
 
 /// What `SENTINEL GET-MASTER-ADDR-BY-NAME` answers.
@@ -30,6 +31,7 @@ pub(super) fn address(reply: &Value) -> AddressAnswer {
 }
 
 /// An instance, as `SENTINEL SENTINELS` and `SENTINEL REPLICAS` tell of it.
+#[pinned("Instance address is_down follows")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Instance {

@@ -6,8 +6,10 @@ use super::super::Address;
 use super::NodeRole;
 use super::answers::Instance;
 use super::config::{Config, Stale};
+use crate::hash::pinned;
 
 /// What a request wants to reach.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReadPreference {
@@ -29,6 +31,7 @@ impl ReadPreference {
 }
 
 /// A server that may be tried.
+#[pinned("Candidate address role stale")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Candidate {
@@ -39,6 +42,7 @@ pub(super) struct Candidate {
 }
 
 /// Takes servers in turn, each as often as its weight says, evenly spread: smooth weighted round-robin.
+#[pinned("Turns")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Turns(Vec<(Address, i64)>);

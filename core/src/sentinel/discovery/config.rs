@@ -4,8 +4,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::super::{Address, Millis};
+use crate::hash::pinned;
 
 /// Settings of a [`Discovery`](super::Discovery).
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Config {
@@ -50,6 +52,7 @@ pub struct Config {
 }
 
 /// What to do with replicas that have lost their primary, whose data grows old.
+#[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Stale {

@@ -4,8 +4,10 @@ use alloc::string::String;
 
 use super::super::{Address, LinkId};
 use super::RequestId;
+use crate::hash::pinned;
 
 /// Why a request was not answered with a server.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

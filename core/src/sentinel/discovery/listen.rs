@@ -6,11 +6,13 @@ use super::super::{Address, LinkId, Millis};
 use super::answers;
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Trace};
+use crate::hash::pinned;
 
 /// The channels that are subscribed to, by the names under which sentinels really publish.
 pub const CHANNELS: [&str; 1] = ["+switch-master"];
 
 /// Who is listened to.
+#[pinned("Listening listeners next_at attempts")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Listening {
@@ -21,6 +23,7 @@ pub(super) struct Listening {
     attempts: usize,
 }
 
+#[pinned("Listener link sentinel give_up_at")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Listener {

@@ -12,11 +12,15 @@ use super::listen::Listening;
 use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Trace};
 use super::round::{Round, Rounds};
 use crate::cluster::Redirect;
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Bytes, Value};
 
 /// Finds the primary and its replicas. See the [module](super) for the contract.
+#[pinned(
+    "Discovery config random now links next_link requests next_request rounds listening primary checked_at
+     replica_turns any_turns out"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Discovery {
@@ -40,6 +44,7 @@ pub struct Discovery {
 }
 
 /// What a connection is in use for.
+#[pinned("Ask, Listen, Probe, Handed address role preference")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum Link {
@@ -57,6 +62,7 @@ pub(super) enum Link {
     },
 }
 
+#[pinned("Request id preference is_check give_up_at probe failure")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Request {
@@ -78,6 +84,7 @@ impl Request {
 }
 
 /// A server is being tried.
+#[pinned("Probe link candidate give_up_at asked rest")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Probe {
@@ -89,6 +96,7 @@ struct Probe {
     rest: VecDeque<Candidate>,
 }
 
+#[pinned("Nothing, Role, Info")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Asked {
@@ -214,6 +222,13 @@ impl Discovery {
         }
         self.advance();
         Ok(())
+    }
+
+    /// Returns whether replies on this link belong to the discovery and not to the caller.
+    pub(crate) fn reads_from(&self, link: LinkId) -> bool {
+        self.links
+            .get(&link)
+            .is_some_and(|kind| !matches!(kind, Link::Handed { .. }))
     }
 
     /// A message came over a subscription, for drivers that take them apart themselves.

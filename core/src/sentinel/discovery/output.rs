@@ -6,12 +6,14 @@ use alloc::vec::Vec;
 use super::super::{Address, LinkId, Millis};
 use super::choice::ReadPreference;
 use super::error::Failure;
+use crate::hash::pinned;
 use crate::resp::Bytes;
 
 /// Names a request. Never used again.
 pub type RequestId = u64;
 
 /// What a server was asked for as, and has said that it is.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum NodeRole {
@@ -32,6 +34,7 @@ impl NodeRole {
 }
 
 /// What a connection is for, so that its driver knows how to greet who is there.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Purpose {
@@ -44,6 +47,7 @@ pub enum Purpose {
 }
 
 /// Why a connection that was handed out is to be closed.
+#[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum InvalidReason {
@@ -57,6 +61,7 @@ pub enum InvalidReason {
 }
 
 /// What the caller must do, or may want to know.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -120,6 +125,7 @@ pub enum Output {
 }
 
 /// One thing that happened inside.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -152,6 +158,7 @@ pub enum Trace {
 }
 
 /// Why a sentinel was passed over.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Skipped {

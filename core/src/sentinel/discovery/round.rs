@@ -9,10 +9,12 @@ use super::config::Config;
 use super::error::{Error, Failure};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Skipped, Trace};
+use crate::hash::pinned;
 use crate::random::Random;
 use crate::resp::Value;
 
 /// The sentinels, and when they are asked.
+#[pinned("Rounds sentinels current next_at failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Rounds {
@@ -26,6 +28,10 @@ pub(super) struct Rounds {
 }
 
 /// A round that is under way.
+#[pinned(
+    "Round order tried link give_up_at questions open primary others living_others replicas unknown most_others
+     refused"
+)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Round {
@@ -47,6 +53,7 @@ pub(super) struct Round {
     refused: Option<(Address, alloc::string::String)>,
 }
 
+#[pinned("Address, Sentinels, Replicas, Slaves")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Question {

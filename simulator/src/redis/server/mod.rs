@@ -902,8 +902,8 @@ impl Redis {
         };
         let _ = writeln!(
             into,
-            "follows {:?} ahead {} writing {} refused {} data {:016x}",
-            self.follows(),
+            "follows {} ahead {} writing {} refused {} data {:016x}",
+            crate::hash::optional(self.follows()),
             self.ahead_ms,
             self.writing.len(),
             self.refused,

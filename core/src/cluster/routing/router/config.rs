@@ -4,8 +4,10 @@ use alloc::vec::Vec;
 
 use crate::cluster::address::Address;
 use crate::cluster::routing::read::ReadPolicy;
+use crate::hash::pinned;
 
 /// Settings of a [`Router`](super::Router). One more has a method of its own: [`set_answer_timeout_ms`](super::Router::set_answer_timeout_ms).
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct RouterConfig {

@@ -7,12 +7,14 @@ use super::request::Request;
 use super::{RouteError, Router};
 use crate::cluster::command::{CommandInfo, KeyPosition, KeysError};
 use crate::cluster::routing::plan::{Plan, PlanError, plan, plan_known};
+use crate::hash::pinned;
 use crate::resp::Value;
 
 /// So many are kept: nobody uses more of them.
 const MOST: usize = 1_000;
 
 /// What a server says of one command.
+#[pinned("Learned is_readonly first last step")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Learned {
@@ -23,6 +25,7 @@ struct Learned {
     step: i32,
 }
 
+#[pinned("Learning is_on known asked is_new")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Learning {

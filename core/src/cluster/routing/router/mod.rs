@@ -28,7 +28,7 @@ use crate::cluster::command::{CommandInfo, KeysError, Waits, instead_of, keys_of
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::redirect::Redirect;
 use crate::cluster::{SLOTS, key_slot};
-use crate::hash;
+use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Value, encode_command};
 
@@ -36,6 +36,7 @@ use crate::resp::{Value, encode_command};
 const NOBODY: u64 = 0;
 
 /// A send that is under way.
+#[pinned("Flight request part node skip wanted replies sent_at waits given_up")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Flight {
@@ -86,6 +87,10 @@ struct Flight {
 /// }
 /// # Ok::<(), quorate::cluster::RouteError>(())
 /// ```
+#[pinned(
+    "Router config map has_map reads random requests flights next avoided refreshing refreshed stale outputs nodes
+     answer_timeout_ms learning zones"
+)]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Router {

@@ -8,9 +8,11 @@ use crate::cluster::command::Instead;
 use crate::cluster::diff::Change;
 use crate::cluster::routing::merge::MergeError;
 use crate::cluster::routing::plan::PlanError;
+use crate::hash::pinned;
 use crate::resp::Value;
 
 /// What a [`Router`](super::Router) wants done, in order.
+#[pinned]
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -59,6 +61,7 @@ pub enum RouterOutput {
 }
 
 /// Why a command has no reply.
+#[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]

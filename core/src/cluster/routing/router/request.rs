@@ -6,9 +6,11 @@ use alloc::vec::Vec;
 use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::cluster::routing::plan::Plan;
+use crate::hash::pinned;
 use crate::resp::Value;
 
 /// What became of a part of a request.
+#[pinned("Sent, Waiting, WaitingForMap, Over")]
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum PartState {
@@ -22,6 +24,7 @@ pub(super) enum PartState {
     Over(Option<Value>),
 }
 
+#[pinned("Part arguments slot node state redirects retries last send")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Part {
@@ -62,6 +65,7 @@ impl Part {
     }
 }
 
+#[pinned("Request commands readonly slot plan parts open deadline scan")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Request {
@@ -97,6 +101,7 @@ impl Request {
 }
 
 /// The requests, and which parts wait for what, so that nothing has to be looked for among thousands.
+#[pinned("Requests all waiting waiting_for_map unplanned deadlines")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Requests {

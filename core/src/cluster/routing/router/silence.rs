@@ -7,12 +7,14 @@ use alloc::vec::Vec;
 use super::{Flight, NOBODY, Router, RouterOutput};
 use crate::added::Added;
 use crate::cluster::address::Address;
+use crate::hash::pinned;
 use crate::resp::encode_command;
 
 /// Whoever looks at the clock so many milliseconds late slept, and not the nodes. Their replies may be there, and have as much time to be read.
 const OVERSLEPT: u64 = 1_000;
 
 /// What is known of nodes beside the map: who answers, and over which connections.
+#[pinned("Nodes heard silent renewed look_at")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Nodes {

@@ -9,9 +9,11 @@ use super::{Flight, NOBODY, Router};
 use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::routing::read::ReadPolicy;
+use crate::hash::pinned;
 use crate::resp::{Value, encode_command};
 
 /// What nodes said of themselves; one that is in no zone, and one that cannot say it, has an empty one.
+#[pinned("Zones said")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Zones {

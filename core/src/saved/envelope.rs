@@ -1,0 +1,86 @@
+//! The first line of a state: format version, kind of machine, checksum and state hash.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::compact::Reader;
+use super::{InvalidState, expect_end};
+use crate::hash::StateHasher;
+
+/// The version that is written. It numbers the layout of the fields, so it rises when one is
+/// [`Added`](crate::added::Added).
+const VERSION: &str = "quorate-state 3";
+/// The prefix of each version, from 1 on.
+const VERSIONS: [&str; 3] = ["quorate 0.1.0", "quorate-state 2", VERSION];
+
+/// Returns `body` after its first line.
+///
+/// The state hash comes last, where releases that know no checksum look for it. So they can open these states too.
+pub(super) fn seal(kind: &str, hash: u64, body: &[u8]) -> Vec<u8> {
+    let checksum = checksum(kind, hash, body);
+    let line = format!("{VERSION} {kind} sum={checksum:016x} {hash:016x}\n");
+    [line.as_bytes(), body].concat()
+}
+
+/// A state whose first line has been checked.
+pub(super) struct Envelope<'a> {
+    pub(super) body: Reader<'a>,
+    /// The state hash, if the state has no checksum.
+    unverified_hash: Option<u64>,
+}
+
+impl<'a> Envelope<'a> {
+    /// Checks the version, the kind and the checksum.
+    pub(super) fn open(kind: &str, bytes: &'a [u8]) -> Result<Self, InvalidState> {
+        let after_prefix =
+            |(version, prefix)| Some((version, bytes.strip_prefix(format!("{prefix} {kind} ").as_bytes())?));
+        let Some((version, rest)) = (1..).zip(VERSIONS).find_map(after_prefix) else {
+            let expected = format!("the state of a {kind}, of this release or an earlier one");
+            return Err(InvalidState::new(expected));
+        };
+        let (stored_checksum, rest) = match rest.strip_prefix(b"sum=") {
+            Some(rest) => hex_word(rest, b' ').map(|(checksum, rest)| (Some(checksum), rest))?,
+            None => (None, rest),
+        };
+        let (hash, body) = hex_word(rest, b'\n')?;
+        if stored_checksum.is_some_and(|stored| stored != checksum(kind, hash, body) || version < 3) {
+            return Err(damaged());
+        }
+        Ok(Self {
+            body: Reader::of_version(version, body),
+            unverified_hash: stored_checksum.is_none().then_some(hash),
+        })
+    }
+
+    /// Checks that the whole body was read, and verifies a state without a checksum by its state hash.
+    pub(super) fn finish(self, hash_matches: impl FnOnce(u64) -> bool) -> Result<(), InvalidState> {
+        expect_end(&self.body)?;
+        match self.unverified_hash.is_none_or(hash_matches) {
+            true => Ok(()),
+            false => Err(damaged()),
+        }
+    }
+}
+
+fn checksum(kind: &str, hash: u64, body: &[u8]) -> u64 {
+    let mut hasher = StateHasher::new();
+    hasher.bytes(kind.as_bytes());
+    hasher.u64(hash);
+    hasher.bytes(body);
+    hasher.finish()
+}
+
+/// Reads 16 lower-case hexadecimal digits and the separator after them.
+fn hex_word(bytes: &[u8], separator: u8) -> Result<(u64, &[u8]), InvalidState> {
+    let (digits, rest) = bytes.split_at_checked(16).ok_or_else(damaged)?;
+    let value = digits.iter().try_fold(0, |value, &digit| match digit {
+        b'0'..=b'9' => Some(value << 4 | u64::from(digit - b'0')),
+        b'a'..=b'f' => Some(value << 4 | u64::from(digit - b'a' + 10)),
+        _ => None,
+    });
+    value.zip(rest.strip_prefix(&[separator])).ok_or_else(damaged)
+}
+
+fn damaged() -> InvalidState {
+    InvalidState::new("a whole state, found a checksum mismatch: the bytes were cut or changed")
+}

@@ -1,0 +1,119 @@
+//! The states of `saved/checksummed`, which the tests of all four languages open and save again.
+#![cfg(feature = "serde")]
+
+use quorate::cluster::{Router, ShardSubscriptions, node};
+use quorate::raft;
+use quorate::replication::{Ledger, Server};
+use quorate::revision::client::Client;
+use quorate::revision::{Auth, Store};
+use quorate::saved::{self, Saved};
+use quorate::sentinel::discovery::{Discovery, Output};
+use quorate::sentinel::{Framed, Sentinel};
+
+/// A sentinel's answers to a discovery's two commands.
+const ANSWERS: &[u8] = b"*2\r\n$8\r\n10.0.0.1\r\n$4\r\n6379\r\n*0\r\n";
+/// How many bytes of them `checksummed/discovery` has received.
+const RECEIVED: usize = 12;
+
+fn sample(name: &str) -> Vec<u8> {
+    std::fs::read(format!("{}/saved/{name}.state", env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+fn assert_round_trip<M: Saved>(kind: &str) {
+    let bytes = sample(&format!("checksummed/{kind}"));
+    let machine = M::from_state(&bytes).unwrap_or_else(|error| panic!("{kind}: {error}"));
+    assert!(machine.state() == bytes, "{kind} was saved differently");
+    // Every bit of the first line, and one bit in each of about 200 further bytes.
+    let line = bytes.iter().position(|&byte| byte == b'\n').unwrap();
+    let in_line = (0..=line).flat_map(|index| (0..8).map(move |bit| (index, bit)));
+    let in_body = (line..bytes.len())
+        .step_by(bytes.len() / 200 + 1)
+        .map(|index| (index, index % 8));
+    for (index, bit) in in_line.chain(in_body) {
+        let mut damaged = bytes.clone();
+        damaged[index] ^= 1 << bit;
+        assert!(M::from_state(&damaged).is_err(), "{kind}: bit {bit} of byte {index}");
+        assert!(M::from_state(&bytes[..index]).is_err(), "{kind}: cut at {index}");
+    }
+    assert!(
+        M::from_state(&[&bytes[..], b"\0"].concat()).is_err(),
+        "{kind}: an extra byte"
+    );
+}
+
+fn assert_connects_to_the_master(discovery: &mut Framed<Discovery>) {
+    let mut outputs = Vec::new();
+    discovery.drain(&mut outputs);
+    let connects = |output: &Output| matches!(output, Output::Connect { address, .. } if address.host == "10.0.0.1");
+    assert!(outputs.iter().any(connects), "{outputs:?}");
+}
+
+#[test]
+fn every_kind_is_saved_as_it_was_read_and_any_damage_is_refused() {
+    assert_round_trip::<Framed<Sentinel>>("sentinel");
+    assert_round_trip::<Framed<Discovery>>("discovery");
+    assert_round_trip::<Router>("router");
+    assert_round_trip::<ShardSubscriptions>("shard_subscriptions");
+    assert_round_trip::<node::Node>("node");
+    assert_round_trip::<Server>("server");
+    assert_round_trip::<Ledger>("ledger");
+    assert_round_trip::<Store>("store");
+    assert_round_trip::<Auth>("auth");
+    assert_round_trip::<Client>("client");
+}
+
+#[test]
+fn raft_nodes_are_saved_as_they_were_read() {
+    let bytes = sample("checksummed/raft_node");
+    assert_eq!(raft::Node::from_state(&bytes).unwrap().state(), bytes);
+    let bytes = sample("checksummed/raft_ready_node");
+    assert_eq!(raft::ReadyNode::from_state(&bytes).unwrap().state(), bytes);
+}
+
+#[test]
+fn a_state_with_a_checksum_does_not_depend_on_the_state_hash() {
+    let bytes = sample("checksummed/router");
+    let router: Router = saved::from_bytes("router", &bytes, |_| panic!("the hash was computed")).unwrap();
+    let with_another_hash = saved::to_bytes("router", router.state_hash() ^ 1, &router);
+    assert_eq!(Router::from_state(&with_another_hash).unwrap().state(), bytes);
+}
+
+#[test]
+fn a_partly_received_reply_is_continued() {
+    let mut discovery = Framed::<Discovery>::from_state(&sample("checksummed/discovery")).unwrap();
+    discovery.received(1, &ANSWERS[RECEIVED..], 1).unwrap();
+    assert_connects_to_the_master(&mut discovery);
+}
+
+#[test]
+fn a_partly_received_reply_is_not_dropped_silently() {
+    let bytes = sample("checksummed/discovery");
+    for result in [
+        Discovery::from_state(&bytes),
+        saved::from_bytes("discovery", &bytes, Discovery::state_hash),
+    ] {
+        assert!(result.unwrap_err().to_string().contains("sentinel::Framed"));
+    }
+}
+
+#[test]
+fn states_without_decoders_open_and_read_their_links() {
+    for name in ["3/discovery-from-rust", "3/discovery-from-c"] {
+        let bytes = sample(name);
+        let plain = Discovery::from_state(&bytes).unwrap();
+        assert!(saved::from_bytes("discovery", &bytes, Discovery::state_hash).unwrap() == plain);
+        let mut discovery = Framed::<Discovery>::from_state(&bytes).unwrap();
+        discovery.received(1, ANSWERS, 1).unwrap();
+        assert_connects_to_the_master(&mut discovery);
+    }
+}
+
+#[test]
+fn a_state_from_a_compiler_with_other_unicode_tables_opens() {
+    let mut bytes = sample("3/discovery-unicode-16");
+    let discovery = Discovery::from_state(&bytes).unwrap();
+    assert_eq!(discovery.config().name, "prices-\u{20c1}");
+    let name = bytes.windows(6).position(|window| window == b"prices").unwrap();
+    bytes[name] = b'P';
+    assert!(Discovery::from_state(&bytes).is_err());
+}
