@@ -4044,6 +4044,25 @@ struct quorate_cluster_subscriptions *quorate_cluster_subscriptions_new(void);
 void quorate_cluster_subscriptions_free(struct quorate_cluster_subscriptions *subscriptions);
 
 /**
+ * Appends the saved state of the subscriptions to `buffer`, including outputs that have not been polled.
+ */
+enum quorate_status quorate_cluster_subscriptions_state(const struct quorate_cluster_subscriptions *subscriptions,
+                                                        struct quorate_buffer *buffer);
+
+/**
+ * Restores subscriptions from the `len` bytes at `data`, saved in any language. Free them with
+ * quorate_cluster_subscriptions_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE for any other bytes. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+ * ended by NUL.
+ */
+enum quorate_status quorate_cluster_subscriptions_from_state(const uint8_t *data,
+                                                             size_t len,
+                                                             struct quorate_cluster_subscriptions **subscriptions,
+                                                             char *error,
+                                                             size_t cap);
+
+/**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
  */
 enum quorate_status quorate_cluster_subscriptions_poll(struct quorate_cluster_subscriptions *subscriptions,
@@ -5671,6 +5690,19 @@ enum quorate_status quorate_sentinel_discovery_reply_bytes(struct quorate_sentin
                                                            int64_t now);
 
 /**
+ * Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
+ * The bytes are copied. A partly received reply is kept, and is part of the saved state.
+ *
+ * Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_discovery_reply. After any error
+ * but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_discovery_disconnected.
+ */
+enum quorate_status quorate_sentinel_discovery_received(struct quorate_sentinel_discovery *discovery,
+                                                        uint64_t link,
+                                                        const uint8_t *data,
+                                                        size_t len,
+                                                        int64_t now);
+
+/**
  * A message came over a subscription, for drivers that take them apart themselves: its channel, ended by NUL, and the `len` bytes
  * of its payload. QUORATE_ERR_UNKNOWN_LINK.
  */
@@ -5795,7 +5827,7 @@ enum quorate_status quorate_sentinel_state(const struct quorate_sentinel *sentin
  * Makes a sentinel that goes on where the one that quorate_sentinel_state was asked of was. Free it with quorate_sentinel_free.
  *
  * QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
- * NUL, unless that is NULL. Damage is found by a hash. Who forges a state gets a sentinel whose calls may be QUORATE_ERR_PANIC.
+ * NUL, unless that is NULL. Damage is found by a checksum. Who forges a state gets a sentinel whose calls may be QUORATE_ERR_PANIC.
  */
 enum quorate_status quorate_sentinel_from_state(const uint8_t *data,
                                                 size_t len,
@@ -5849,6 +5881,19 @@ enum quorate_status quorate_sentinel_reply_bytes(struct quorate_sentinel *sentin
                                                  const uint8_t *data,
                                                  size_t len,
                                                  int64_t now);
+
+/**
+ * Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
+ * The bytes are copied. A partly received reply is kept, and is part of the saved state.
+ *
+ * Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_reply. After any error
+ * but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_disconnected.
+ */
+enum quorate_status quorate_sentinel_received(struct quorate_sentinel *sentinel,
+                                              uint64_t link,
+                                              const uint8_t *data,
+                                              size_t len,
+                                              int64_t now);
 
 /**
  * A message came over a subscription, for drivers that take them apart themselves: its `len` bytes. QUORATE_ERR_UNKNOWN_LINK.

@@ -9,6 +9,9 @@
 //! - What the handles of machines do alike (they are told, refuse, are asked, copied and saved) stands in [`machine`], once.
 //! - A handle is a box with a [`handle`] magic number; values and cursors carry the generation of the decoder that made them.
 //!   What C hands in is never trusted to be a valid Rust enum or `bool`: only its integer fields are read.
+// The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
+// one hides a variant that exists.
+#![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 // The names are C's.
 #![allow(non_camel_case_types)]
 // The rules that a caller keeps are said once, at the top of the header, and where one function has its own.
@@ -50,8 +53,6 @@ pub mod replication;
 pub mod resp;
 #[cfg(feature = "revision")]
 pub mod revision;
-#[cfg(feature = "machines")]
-mod saved;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;
 #[cfg(feature = "sim")]

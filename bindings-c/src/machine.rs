@@ -5,10 +5,11 @@
 use core::ffi::c_char;
 use core::fmt::Display;
 
+use quorate::saved::Saved;
+
 use crate::bytes::{quorate_buffer, slice, text};
 use crate::error::*;
 use crate::handle::{Handle, put};
-use crate::saved::Saved;
 use crate::text::{Latest, explain};
 
 /// A machine of the core, with what C was handed of it.
@@ -84,6 +85,16 @@ pub(crate) use coded;
 
 coded!(quorate::saved::InvalidState);
 
+#[cfg(feature = "sentinel")]
+impl<E: Coded> Coded for quorate::resp::NotTaken<E> {
+    fn code(&self) -> &'static str {
+        match self {
+            Self::Protocol(error) => error.code(),
+            Self::Refused(error) => error.code(),
+        }
+    }
+}
+
 // ---- a machine's life
 
 /// Makes a machine and hands it over. Why the core refuses is written to the `cap` bytes at `error`.
@@ -127,7 +138,7 @@ pub(crate) unsafe fn save<H: Driven<Inner: Saved>>(
 ) -> Result<quorate_status, quorate_status> {
     // SAFETY: the caller's contract, for both.
     let (handle, buffer) = unsafe { (H::get(handle)?, quorate_buffer::get_mut(buffer)?) };
-    buffer.bytes.extend(handle.machine().inner.save());
+    buffer.bytes.extend(handle.machine().inner.state());
     Ok(QUORATE_OK)
 }
 
@@ -141,7 +152,7 @@ pub(crate) unsafe fn load<H: Driven<Inner: Saved>>(
     error: (*mut c_char, usize),
 ) -> Result<quorate_status, quorate_status> {
     // SAFETY: the caller's contract, for both.
-    unsafe { make(handle, error, || Ok(H::Inner::load(slice(data, len)?))) }
+    unsafe { make(handle, error, || Ok(H::Inner::from_state(slice(data, len)?))) }
 }
 
 // ---- inputs

@@ -2,10 +2,10 @@
 #![allow(missing_docs, reason = "each does what the core's method of its name does")]
 
 use quorate::revision::gateway::{Gateway, Output};
-use quorate::revision::{Store, proxy};
+use quorate::revision::proxy;
 use wasm_bindgen::prelude::*;
 
-use crate::{error, exchange};
+use crate::exchange;
 
 #[wasm_bindgen]
 pub struct RawGateway {
@@ -26,11 +26,7 @@ fn raw(gateway: Gateway) -> RawGateway {
 /// The inbox is the state of a store.
 #[wasm_bindgen]
 pub fn gateway_of_store(len: usize, url: &str) -> Option<RawGateway> {
-    let store = exchange::read(len, |state| {
-        quorate::saved::from_bytes("store", state, Store::state_hash)
-    });
-    let store = store.map_err(|failed| error::report_plain(failed.code(), &failed));
-    Some(raw(Gateway::of_store(store.ok()?, url)))
+    Some(raw(Gateway::of_store(crate::saved::read(len)?, url)))
 }
 
 #[wasm_bindgen]

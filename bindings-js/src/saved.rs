@@ -1,19 +1,17 @@
-//! Machines as bytes, as `quorate::saved` has them.
+//! Moves saved states through the inbox and the outbox.
 
-use quorate::saved;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
+use quorate::saved::Saved;
 
 use crate::{error, exchange};
 
-/// Leaves the state of a machine.
-pub(crate) fn leave(kind: &str, hash: u64, machine: &impl Serialize) {
-    exchange::leave(saved::to_bytes(kind, hash, machine));
+/// Puts a machine's state in the outbox.
+pub(crate) fn leave(machine: &impl Saved) {
+    exchange::leave(machine.state());
 }
 
-/// Reads what is in the inbox; why it is refused is reported.
-pub(crate) fn read<M: DeserializeOwned>(len: usize, kind: &str, hash: fn(&M) -> u64) -> Option<M> {
-    exchange::read(len, |bytes| saved::from_bytes(kind, bytes, hash))
+/// Restores a machine from the inbox, or reports why its state is invalid.
+pub(crate) fn read<M: Saved>(len: usize) -> Option<M> {
+    exchange::read(len, M::from_state)
         .map_err(|failed| error::report_plain(failed.code(), &failed))
         .ok()
 }

@@ -1,32 +1,31 @@
 //! Machines as bytes, as `quorate::saved` has them.
 
+use pyo3::PyTypeInfo;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyType};
-use quorate::saved;
-use serde::Serialize;
-use serde::de::DeserializeOwned;
+use quorate::saved::{InvalidState, Saved};
 
-use crate::error::{self, ClusterError, ReplicationError, SentinelError};
 use crate::raft::wire::Bytes;
 
 /// A function, and what to call it with to have the machine again.
 pub(crate) type Pickled<'py> = (Bound<'py, PyAny>, (Bound<'py, PyType>, Bound<'py, PyBytes>));
 
-pub(crate) fn write<'py>(py: Python<'py>, kind: &str, hash: u64, machine: &impl Serialize) -> Bound<'py, PyBytes> {
-    PyBytes::new(py, &saved::to_bytes(kind, hash, machine))
+pub(crate) fn write<'py>(py: Python<'py>, machine: &impl Saved) -> Bound<'py, PyBytes> {
+    PyBytes::new(py, &machine.state())
 }
 
-/// Reads what `write` wrote, in whichever language.
-pub(crate) fn read<M: DeserializeOwned>(state: &Bytes<'_>, kind: &str, hash: fn(&M) -> u64) -> PyResult<M> {
-    saved::from_bytes(kind, state.0.as_slice(), hash).map_err(|failed| {
-        let what = (failed.to_string(), failed.code());
-        match kind {
-            "server" | "ledger" => ReplicationError::new_err(what),
-            "store" | "client" | "auth" => error::not_of_etcd(&failed, failed.code()),
-            "slot_map" | "router" | "shard_subscriptions" | "node" => ClusterError::new_err(what),
-            _ => SentinelError::new_err(what),
-        }
-    })
+/// Restores a machine. An invalid state raises `E`, with the message and the code as its arguments.
+pub(crate) fn read<M: Saved, E: PyTypeInfo>(state: &Bytes<'_>) -> PyResult<M> {
+    read_or(state, |failed| PyErr::new::<E, _>((failed.to_string(), failed.code())))
+}
+
+/// Restores a machine of `quorate.revision`, whose errors have more arguments.
+pub(crate) fn read_revision<M: Saved>(state: &Bytes<'_>) -> PyResult<M> {
+    read_or(state, |failed| crate::error::not_of_etcd(&failed, failed.code()))
+}
+
+fn read_or<M: Saved>(state: &Bytes<'_>, error: fn(InvalidState) -> PyErr) -> PyResult<M> {
+    M::from_state(state.0.as_slice()).map_err(error)
 }
 
 pub(crate) fn pickled<'py>(class: Bound<'py, PyType>, state: Bound<'py, PyBytes>) -> PyResult<Pickled<'py>> {

@@ -15,7 +15,7 @@ source=$here/../../bindings-c/src
 cc=${CC:-cc}
 cxx=${CXX:-c++}
 warnings="-Wall -Wextra -pedantic -Werror"
-programs="api decoder hiredis encoder request client cluster cluster_map cluster_router cluster_node raft raft_wire raft_ready sentinel replication revision revision_layers sim misuse leaks corpus recordings"
+programs="api decoder hiredis encoder request client cluster cluster_map cluster_router cluster_node raft raft_wire raft_ready sentinel replication revision revision_layers sim saved_states misuse leaks corpus recordings"
 failed=0
 
 # Runs a command as the test of this name.
@@ -45,6 +45,7 @@ arguments() {
     case $1 in
     corpus) echo "${2:-} $corpus/resp/*.txt $corpus/cluster/*.txt $corpus/routing/*.txt" ;;
     sim) echo "$corpus/*/scenarios/${2:+[crest]01-}*.txt --broken $corpus/*/scenarios/broken/*.txt" ;;
+    saved_states) echo "$here/../core/saved" ;;
     recordings)
         echo "$corpus/recordings/redis-7.0.commands" \
             "$corpus/recordings/redis-7.0.resp2 $corpus/recordings/redis-7.0.resp3"

@@ -253,12 +253,7 @@ test("a machine is a value", () => {
       code("invalid_state", () => type.fromState(state.subarray(0, at)));
       const damaged = state.slice();
       damaged[at] ^= 1;
-      // What changes nothing that is known is no damage.
-      try {
-        assert.equal(type.fromState(damaged).stateHash(), machine.stateHash());
-      } catch (error) {
-        assert.equal(error.code, "invalid_state", error.message);
-      }
+      code("invalid_state", () => type.fromState(damaged));
     }
     // What has come in part belongs to it.
     clone.free();

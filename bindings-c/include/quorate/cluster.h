@@ -105,6 +105,10 @@
  * Sharded pub/sub across a cluster that changes.
  *     quorate_cluster_subscriptions_new - No subscriptions, and no map.
  *     quorate_cluster_subscriptions_free - Frees the subscriptions and with them every view that they handed out.
+ *     quorate_cluster_subscriptions_state - Appends the saved state of the subscriptions to `buffer`, including
+ *         outputs that have not been polled.
+ *     quorate_cluster_subscriptions_from_state - Restores subscriptions from the `len` bytes at `data`, saved in any
+ *         language.
  *     quorate_cluster_subscriptions_poll - The next thing to do.
  *     quorate_cluster_subscriptions_subscribe - Subscribes to `count` channels.
  *     quorate_cluster_subscriptions_unsubscribe - Ends the subscriptions to `count` channels.
@@ -2284,6 +2288,25 @@ struct quorate_cluster_subscriptions *quorate_cluster_subscriptions_new(void);
  * Frees the subscriptions and with them every view that they handed out. NULL is ignored.
  */
 void quorate_cluster_subscriptions_free(struct quorate_cluster_subscriptions *subscriptions);
+
+/**
+ * Appends the saved state of the subscriptions to `buffer`, including outputs that have not been polled.
+ */
+enum quorate_status quorate_cluster_subscriptions_state(const struct quorate_cluster_subscriptions *subscriptions,
+                                                        struct quorate_buffer *buffer);
+
+/**
+ * Restores subscriptions from the `len` bytes at `data`, saved in any language. Free them with
+ * quorate_cluster_subscriptions_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE for any other bytes. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+ * ended by NUL.
+ */
+enum quorate_status quorate_cluster_subscriptions_from_state(const uint8_t *data,
+                                                             size_t len,
+                                                             struct quorate_cluster_subscriptions **subscriptions,
+                                                             char *error,
+                                                             size_t cap);
 
 /**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.

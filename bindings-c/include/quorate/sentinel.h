@@ -25,6 +25,8 @@
  *         for, or one that was handed out.
  *     quorate_sentinel_discovery_reply - A reply came, or a push: a value that `decoder` gave out.
  *     quorate_sentinel_discovery_reply_bytes - The same for a reply as the `len` bytes of its wire form.
+ *     quorate_sentinel_discovery_received - Feeds the `len` bytes at `data` from a link, in pieces of any size, as an
+ *         alternative to decoding replies yourself.
  *     quorate_sentinel_discovery_message - A message came over a subscription, for drivers that take them apart
  *         themselves: its channel, ended by NUL, and the `len` bytes of its payload.
  *     quorate_sentinel_discovery_refused - A command over a connection that was handed out was answered with that
@@ -60,6 +62,8 @@
  *     quorate_sentinel_disconnected - The connection is gone, or did not come about.
  *     quorate_sentinel_reply - A reply came: a value that `decoder` gave out.
  *     quorate_sentinel_reply_bytes - The same for a reply as the `len` bytes of its wire form.
+ *     quorate_sentinel_received - Feeds the `len` bytes at `data` from a link, in pieces of any size, as an
+ *         alternative to decoding replies yourself.
  *     quorate_sentinel_message - A message came over a subscription, for drivers that take them apart themselves: its
  *         `len` bytes.
  *     quorate_sentinel_command - A client sent a command, be it another sentinel: `count` arguments at `args`, the
@@ -1277,6 +1281,19 @@ enum quorate_status quorate_sentinel_discovery_reply_bytes(struct quorate_sentin
                                                            int64_t now);
 
 /**
+ * Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
+ * The bytes are copied. A partly received reply is kept, and is part of the saved state.
+ *
+ * Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_discovery_reply. After any error
+ * but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_discovery_disconnected.
+ */
+enum quorate_status quorate_sentinel_discovery_received(struct quorate_sentinel_discovery *discovery,
+                                                        uint64_t link,
+                                                        const uint8_t *data,
+                                                        size_t len,
+                                                        int64_t now);
+
+/**
  * A message came over a subscription, for drivers that take them apart themselves: its channel, ended by NUL, and the `len` bytes
  * of its payload. QUORATE_ERR_UNKNOWN_LINK.
  */
@@ -1401,7 +1418,7 @@ enum quorate_status quorate_sentinel_state(const struct quorate_sentinel *sentin
  * Makes a sentinel that goes on where the one that quorate_sentinel_state was asked of was. Free it with quorate_sentinel_free.
  *
  * QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
- * NUL, unless that is NULL. Damage is found by a hash. Who forges a state gets a sentinel whose calls may be QUORATE_ERR_PANIC.
+ * NUL, unless that is NULL. Damage is found by a checksum. Who forges a state gets a sentinel whose calls may be QUORATE_ERR_PANIC.
  */
 enum quorate_status quorate_sentinel_from_state(const uint8_t *data,
                                                 size_t len,
@@ -1455,6 +1472,19 @@ enum quorate_status quorate_sentinel_reply_bytes(struct quorate_sentinel *sentin
                                                  const uint8_t *data,
                                                  size_t len,
                                                  int64_t now);
+
+/**
+ * Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
+ * The bytes are copied. A partly received reply is kept, and is part of the saved state.
+ *
+ * Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_reply. After any error
+ * but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_disconnected.
+ */
+enum quorate_status quorate_sentinel_received(struct quorate_sentinel *sentinel,
+                                              uint64_t link,
+                                              const uint8_t *data,
+                                              size_t len,
+                                              int64_t now);
 
 /**
  * A message came over a subscription, for drivers that take them apart themselves: its `len` bytes. QUORATE_ERR_UNKNOWN_LINK.

@@ -1,15 +1,17 @@
 //! Sharded pub/sub across a cluster that changes.
 
+use core::ffi::c_char;
+
 use quorate::cluster::{ShardSubscriptions, SubscriptionOutput};
 use quorate::resp::encode_command;
 
 use super::address::quorate_cluster_address;
 use super::map::quorate_cluster_map;
 use crate::boundary;
-use crate::bytes::{checked, quorate_bytes};
+use crate::bytes::{checked, quorate_buffer, quorate_bytes};
 use crate::error::*;
 use crate::handle::{Handle, put_list};
-use crate::machine::{Driven, Machine, change, machine, show};
+use crate::machine::{self, Driven, Machine, change, machine, show};
 use crate::resp::decoder::quorate_resp_decoder;
 use crate::resp::reply::one_value;
 use crate::resp::value::quorate_resp_value;
@@ -132,6 +134,33 @@ pub extern "C" fn quorate_cluster_subscriptions_new() -> *mut quorate_cluster_su
 pub unsafe extern "C" fn quorate_cluster_subscriptions_free(subscriptions: *mut quorate_cluster_subscriptions) {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { quorate_cluster_subscriptions::close(subscriptions) });
+}
+
+/// Appends the saved state of the subscriptions to `buffer`, including outputs that have not been polled.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_cluster_subscriptions_state(
+    subscriptions: *const quorate_cluster_subscriptions,
+    buffer: *mut quorate_buffer,
+) -> quorate_status {
+    // SAFETY: both handles are NULL or live, and no other thread changes them, as the header requires.
+    boundary::status(|| unsafe { machine::save(subscriptions, buffer) })
+}
+
+/// Restores subscriptions from the `len` bytes at `data`, saved in any language. Free them with
+/// quorate_cluster_subscriptions_free.
+///
+/// Returns QUORATE_ERR_INVALID_STATE for any other bytes. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+/// ended by NUL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_cluster_subscriptions_from_state(
+    data: *const u8,
+    len: usize,
+    subscriptions: *mut *mut quorate_cluster_subscriptions,
+    error: *mut c_char,
+    cap: usize,
+) -> quorate_status {
+    // SAFETY: each pointer is NULL or valid for its stated length, as the header requires.
+    boundary::status(|| unsafe { machine::load((data, len), subscriptions, (error, cap)) })
 }
 
 /// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.

@@ -459,6 +459,7 @@ pub unsafe extern "C" fn quorate_revision_election_resign(client: *mut quorate_r
 /// The condition for transactions that the client holds its lock or leads: as JSON that goes into their `compare`. They do nothing if it does not any
 /// more. Valid until the next call of this function with the client. QUORATE_ERR_WRONG_KIND for what is neither a lock nor a candidate.
 #[unsafe(no_mangle)]
+#[expect(clippy::wildcard_enum_match_arm, reason = "other kinds of client lack this method")]
 pub unsafe extern "C" fn quorate_revision_client_guard(
     client: *mut quorate_revision_client,
     guard: *mut *const c_char,
@@ -634,6 +635,7 @@ pub unsafe extern "C" fn quorate_revision_tracker_new(
 
 /// Up to which revision everything was told; -1 before anything was, and for other clients.
 #[unsafe(no_mangle)]
+#[expect(clippy::wildcard_enum_match_arm, reason = "other kinds of client lack this method")]
 pub unsafe extern "C" fn quorate_revision_tracker_revision(client: *const quorate_revision_client) -> i64 {
     boundary::guard(|| {
         let revision = |client: &Client| match client {

@@ -2,6 +2,7 @@
 
 use core::ffi::c_char;
 
+use quorate::sentinel::Framed;
 use quorate::sentinel::discovery::{Discovery, Error, ReadPreference};
 
 use super::config::quorate_sentinel_address;
@@ -50,8 +51,8 @@ pub enum quorate_sentinel_read_preference {
 ///
 /// A refused input changes nothing. What a function hands out is valid until the same function is called again on that discovery,
 /// or until it is freed.
-pub struct quorate_sentinel_discovery(Machine<Discovery, Views>);
-machine!(quorate_sentinel_discovery(Discovery, Views), b"Qdiscov\x01");
+pub struct quorate_sentinel_discovery(Machine<Framed<Discovery>, Views>);
+machine!(quorate_sentinel_discovery(Framed<Discovery>, Views), b"Qdiscov\x01");
 coded!(Error);
 
 /// What the views of a discovery point to.
@@ -95,7 +96,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_new(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(discovery, (error, cap), || {
-            Ok(Discovery::new(needed(config)?.to_core()?))
+            Ok(Discovery::new(needed(config)?.to_core()?).map(Framed::new))
         })
     })
 }
@@ -255,6 +256,27 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_reply_bytes(
     })
 }
 
+/// Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
+/// The bytes are copied. A partly received reply is kept, and is part of the saved state.
+///
+/// Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_discovery_reply. After any error
+/// but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_discovery_disconnected.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sentinel_discovery_received(
+    discovery: *mut quorate_sentinel_discovery,
+    link: u64,
+    data: *const u8,
+    len: usize,
+    now: i64,
+) -> quorate_status {
+    boundary::status(|| {
+        // SAFETY: `data` is NULL or points to `len` readable bytes, as the header requires.
+        let bytes = unsafe { slice(data, len) }?;
+        // SAFETY: the handle is NULL or live, and no other thread uses it, as the header requires.
+        unsafe { tell(discovery, |discovery| discovery.received(link, bytes, now)) }
+    })
+}
+
 /// A message came over a subscription, for drivers that take them apart themselves: its channel, ended by NUL, and the `len` bytes
 /// of its payload. QUORATE_ERR_UNKNOWN_LINK.
 #[unsafe(no_mangle)]
@@ -318,7 +340,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_next_tick(
     at: *mut i64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { answer(discovery, at, Discovery::next_tick_ms) })
+    boundary::status(|| unsafe { answer(discovery, at, |discovery| discovery.next_tick_ms()) })
 }
 
 /// The server that said last that it is the primary, as it is announced. It is no answer to where the primary is.

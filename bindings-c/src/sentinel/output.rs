@@ -2,7 +2,7 @@
 
 use core::ffi::c_char;
 
-use quorate::resp::{Bytes, Encoder, Protocol, Value, encode_command};
+use quorate::resp::{Bytes, encode_command};
 use quorate::sentinel::{InstanceKind, Level, LinkKind, Output};
 
 use super::config::quorate_sentinel_address;
@@ -248,26 +248,13 @@ impl Views {
     }
 }
 
-/// Whether the value is one that only a client who said `HELLO 3` is sent.
-fn is_resp3(value: &Value) -> bool {
-    match value {
-        Value::Array(items) => items.iter().any(is_resp3),
-        Value::SimpleString(_)
-        | Value::SimpleError(_)
-        | Value::Integer(_)
-        | Value::BulkString(_)
-        | Value::NullArray => false,
-        _ => true,
-    }
-}
-
 /// The output that was polled last.
 #[derive(Default)]
 pub(super) struct Polled(Views);
 
 impl Polled {
-    /// Keeps an output, in place of the one before.
-    pub(super) fn keep(&mut self, output: Output) -> quorate_sentinel_output {
+    /// Keeps an output, in place of the one before. `encoded` is the wire form of a reply.
+    pub(super) fn keep(&mut self, output: Output, encoded: Vec<u8>) -> quorate_sentinel_output {
         let views = &mut self.0;
         views.clear();
         let (kind, of_kind) = match output {
@@ -309,15 +296,8 @@ impl Polled {
                 };
                 (QUORATE_SENTINEL_OUTPUT_PERSIST, quorate_sentinel_output_as { persist })
             }
-            Output::Reply { client, value } => {
-                let mut encoder = Encoder::new(if is_resp3(&value) {
-                    Protocol::Resp3
-                } else {
-                    Protocol::Resp2
-                });
-                // What a sentinel answers is well formed.
-                let _ = encoder.value(&value);
-                views.wire = encoder.take();
+            Output::Reply { client, .. } => {
+                views.wire = encoded;
                 let reply = quorate_sentinel_answer {
                     client,
                     wire: quorate_bytes::of(&views.wire),

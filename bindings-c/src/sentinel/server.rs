@@ -3,7 +3,7 @@
 use core::ffi::c_char;
 use std::ffi::CString;
 
-use quorate::sentinel::{Error, ScriptExit, Sentinel};
+use quorate::sentinel::{Error, Framed, ScriptExit, Sentinel};
 
 use super::config::{quorate_sentinel_address, quorate_sentinel_config, read_lines};
 use super::output::{Polled, quorate_sentinel_output};
@@ -54,8 +54,8 @@ use crate::text::{Texts, c_text, read, read_some};
 /// Links name connections, and are never used again. Late news of a link that the sentinel closed is QUORATE_ERR_UNKNOWN_LINK, and
 /// is to be ignored. A refused input changes nothing. Inputs are copied where they are kept. What a function hands out is valid
 /// until the same function is called again on that sentinel, or until it is freed.
-pub struct quorate_sentinel(Machine<Sentinel, Views>);
-machine!(quorate_sentinel(Sentinel, Views), b"Qsentin\x01");
+pub struct quorate_sentinel(Machine<Framed<Sentinel>, Views>);
+machine!(quorate_sentinel(Framed<Sentinel>, Views), b"Qsentin\x01");
 coded!(Error);
 
 /// What the views of a sentinel point to.
@@ -103,11 +103,7 @@ pub unsafe extern "C" fn quorate_sentinel_new(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(sentinel, (error, cap), || {
-            Ok(Sentinel::new(
-                needed(config)?.to_core()?,
-                &read_lines(lines, count)?,
-                now,
-            ))
+            Ok(Sentinel::new(needed(config)?.to_core()?, &read_lines(lines, count)?, now).map(Framed::new))
         })
     })
 }
@@ -141,7 +137,7 @@ pub unsafe extern "C" fn quorate_sentinel_state(
 /// Makes a sentinel that goes on where the one that quorate_sentinel_state was asked of was. Free it with quorate_sentinel_free.
 ///
 /// QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
-/// NUL, unless that is NULL. Damage is found by a hash. Who forges a state gets a sentinel whose calls may be QUORATE_ERR_PANIC.
+/// NUL, unless that is NULL. Damage is found by a checksum. Who forges a state gets a sentinel whose calls may be QUORATE_ERR_PANIC.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_from_state(
     data: *const u8,
@@ -166,7 +162,9 @@ pub unsafe extern "C" fn quorate_sentinel_poll(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         show(sentinel, output, |sentinel, views| {
-            sentinel.poll().map(|next| views.polled.keep(next))
+            sentinel
+                .poll_encoded()
+                .map(|(next, reply)| views.polled.keep(next, reply))
         })
     })
 }
@@ -231,6 +229,27 @@ pub unsafe extern "C" fn quorate_sentinel_reply_bytes(
         let value = one_reply(unsafe { slice(data, len) }?)?;
         // SAFETY: the caller's contract.
         unsafe { tell(sentinel, |sentinel| sentinel.reply(link, &value, now)) }
+    })
+}
+
+/// Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
+/// The bytes are copied. A partly received reply is kept, and is part of the saved state.
+///
+/// Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_reply. After any error
+/// but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_disconnected.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sentinel_received(
+    sentinel: *mut quorate_sentinel,
+    link: u64,
+    data: *const u8,
+    len: usize,
+    now: i64,
+) -> quorate_status {
+    boundary::status(|| {
+        // SAFETY: `data` is NULL or points to `len` readable bytes, as the header requires.
+        let bytes = unsafe { slice(data, len) }?;
+        // SAFETY: the handle is NULL or live, and no other thread uses it, as the header requires.
+        unsafe { tell(sentinel, |sentinel| sentinel.received(link, bytes, now)) }
     })
 }
 
@@ -350,7 +369,7 @@ pub unsafe extern "C" fn quorate_sentinel_current_epoch(sentinel: *const quorate
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_in_tilt(sentinel: *const quorate_sentinel) -> bool {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(sentinel, Sentinel::in_tilt) })
+    boundary::guard(|| unsafe { ask(sentinel, |sentinel| sentinel.in_tilt()) })
 }
 
 /// How long to wait for the next tick, in milliseconds: 52 to 100, drawn anew at each. 0 on misuse.
@@ -358,7 +377,7 @@ pub unsafe extern "C" fn quorate_sentinel_in_tilt(sentinel: *const quorate_senti
 pub unsafe extern "C" fn quorate_sentinel_tick_period(sentinel: *const quorate_sentinel) -> u32 {
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let period = unsafe { ask(sentinel, Sentinel::tick_period) };
+        let period = unsafe { ask(sentinel, |sentinel| sentinel.tick_period()) };
         u32::try_from(period).unwrap_or_default()
     })
 }

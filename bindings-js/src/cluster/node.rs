@@ -12,8 +12,6 @@ use crate::error::{self, Report};
 use crate::parts::{Arguments, Outputs, given, readable, settings};
 use crate::{exchange, json, saved};
 
-const KIND: &str = "node";
-
 /// A node.
 #[wasm_bindgen]
 #[derive(Clone)]
@@ -37,7 +35,7 @@ pub fn node_of(len: usize, now: f64) -> Option<RawNode> {
 /// Makes a node of the state in the inbox.
 #[wasm_bindgen]
 pub fn node_from_state(len: usize) -> Option<RawNode> {
-    let node = saved::read(len, KIND, Node::state_hash)?;
+    let node = saved::read(len)?;
     Some(RawNode { node })
 }
 
@@ -48,6 +46,10 @@ fn config(text: &str) -> Result<Config, serde_json::Error> {
     settings(&Config::new(NodeId::NULL, port as u16, 0), given)
 }
 
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 fn status<T>(result: Result<T, Error>) -> Option<T> {
     let report = |error: Error| {
         let details = match &error {
@@ -181,7 +183,7 @@ impl RawNode {
     }
 
     pub fn state(&self) {
-        saved::leave(KIND, self.state_hash(), &self.node);
+        saved::leave(&self.node);
     }
 
     pub fn state_hash(&self) -> u64 {

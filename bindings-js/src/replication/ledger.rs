@@ -8,8 +8,6 @@ use super::server::{id, leave};
 use crate::parts::Arguments;
 use crate::{error, saved};
 
-const KIND: &str = "ledger";
-
 /// A ledger.
 #[wasm_bindgen]
 #[derive(Default)]
@@ -20,7 +18,7 @@ pub struct RawLedger {
 /// Makes a ledger of the state in the inbox.
 #[wasm_bindgen]
 pub fn ledger_from_state(len: usize) -> Option<RawLedger> {
-    let ledger = saved::read(len, KIND, Ledger::state_hash)?;
+    let ledger = saved::read(len)?;
     Some(RawLedger { ledger })
 }
 
@@ -100,7 +98,7 @@ impl RawLedger {
     }
 
     pub fn state(&self) {
-        saved::leave(KIND, self.state_hash(), &self.ledger);
+        saved::leave(&self.ledger);
     }
 
     pub fn state_hash(&self) -> u64 {

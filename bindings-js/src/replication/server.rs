@@ -11,8 +11,6 @@ use crate::error::{self, Report};
 use crate::parts::{Arguments, Outputs, readable, settings};
 use crate::{exchange, json, saved};
 
-const KIND: &str = "server";
-
 /// What a write is answered for with an error.
 const REFUSED: f64 = -1.0;
 
@@ -49,7 +47,7 @@ pub fn server_restored(len: usize, offset: f64, port: u16, now: f64) -> Option<R
 /// Makes a server of the state in the inbox.
 #[wasm_bindgen]
 pub fn server_from_state(len: usize) -> Option<RawServer> {
-    let server = saved::read(len, KIND, Server::state_hash)?;
+    let server = saved::read(len)?;
     Some(RawServer { server })
 }
 
@@ -228,7 +226,7 @@ impl RawServer {
     }
 
     pub fn state(&self) {
-        saved::leave(KIND, self.server.state_hash(), &self.server);
+        saved::leave(&self.server);
     }
 
     pub fn state_hash(&self) -> u64 {
@@ -369,6 +367,10 @@ impl<'a> Attached<'a> {
 }
 
 /// Whether it went well; if not, why is reported.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 fn status<T>(result: Result<T, Error>) -> Option<T> {
     let report = |error: Error| {
         let details = match &error {

@@ -14,8 +14,6 @@ use super::{given, leave};
 use crate::parts::Arguments;
 use crate::{error, exchange, saved};
 
-const KIND: &str = "client";
-
 /// A client.
 #[wasm_bindgen]
 pub struct RawClient {
@@ -89,7 +87,7 @@ pub fn cache_of(len: usize) -> Option<RawClient> {
 /// Makes a client of the state in the inbox.
 #[wasm_bindgen]
 pub fn client_from_state(len: usize) -> Option<RawClient> {
-    saved::read(len, KIND, Client::state_hash).map(|client| RawClient { client })
+    saved::read(len).map(|client| RawClient { client })
 }
 
 /// What a client says, with its requests as text.
@@ -115,7 +113,27 @@ fn said(output: &Output) -> Said<'_> {
             code: Failure::code(failure),
             message: failure.to_string(),
         },
-        output => Said::Else(output),
+        // Each needs an entry in the TypeScript codec.
+        Output::RequestProgress
+        | Output::EndWatch
+        | Output::Started { .. }
+        | Output::Ended { .. }
+        | Output::Held { .. }
+        | Output::Released
+        | Output::Elected { .. }
+        | Output::Proclaimed { .. }
+        | Output::Resigned
+        | Output::NotLeader
+        | Output::Leader { .. }
+        | Output::Answered
+        | Output::Committed { .. }
+        | Output::Conflict
+        | Output::Unknown
+        | Output::Relisting { .. }
+        | Output::Changed { .. }
+        | Output::Progress { .. }
+        | Output::Restarted { .. } => Said::Else(output),
+        _ => Said::Else(output),
     }
 }
 
@@ -141,6 +159,7 @@ impl RawClient {
             Client::Observer(_) => 3,
             Client::Stm(_) => 4,
             Client::WatchTracker(_) => 5,
+            Client::WatchCache(_) => 6,
             Client::Worker(_) => 7,
             _ => 6,
         }
@@ -227,7 +246,7 @@ impl RawClient {
     }
 
     pub fn state(&self) {
-        saved::leave(KIND, self.client.state_hash(), &self.client);
+        saved::leave(&self.client);
     }
 
     pub fn state_hash(&self) -> u64 {

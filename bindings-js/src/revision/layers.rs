@@ -46,7 +46,7 @@ pub fn auth_of() -> RawAuth {
 
 #[wasm_bindgen]
 pub fn auth_from_state(len: usize) -> Option<RawAuth> {
-    saved::read(len, "auth", Auth::state_hash).map(|auth| RawAuth { auth })
+    saved::read(len).map(|auth| RawAuth { auth })
 }
 
 #[wasm_bindgen]
@@ -107,7 +107,7 @@ impl RawAuth {
     }
 
     pub fn state(&self) {
-        saved::leave("auth", self.auth.state_hash(), &self.auth);
+        saved::leave(&self.auth);
     }
 }
 

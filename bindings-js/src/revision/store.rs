@@ -10,8 +10,6 @@ use crate::error::{self, Report};
 use crate::parts::Arguments;
 use crate::{exchange, saved};
 
-const KIND: &str = "store";
-
 /// A store.
 #[wasm_bindgen]
 pub struct RawStore {
@@ -30,7 +28,7 @@ pub fn store_of(len: usize) -> Option<RawStore> {
 /// Makes a store of the state in the inbox.
 #[wasm_bindgen]
 pub fn store_from_state(len: usize) -> Option<RawStore> {
-    let store = saved::read(len, KIND, Store::state_hash)?;
+    let store = saved::read(len)?;
     Some(RawStore { store })
 }
 
@@ -133,7 +131,10 @@ impl RawStore {
 
     /// Leaves the next `max` outputs.
     pub fn drain(&mut self, max: usize) {
-        let outputs: Vec<_> = std::iter::from_fn(|| self.store.poll()).take(max).collect();
+        let outputs: Vec<_> = std::iter::from_fn(|| self.store.poll())
+            .filter(has_codec)
+            .take(max)
+            .collect();
         leave(&outputs);
     }
 
@@ -185,7 +186,7 @@ impl RawStore {
     }
 
     pub fn state(&self) {
-        saved::leave(KIND, self.store.state_hash(), &self.store);
+        saved::leave(&self.store);
     }
 
     pub fn state_hash(&self) -> u64 {
@@ -197,5 +198,19 @@ impl RawStore {
         RawStore {
             store: self.store.clone(),
         }
+    }
+}
+
+/// Returns whether the TypeScript codec can read this output.
+fn has_codec(output: &quorate::revision::Output) -> bool {
+    use quorate::revision::Output;
+
+    #[expect(
+        clippy::match_like_matches_macro,
+        reason = "`matches!` would hide a new variant from the wildcard lint"
+    )]
+    match output {
+        Output::News { .. } | Output::LeaseEnded { .. } => true,
+        _ => false,
     }
 }

@@ -1,9 +1,8 @@
 //! The sentinel itself.
 #![allow(missing_docs, reason = "each does what the core's method of its name does")]
 
-use quorate::resp::{Encoder, Links};
-use quorate::sentinel::{Config, MasterConfig, Output, ScriptExit, Sentinel};
-use serde::{Deserialize, Serialize};
+use quorate::sentinel::{Config, Framed, MasterConfig, Output, ScriptExit, Sentinel};
+use serde::Serialize;
 use serde_json::Value;
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -12,18 +11,10 @@ use super::wires;
 use crate::parts::{Arguments, Outputs, readable, settings};
 use crate::{exchange, json, saved};
 
-const KIND: &str = "sentinel";
-
 /// A sentinel.
 #[wasm_bindgen]
 pub struct RawSentinel {
-    machine: Machine,
-}
-
-#[derive(Clone, Serialize, Deserialize)]
-struct Machine {
-    core: Sentinel,
-    links: Links,
+    machine: Framed<Sentinel>,
 }
 
 /// Makes a sentinel: its settings as JSON, then its lines.
@@ -34,16 +25,15 @@ pub fn sentinel_of(len: usize, now: f64) -> Option<RawSentinel> {
         (config, arguments.map(lossy).collect::<Vec<_>>())
     });
     let core = status(Sentinel::new(readable(config)?, &lines, now as i64))?;
-    let links = Links::default();
     Some(RawSentinel {
-        machine: Machine { core, links },
+        machine: Framed::new(core),
     })
 }
 
 /// Makes a sentinel of the state in the inbox.
 #[wasm_bindgen]
 pub fn sentinel_from_state(len: usize) -> Option<RawSentinel> {
-    let machine = saved::read(len, KIND, |machine: &Machine| machine.core.state_hash())?;
+    let machine = saved::read(len)?;
     Some(RawSentinel { machine })
 }
 
@@ -66,43 +56,41 @@ impl RawSentinel {
     pub fn drain(&mut self, max: usize) -> usize {
         let mut outputs = Outputs::default();
         for _ in 0..max {
-            let Some(output) = self.machine.core.poll() else { break };
-            self.machine.put(&output, &mut outputs);
+            let Some((output, reply)) = self.machine.poll_encoded() else {
+                break;
+            };
+            put(&output, &reply, &mut outputs);
         }
         outputs.leave()
     }
 
     pub fn tick(&mut self, now: f64) {
-        self.machine.core.tick(now as i64);
+        self.machine.tick(now as i64);
     }
 
     pub fn connected(&mut self, link: f64) -> bool {
-        status(self.machine.core.connected(link as u64)).is_some()
+        status(self.machine.connected(link as u64)).is_some()
     }
 
     pub fn disconnected(&mut self, link: f64) -> bool {
-        self.machine.links.close(link as u64);
-        status(self.machine.core.disconnected(link as u64)).is_some()
+        status(self.machine.disconnected(link as u64)).is_some()
     }
 
     /// The inbox is bytes of the wire.
     pub fn received(&mut self, link: f64, len: usize, now: f64) -> bool {
-        let Machine { core, links } = &mut self.machine;
-        let result = exchange::read(len, |bytes| {
-            links.feed(link as u64, bytes, |value| core.reply(link as u64, value, now as i64))
-        });
+        let result = exchange::read(len, |bytes| self.machine.received(link as u64, bytes, now as i64));
         taken(result, status)
     }
 
     /// The inbox is one value.
     pub fn reply(&mut self, link: f64, len: usize, now: f64) -> bool {
         let value = exchange::read(len, wires::value);
-        status(self.machine.core.reply(link as u64, &value, now as i64)).is_some()
+        status(self.machine.reply(link as u64, &value, now as i64)).is_some()
     }
 
     /// The inbox is the payload.
     pub fn message(&mut self, link: f64, len: usize, now: f64) -> bool {
-        let core = &mut self.machine.core;
+        let core = &mut self.machine;
         status(exchange::read(len, |payload| {
             core.message(link as u64, payload, now as i64)
         }))
@@ -113,12 +101,12 @@ impl RawSentinel {
     pub fn command(&mut self, client: f64, len: usize, now: f64) {
         Arguments::read(len, |arguments| {
             let argv: Vec<&[u8]> = arguments.collect();
-            self.machine.core.command(client as u64, &argv, now as i64);
+            self.machine.command(client as u64, &argv, now as i64);
         });
     }
 
     pub fn client_closed(&mut self, client: f64) {
-        self.machine.core.client_closed(client as u64);
+        self.machine.client_closed(client as u64);
     }
 
     /// The inbox has the name, and its address if it has one.
@@ -126,7 +114,7 @@ impl RawSentinel {
         Arguments::read(len, |arguments| {
             let host = arguments.text();
             let ip = arguments.next().map(lossy);
-            self.machine.core.resolved(host, ip.as_deref(), now as i64);
+            self.machine.resolved(host, ip.as_deref(), now as i64);
         });
     }
 
@@ -137,56 +125,56 @@ impl RawSentinel {
             1 => ScriptExit::Signal(number),
             _ => ScriptExit::NotStarted,
         };
-        status(self.machine.core.script_finished(script as u64, exit, now as i64)).is_some()
+        status(self.machine.script_finished(script as u64, exit, now as i64)).is_some()
     }
 
     pub fn persisted(&mut self, ticket: f64) -> bool {
-        status(self.machine.core.persisted(ticket as u64)).is_some()
+        status(self.machine.persisted(ticket as u64)).is_some()
     }
 
     // ---- questions
 
     pub fn id(&self) -> String {
-        self.machine.core.id().to_owned()
+        self.machine.id().to_owned()
     }
 
     pub fn current_epoch(&self) -> f64 {
-        self.machine.core.current_epoch() as f64
+        self.machine.current_epoch() as f64
     }
 
     pub fn in_tilt(&self) -> bool {
-        self.machine.core.in_tilt()
+        self.machine.in_tilt()
     }
 
     pub fn tick_period(&self) -> f64 {
-        self.machine.core.tick_period() as f64
+        self.machine.tick_period() as f64
     }
 
     /// The inbox is the name. Leaves the address, or null.
     pub fn master_address(&self, len: usize) {
         let name = exchange::read(len, lossy);
-        leave(&self.machine.core.master_address(&name));
+        leave(&self.machine.master_address(&name));
     }
 
     /// 2 or 3.
     pub fn protocol(&self, client: f64) -> u8 {
-        self.machine.core.protocol(client as u64).number()
+        self.machine.protocol(client as u64).number()
     }
 
     pub fn status(&self) {
-        leave(&self.machine.core.status());
+        leave(&self.machine.status());
     }
 
     pub fn lines(&self) {
-        leave(&self.machine.core.lines());
+        leave(&self.machine.lines());
     }
 
     pub fn state(&self) {
-        saved::leave(KIND, self.state_hash(), &self.machine);
+        saved::leave(&self.machine);
     }
 
     pub fn state_hash(&self) -> u64 {
-        self.machine.core.state_hash()
+        self.machine.state_hash()
     }
 
     /// A sentinel in the same state.
@@ -197,58 +185,44 @@ impl RawSentinel {
     }
 }
 
-impl Machine {
-    fn put(&mut self, output: &Output, outputs: &mut Outputs) {
-        match output {
-            Output::Connect {
-                link,
-                address,
-                kind,
-                instance,
-            } => {
-                self.links.open(*link);
-                outputs
-                    .begin("connect")
-                    .put("link", link)
-                    .put("host", &address.target())
-                    .put("port", &address.port)
-                    .put("purpose", kind)
-                    .put("instance", instance)
-                    .put("address", address)
-            }
-            Output::Close { link } => {
-                self.links.close(*link);
-                outputs.begin("close").put("link", link)
-            }
-            Output::Send { link, argv } => outputs.begin("send").put("link", link).words("argv", argv),
-            Output::Persist { ticket, lines } => outputs.begin("persist").put("ticket", ticket).put("lines", lines),
-            Output::Reply { client, value } => {
-                let mut encoder = Encoder::new(self.core.protocol(*client));
-                // A sentinel says nothing that cannot be written.
-                let _ = encoder.value(value);
-                let bytes = encoder.take();
-                outputs.begin("reply").put("client", client).bytes("bytes", &bytes)
-            }
-            Output::Event(event) => outputs
-                .begin("event")
-                .put("name", &event.kind.name())
-                .put("message", &event.message)
-                .put("level", &event.level)
-                .put("master", &event.master),
-            Output::RunScript { script, path, args } => outputs
-                .begin("run_script")
-                .put("script", script)
-                .put("path", path)
-                .put("args", args),
-            Output::KillScript { script } => outputs.begin("kill_script").put("script", script),
-            Output::Resolve { host } => outputs.begin("resolve").put("host", host),
-            Output::Exit { code } => outputs.begin("exit").put("code", code),
-            Output::Trace(trace) => outputs.begin("trace").tagged("trace", trace, "event"),
-            // The core's enum may grow; this module is built with the core that it was written for.
-            other => outputs.begin("unknown").put("text", &format!("{other:?}")),
-        }
-        .end();
+fn put(output: &Output, reply: &[u8], outputs: &mut Outputs) {
+    match output {
+        Output::Connect {
+            link,
+            address,
+            kind,
+            instance,
+        } => outputs
+            .begin("connect")
+            .put("link", link)
+            .put("host", &address.target())
+            .put("port", &address.port)
+            .put("purpose", kind)
+            .put("instance", instance)
+            .put("address", address),
+        Output::Close { link } => outputs.begin("close").put("link", link),
+        Output::Send { link, argv } => outputs.begin("send").put("link", link).words("argv", argv),
+        Output::Persist { ticket, lines } => outputs.begin("persist").put("ticket", ticket).put("lines", lines),
+        Output::Reply { client, .. } => outputs.begin("reply").put("client", client).bytes("bytes", reply),
+        Output::Event(event) => outputs
+            .begin("event")
+            .put("name", &event.kind.name())
+            .put("message", &event.message)
+            .put("level", &event.level)
+            .put("master", &event.master),
+        Output::RunScript { script, path, args } => outputs
+            .begin("run_script")
+            .put("script", script)
+            .put("path", path)
+            .put("args", args),
+        Output::KillScript { script } => outputs.begin("kill_script").put("script", script),
+        Output::Resolve { host } => outputs.begin("resolve").put("host", host),
+        Output::Exit { code } => outputs.begin("exit").put("code", code),
+        Output::Trace(trace) => outputs.begin("trace").tagged("trace", trace, "event"),
+        // The core's enum may grow; this module is built with the core that it was written for.
+        other => outputs.begin("unknown").put("text", &format!("{other:?}")),
     }
+    .end();
 }
 
 fn lossy(bytes: &[u8]) -> String {

@@ -5,10 +5,11 @@ import { type Data } from "../check.js";
 import { dataOf, packed, packedArguments, putReply } from "../packed.js";
 import type { Reply } from "../resp/value.js";
 import * as scratch from "../scratch.js";
-import { ask, checkAddress, outputs } from "./call.js";
+import { ask, checkAddress, checkState, made, outputs } from "./call.js";
+import { clusterError } from "./error.js";
 import { type SlotMap, rawMap } from "./map.js";
 import type { Address } from "./types.js";
-import { Handle, raw, toInbox } from "./wasm.js";
+import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 
 /** A channel or a payload: text, or its bytes where they are not UTF-8. */
 export type Word = string | Uint8Array;
@@ -57,6 +58,16 @@ export class ShardSubscriptions {
   constructor(made: Handle<raw.RawShardSubscriptions>);
   constructor(made?: Handle<raw.RawShardSubscriptions>) {
     this.#handle = made instanceof Handle ? made : new Handle("ShardSubscriptions", () => new raw.RawShardSubscriptions());
+  }
+
+  /**
+   * Restores subscriptions from a state that any language saved, in this release or an earlier one.
+   *
+   * @throws {ClusterError} `invalid_state`
+   */
+  static fromState(state: Uint8Array): ShardSubscriptions {
+    checkState(state);
+    return new ShardSubscriptions(new Handle("ShardSubscriptions", () => made(raw.subscriptions_from_state(toInbox(state)), clusterError)));
   }
 
   /** Subscribes to channels. Those that are subscribed to already stay so. */
@@ -122,6 +133,19 @@ export class ShardSubscriptions {
   standing(): Word[] {
     const subscriptions = this.#handle.live;
     return outputs<{ channels: Word[] }>(() => subscriptions.standing())[0]!.channels;
+  }
+
+  /** Returns the subscriptions as bytes, for {@link ShardSubscriptions.fromState}. */
+  state(): Uint8Array {
+    const subscriptions = this.#handle.live;
+    ask(() => subscriptions.state());
+    return fromOutbox();
+  }
+
+  /** Returns a hash of the state, the same on every platform and in every language. */
+  stateHash(): bigint {
+    const subscriptions = this.#handle.live;
+    return ask(() => subscriptions.state_hash());
   }
 
   /** One in the same state that goes its own way. */

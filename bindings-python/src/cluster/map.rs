@@ -348,6 +348,7 @@ impl SlotMap {
             cluster::Moved::Migrated => "migrated",
             cluster::Moved::ReplicaLeft => "replica_left",
             cluster::Moved::NewNode => "new_node",
+            cluster::Moved::Ignored => "ignored",
             _ => "ignored",
         }))
     }
@@ -407,14 +408,14 @@ impl SlotMap {
     #[pyo3(signature = () -> "tuple[Any, ...]")]
     fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyTuple>> {
         let py = slf.py();
-        let state = state::write(py, "slot_map", 0, &slf.get().0.lock(py)?.core);
+        let state = state::write(py, &slf.get().0.lock(py)?.core);
         (py.import("quorate._cluster")?.getattr("map_again")?, (state,)).into_pyobject(py)
     }
 
     /// What a pickled map is made of again.
     #[staticmethod]
     fn _from_state(state: Bytes<'_>) -> PyResult<Self> {
-        state::read(&state, "slot_map", |_: &cluster::SlotMap| 0).map(Self::from)
+        state::read::<cluster::SlotMap, crate::error::ClusterError>(&state).map(Self::from)
     }
 
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {

@@ -22,6 +22,10 @@ use crate::resp::value::to_python;
 use crate::state;
 
 #[cold]
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 fn refused(error: node::Error) -> PyErr {
     match &error {
         node::Error::Bus(failed) => bus_refused(failed),
@@ -306,13 +310,13 @@ impl Node {
     /// crash starts with `restore`.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let node = self.0.lock(py)?;
-        Ok(state::write(py, "node", node.state_hash(), &*node))
+        Ok(state::write(py, &*node))
     }
 
     /// Makes a node that goes on where the one that gave `state` was. Raises `ClusterError` (code ``invalid_state``).
     #[staticmethod]
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        state::read(&state, "node", node::Node::state_hash).map(|node| Self(Lock::new(node)))
+        state::read::<_, crate::error::ClusterError>(&state).map(|node| Self(Lock::new(node)))
     }
 
     /// A hash of everything that the node knows, the same on every platform and in every language.

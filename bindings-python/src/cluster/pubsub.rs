@@ -110,13 +110,13 @@ impl ShardSubscriptions {
     /// is.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let machine = self.0.lock(py)?;
-        Ok(state::write(py, "shard_subscriptions", machine.state_hash(), &*machine))
+        Ok(state::write(py, &*machine))
     }
 
     /// Makes one that goes on where the one that gave `state` was. Raises `ClusterError` (code ``invalid_state``).
     #[staticmethod]
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let read = state::read(&state, "shard_subscriptions", cluster::ShardSubscriptions::state_hash);
+        let read = state::read::<_, crate::error::ClusterError>(&state);
         read.map(|machine| Self(Lock::new(machine)))
     }
 

@@ -234,7 +234,7 @@ impl Router {
     /// is.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let router = &self.0.lock(py)?.router;
-        Ok(state::write(py, "router", router.state_hash(), router))
+        Ok(state::write(py, router))
     }
 
     /// Makes one that goes on where the one that gave `state` was. What replies are given out as is said anew. Raises `ClusterError` (code
@@ -251,7 +251,7 @@ impl Router {
         attributes: bool,
     ) -> PyResult<Self> {
         let replies = Replies::new(py, Settings::new(encoding, errors, maps, sets, attributes))?;
-        let router = state::read(&state, "router", cluster::Router::state_hash)?;
+        let router = state::read::<_, crate::error::ClusterError>(&state)?;
         Ok(Machine { router, replies }.lock())
     }
 
@@ -339,25 +339,19 @@ fn made<'py>(
             let nodes = PyTuple::new(py, nodes.collect::<PyResult<Vec<_>>>()?)?;
             make!(records.refresh, py, nodes)
         }
-        RouterOutput::Done {
-            request,
-            reply: Ok(reply),
-        } => match replies.give(py, &reply) {
-            Ok(reply) => make!(records.done, py, request, reply),
-            Err(undecodable) => {
+        RouterOutput::Done { request, reply } => match reply.map(|reply| replies.give(py, &reply)) {
+            Ok(Ok(reply)) => make!(records.done, py, request, reply),
+            Ok(Err(undecodable)) => {
                 // It is told where the request was made, and other outputs with it.
                 let failed = RouteError::new_err((undecodable.to_string(), "unexpected_reply"));
                 failed.set_cause(py, Some(undecodable));
                 make!(records.failed, py, request, failed.into_value(py))
             }
+            Err(failed) => {
+                let failed = error::route(py, failed).into_value(py);
+                make!(records.failed, py, request, failed)
+            }
         },
-        RouterOutput::Done {
-            request,
-            reply: Err(failed),
-        } => {
-            let failed = error::route(py, failed).into_value(py);
-            make!(records.failed, py, request, failed)
-        }
         RouterOutput::Changed(found) => make!(records.changed, py, changes(py, found)?),
         RouterOutput::Reconnect { node } => make!(records.reconnect, py, last.of(py, node)?),
         RouterOutput::Close { id } => make!(records.close, py, id),

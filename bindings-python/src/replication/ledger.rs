@@ -159,13 +159,13 @@ impl Ledger {
     /// All that the ledger knows, as bytes, within this release and later ones. It is what a pickled one is.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let ledger = self.0.lock(py)?;
-        Ok(state::write(py, "ledger", ledger.state_hash(), &*ledger))
+        Ok(state::write(py, &*ledger))
     }
 
     /// Makes a ledger that goes on where the one that gave `state` was. Raises `ReplicationError` (code ``invalid_state``).
     #[staticmethod]
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let ledger = state::read(&state, "ledger", replication::Ledger::state_hash)?;
+        let ledger = state::read::<_, crate::error::ReplicationError>(&state)?;
         Ok(Self(Lock::new(ledger)))
     }
 

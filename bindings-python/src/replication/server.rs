@@ -301,13 +301,13 @@ impl Server {
     /// what a pickled one is.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let server = self.0.lock(py)?;
-        Ok(state::write(py, "server", server.state_hash(), &*server))
+        Ok(state::write(py, &*server))
     }
 
     /// Makes a server that goes on where the one that gave `state` was. Raises `ReplicationError` (code ``invalid_state``).
     #[staticmethod]
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let server = state::read(&state, "server", replication::Server::state_hash)?;
+        let server = state::read::<_, error::ReplicationError>(&state)?;
         Ok(Self(Lock::new(server)))
     }
 

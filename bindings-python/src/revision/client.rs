@@ -18,8 +18,6 @@ use crate::lock::{Lock, Locked};
 use crate::raft::wire::Bytes;
 use crate::state;
 
-const KIND: &str = "client";
-
 pub(crate) struct ClientOutput<'py>(Bound<'py, PyAny>);
 comes_out!(
     ClientOutput,
@@ -103,13 +101,13 @@ impl Client {
     /// All that it knows, as bytes: for moving, showing and branching it. It is what a pickled one is, and later versions read it.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let client = self.0.lock(py)?;
-        Ok(state::write(py, KIND, client.state_hash(), &*client))
+        Ok(state::write(py, &*client))
     }
 
     /// Makes one that goes on where the one that gave ``state`` was, of the same class. Raises `RevisionError` (``invalid_state``).
     #[staticmethod]
     fn from_state<'py>(py: Python<'py>, state: Bytes<'_>) -> PyResult<AnyClient<'py>> {
-        object(py, state::read(&state, KIND, client::Client::state_hash)?).map(AnyClient)
+        object(py, state::read_revision(&state)?).map(AnyClient)
     }
 
     /// A hash of everything that it knows, the same on every platform and in every language.
@@ -165,13 +163,34 @@ fn output_of<'py>(py: Python<'py>, output: Output) -> PyResult<ClientOutput<'py>
         Output::Call(call) => class("Call")?.call1((call.id, call.path(), call.body()))?,
         Output::Watch(request) => class("Watch")?.call1((request.to_json(),))?,
         Output::Failed(failure) => {
-            let error = match &failure {
-                client::Failure::Refused(refused) => error::revision(*refused),
-                failure => error::not_of_etcd(failure, failure.code()),
+            let error = if let client::Failure::Refused(refused) = failure {
+                error::revision(refused)
+            } else {
+                error::not_of_etcd(&failure, failure.code())
             };
             class("Failed")?.call1((error.into_bound_py_any(py)?,))?
         }
-        output => to_python(py, &output)?,
+        // Each needs a dataclass of the same name.
+        Output::RequestProgress
+        | Output::EndWatch
+        | Output::Started { .. }
+        | Output::Ended { .. }
+        | Output::Held { .. }
+        | Output::Released
+        | Output::Elected { .. }
+        | Output::Proclaimed { .. }
+        | Output::Resigned
+        | Output::NotLeader
+        | Output::Leader { .. }
+        | Output::Answered
+        | Output::Committed { .. }
+        | Output::Conflict
+        | Output::Unknown
+        | Output::Relisting { .. }
+        | Output::Changed { .. }
+        | Output::Progress { .. }
+        | Output::Restarted { .. } => to_python(py, &output)?,
+        other => return Err(pyo3::exceptions::PyNotImplementedError::new_err(format!("{other:?}"))),
     };
     Ok(ClientOutput(made))
 }

@@ -124,17 +124,13 @@ impl Auth {
     /// All users and roles as bytes, which `from_state` takes in any language.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let auth = self.0.lock(py)?;
-        Ok(state::write(py, "auth", auth.state_hash(), &*auth))
+        Ok(state::write(py, &*auth))
     }
 
     /// What `state` wrote.
     #[staticmethod]
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(state::read(
-            &state,
-            "auth",
-            revision::Auth::state_hash,
-        )?)))
+        Ok(Self(Lock::new(state::read_revision(&state)?)))
     }
 }
 

@@ -13,8 +13,6 @@ use crate::lock::Lock;
 use crate::raft::wire::Bytes;
 use crate::state;
 
-const KIND: &str = "store";
-
 /// Declares what goes out: an object, and the class that the stub says it has.
 macro_rules! messages {
     ($($name:ident),+ $(,)?) => { $(
@@ -398,17 +396,14 @@ impl Store {
     /// The next thing to do, or `None` when there is nothing.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<StoreOutput<'py>>> {
         let output = self.0.lock(py)?.poll();
-        output.map(|output| to_python(py, &output).map(StoreOutput)).transpose()
+        output.map(|output| convert_output(py, &output)).transpose()
     }
 
     /// All that there is to do, in order: one call for a loop of them.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Vec<StoreOutput<'py>>> {
         let mut outputs = Vec::new();
         self.0.lock(py)?.drain(&mut outputs);
-        outputs
-            .iter()
-            .map(|output| to_python(py, output).map(StoreOutput))
-            .collect()
+        outputs.iter().map(|output| convert_output(py, output)).collect()
     }
 
     // ---- time, and what it is to others
@@ -479,13 +474,13 @@ impl Store {
     /// they belong to connections.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let store = self.0.lock(py)?;
-        Ok(state::write(py, KIND, store.state_hash(), &*store))
+        Ok(state::write(py, &*store))
     }
 
     /// Makes one that goes on where the one that gave ``state`` was. Raises `RevisionError` (``invalid_state``).
     #[staticmethod]
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        state::read(&state, KIND, revision::Store::state_hash).map(|store| Self(Lock::new(store)))
+        state::read_revision(&state).map(|store| Self(Lock::new(store)))
     }
 
     /// A hash of all that a snapshot has, the same on every platform and in every language.
@@ -518,4 +513,12 @@ impl Store {
 
 pub(super) fn bytes(data: Option<Data<'_>>) -> Vec<u8> {
     data.map_or_else(Vec::new, |data| data.as_slice().into())
+}
+
+fn convert_output<'py>(py: Python<'py>, output: &revision::Output) -> PyResult<StoreOutput<'py>> {
+    match output {
+        // Each needs a dataclass of the same name.
+        revision::Output::News { .. } | revision::Output::LeaseEnded { .. } => to_python(py, output).map(StoreOutput),
+        other => Err(pyo3::exceptions::PyNotImplementedError::new_err(format!("{other:?}"))),
+    }
 }

@@ -5,7 +5,7 @@ use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
 use pyo3::type_hint_identifier;
 use pyo3::types::PyBytes;
-use quorate::resp::Links;
+use quorate::sentinel::Framed;
 use quorate::sentinel::Millis;
 use quorate::sentinel::discovery::{self, ReadPreference, Stale};
 
@@ -124,44 +124,25 @@ made_in_python!(
 ///
 /// Raises `SettingError`.
 #[pyclass(frozen, module = "quorate.sentinel.discovery")]
-pub(crate) struct Discovery(Lock<Machine>);
-
-#[derive(Clone, serde::Serialize, serde::Deserialize)]
-struct Machine {
-    core: discovery::Discovery,
-    links: Links,
-}
-
-impl Machine {
-    fn poll(&mut self) -> Option<Output> {
-        let output = self.core.poll()?;
-        match &output {
-            discovery::Output::Connect { link, .. } => self.links.open(*link),
-            discovery::Output::Close { link } | discovery::Output::Resolved { link, .. } => self.links.close(*link),
-            _ => {}
-        }
-        Some(Output(output))
-    }
-}
+pub(crate) struct Discovery(Lock<Framed<discovery::Discovery>>);
 
 #[pymethods]
 impl Discovery {
     #[new]
     fn new(config: Config) -> PyResult<Self> {
         let core = discovery::Discovery::new(config.0).map_err(error::discovery)?;
-        let links = Links::default();
-        Ok(Self(Lock::new(Machine { core, links })))
+        Ok(Self(Lock::new(Framed::new(core))))
     }
 
     /// The next thing to do, or `None` when there is nothing.
     fn poll(&self, py: Python<'_>) -> PyResult<Option<Output>> {
-        Ok(self.0.lock(py)?.poll())
+        Ok(self.0.lock(py)?.poll().map(Output))
     }
 
     /// All that there is to do, in order: one call for a loop of them.
     fn drain(&self, py: Python<'_>) -> PyResult<Vec<Output>> {
         let mut machine = self.0.lock(py)?;
-        Ok(std::iter::from_fn(|| machine.poll()).collect())
+        Ok(std::iter::from_fn(|| machine.poll()).map(Output).collect())
     }
 
     /// Asks for a connection to such a server, and says what the request is called. `Resolved` or `Failed` answers.
@@ -169,25 +150,24 @@ impl Discovery {
     /// Ask before every connection, also one that replaces a broken one. Raises `SentinelError` (code ``too_many_requests``).
     fn request(&self, py: Python<'_>, preference: Preference, now: Millis) -> PyResult<u64> {
         let mut machine = self.0.lock(py)?;
-        machine.core.request(preference.0, now).map_err(error::discovery)
+        machine.request(preference.0, now).map_err(error::discovery)
     }
 
     /// Nobody waits for that request any more. Raises `SentinelError` (code ``unknown_request``).
     fn cancel(&self, py: Python<'_>, request: u64, now: Millis) -> PyResult<()> {
-        self.0.lock(py)?.core.cancel(request, now).map_err(error::discovery)
+        self.0.lock(py)?.cancel(request, now).map_err(error::discovery)
     }
 
     /// The connection stands, and is set up. Raises `UnknownLink` for one that was closed meanwhile.
     fn connected(&self, py: Python<'_>, link: u64, now: Millis) -> PyResult<()> {
-        self.0.lock(py)?.core.connected(link, now).map_err(error::discovery)
+        self.0.lock(py)?.connected(link, now).map_err(error::discovery)
     }
 
     /// The connection is gone, or did not come about: one of this machine's, or one that was handed out. Raises `UnknownLink` for one
     /// that was closed meanwhile.
     fn disconnected(&self, py: Python<'_>, link: u64, now: Millis) -> PyResult<()> {
         let mut machine = self.0.lock(py)?;
-        machine.links.close(link);
-        machine.core.disconnected(link, now).map_err(error::discovery)
+        machine.disconnected(link, now).map_err(error::discovery)
     }
 
     /// These bytes came over the connection, in pieces of any size. Not for those that were handed out.
@@ -197,10 +177,8 @@ impl Discovery {
     /// `disconnected`.
     fn received(&self, py: Python<'_>, link: u64, data: Data<'_>, now: Millis) -> PyResult<()> {
         let mut machine = self.0.lock(py)?;
-        let Machine { core, links } = &mut *machine;
-        wires::feed(links, link, data.as_slice(), |value| {
-            core.reply(link, value, now).map_err(error::discovery)
-        })
+        let result = machine.received(link, data.as_slice(), now);
+        result.map_err(|failed| wires::refusal(failed, error::discovery))
     }
 
     /// A whole reply or push came over the connection: as `quorate.resp.Decoder` makes it, where it was decoded already. Raises as
@@ -208,49 +186,46 @@ impl Discovery {
     fn reply(&self, py: Python<'_>, link: u64, value: &Bound<'_, PyAny>, now: Millis) -> PyResult<()> {
         let value = wires::value(value)?;
         let mut machine = self.0.lock(py)?;
-        machine.core.reply(link, &value, now).map_err(error::discovery)
+        machine.reply(link, &value, now).map_err(error::discovery)
     }
 
     /// A command over a connection that was handed out was answered with that error (`ReplyError.raw`). Says whether the connection is
     /// of no use any more: then it, and all others to that server, are given up with `Invalidate`. Raises `UnknownLink`.
     fn refused(&self, py: Python<'_>, link: u64, error: Data<'_>, now: Millis) -> PyResult<bool> {
         let mut machine = self.0.lock(py)?;
-        machine
-            .core
-            .refused(link, error.as_slice(), now)
-            .map_err(error::discovery)
+        machine.refused(link, error.as_slice(), now).map_err(error::discovery)
     }
 
     /// The clock reads `now`: milliseconds of a clock that never goes back.
     fn tick(&self, py: Python<'_>, now: Millis) -> PyResult<()> {
-        self.0.lock(py)?.core.tick(now);
+        self.0.lock(py)?.tick(now);
         Ok(())
     }
 
     /// When `tick` has something to do next, or `None` while nothing is under way.
     #[getter]
     fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<Millis>> {
-        Ok(self.0.lock(py)?.core.next_tick_ms())
+        Ok(self.0.lock(py)?.next_tick_ms())
     }
 
     /// The server that said last that it is the primary, if one did. It is no answer to where the primary is.
     #[getter]
     fn primary(&self, py: Python<'_>) -> PyResult<Option<Address>> {
-        Ok(self.0.lock(py)?.core.primary().cloned().map(Address))
+        Ok(self.0.lock(py)?.primary().cloned().map(Address))
     }
 
     /// The sentinels, in the order in which they are asked next.
     #[getter]
     fn sentinels(&self, py: Python<'_>) -> PyResult<Vec<Address>> {
         let machine = self.0.lock(py)?;
-        Ok(machine.core.sentinels().iter().cloned().map(Address).collect())
+        Ok(machine.sentinels().iter().cloned().map(Address).collect())
     }
 
     /// The connections that were handed out and still stand.
     #[getter]
     fn handed_out(&self, py: Python<'_>) -> PyResult<Vec<HandedOut>> {
         let machine = self.0.lock(py)?;
-        let handed = machine.core.handed_out();
+        let handed = machine.handed_out();
         Ok(handed
             .map(|(link, address, role)| HandedOut((link, Address(address.clone()), role.as_str())))
             .collect())
@@ -260,19 +235,19 @@ impl Discovery {
     /// is.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let machine = self.0.lock(py)?;
-        Ok(state::write(py, "discovery", machine.core.state_hash(), &*machine))
+        Ok(state::write(py, &*machine))
     }
 
     /// Makes one that goes on where the one that gave `state` was. Raises `SentinelError` (code ``invalid_state``).
     #[staticmethod]
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let machine = state::read(&state, "discovery", |machine: &Machine| machine.core.state_hash())?;
+        let machine = state::read::<_, error::SentinelError>(&state)?;
         Ok(Self(Lock::new(machine)))
     }
 
     /// A hash of everything that it knows, the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.core.state_hash())
+        Ok(self.0.lock(py)?.state_hash())
     }
 
     /// One in the same state, which goes its own way from here.
@@ -292,10 +267,7 @@ impl Discovery {
 
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
         let machine = self.0.lock(py)?;
-        let primary = machine.core.primary().map_or("unknown".into(), ToString::to_string);
-        Ok(format!(
-            "<Discovery name={} primary={primary}>",
-            machine.core.config().name
-        ))
+        let primary = machine.primary().map_or("unknown".into(), ToString::to_string);
+        Ok(format!("<Discovery name={} primary={primary}>", machine.config().name))
     }
 }

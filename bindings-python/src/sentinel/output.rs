@@ -5,13 +5,11 @@ use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
 use pyo3::type_hint_identifier;
 use pyo3::types::PyBytes;
-use quorate::resp::{self, Protocol, Value};
 use quorate::sentinel;
 
 use super::MODULE;
 use super::wires::argv;
 use crate::data::made_in_python;
-use crate::error;
 use crate::object::{Style, event};
 
 /// Where somebody is reached.
@@ -38,11 +36,11 @@ impl FromPyObject<'_, '_> for Address {
     }
 }
 
-/// An output, and the protocol of the client that it is for.
-pub(crate) struct Output(pub(super) (sentinel::Output, Protocol));
+/// An output, and its wire form if it is a reply.
+pub(crate) struct Output(pub(super) (sentinel::Output, Vec<u8>));
 
 made_in_python!(
-    Output((sentinel::Output, Protocol)),
+    Output((sentinel::Output, Vec<u8>)),
     "quorate._sentinel",
     "Output",
     |py, pair| {
@@ -50,7 +48,7 @@ made_in_python!(
 
         let module = py.import(MODULE)?;
         let class = |name: &str| module.getattr(name);
-        let (output, protocol) = pair;
+        let (output, reply) = pair;
         match output {
             Output::Connect {
                 link,
@@ -65,9 +63,7 @@ made_in_python!(
             Output::Close { link } => class("Close")?.call1((link,)),
             Output::Send { link, argv: command } => class("Send")?.call1((link, argv(py, &command)?)),
             Output::Persist { ticket, lines } => class("Persist")?.call1((ticket, lines)),
-            Output::Reply { client, value } => {
-                class("Reply")?.call1((client, PyBytes::new(py, &encoded(&value, protocol)?)))
-            }
+            Output::Reply { client, .. } => class("Reply")?.call1((client, PyBytes::new(py, &reply))),
             Output::Event(event) => {
                 let level = crate::object::object(py, &event.level, Style::JSON)?;
                 class("Event")?.call1((event.kind.name(), event.message, level, event.master))
@@ -82,12 +78,6 @@ made_in_python!(
         }
     }
 );
-
-fn encoded(value: &Value, protocol: Protocol) -> PyResult<Vec<u8>> {
-    let mut encoder = resp::Encoder::new(protocol);
-    encoder.value(value).map_err(error::encode)?;
-    Ok(encoder.take())
-}
 
 /// For what is shown as plain objects: the type that the stub says it has.
 pub(super) struct Status<'py>(pub(super) Bound<'py, PyAny>);

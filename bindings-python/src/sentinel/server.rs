@@ -2,7 +2,7 @@
 
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;
-use quorate::resp::Links;
+use quorate::sentinel::Framed;
 use quorate::sentinel::{self, Millis, ScriptExit};
 
 use super::config::Config;
@@ -37,27 +37,7 @@ use crate::state;
 /// 1 127.0.0.1 6379 command
 /// 2 127.0.0.1 6379 pub_sub
 #[pyclass(frozen, module = "quorate.sentinel")]
-pub(crate) struct Sentinel(Lock<Machine>);
-
-#[derive(Clone, serde::Serialize, serde::Deserialize)]
-struct Machine {
-    core: sentinel::Sentinel,
-    links: Links,
-}
-
-impl Machine {
-    fn poll(&mut self) -> Option<Output> {
-        let output = self.core.poll()?;
-        let mut protocol = quorate::resp::Protocol::Resp2;
-        match &output {
-            sentinel::Output::Connect { link, .. } => self.links.open(*link),
-            sentinel::Output::Close { link } => self.links.close(*link),
-            sentinel::Output::Reply { client, .. } => protocol = self.core.protocol(*client),
-            _ => {}
-        }
-        Some(Output((output, protocol)))
-    }
-}
+pub(crate) struct Sentinel(Lock<Framed<sentinel::Sentinel>>);
 
 #[pymethods]
 impl Sentinel {
@@ -65,39 +45,37 @@ impl Sentinel {
     #[pyo3(signature = (config, lines=Vec::new(), now=0))]
     fn new(config: Config, lines: Vec<String>, now: Millis) -> PyResult<Self> {
         let core = sentinel::Sentinel::new(config.0, &lines, now).map_err(error::sentinel)?;
-        let links = Links::default();
-        Ok(Self(Lock::new(Machine { core, links })))
+        Ok(Self(Lock::new(Framed::new(core))))
     }
 
     /// The next thing to do, or `None` when there is nothing, or when a `Persist` must be answered first.
     fn poll(&self, py: Python<'_>) -> PyResult<Option<Output>> {
-        Ok(self.0.lock(py)?.poll())
+        Ok(self.0.lock(py)?.poll_encoded().map(Output))
     }
 
     /// All that there is to do, in order: one call for a loop of them. After a `Persist` comes nothing before it is answered, so
     /// drain until nothing comes.
     fn drain(&self, py: Python<'_>) -> PyResult<Vec<Output>> {
         let mut machine = self.0.lock(py)?;
-        Ok(std::iter::from_fn(|| machine.poll()).collect())
+        Ok(std::iter::from_fn(|| machine.poll_encoded()).map(Output).collect())
     }
 
     /// The clock reads `now`. To be called about every `tick_period` milliseconds. A clock that goes back, or a pause of more than
     /// two seconds, is noticed: then nothing is done for half a minute (TILT).
     fn tick(&self, py: Python<'_>, now: Millis) -> PyResult<()> {
-        self.0.lock(py)?.core.tick(now);
+        self.0.lock(py)?.tick(now);
         Ok(())
     }
 
     /// The connection stands. Raises `UnknownLink` for one that was closed meanwhile.
     fn connected(&self, py: Python<'_>, link: u64) -> PyResult<()> {
-        self.0.lock(py)?.core.connected(link).map_err(error::sentinel)
+        self.0.lock(py)?.connected(link).map_err(error::sentinel)
     }
 
     /// The connection is gone, or did not come about. Raises `UnknownLink` for one that was closed meanwhile.
     fn disconnected(&self, py: Python<'_>, link: u64) -> PyResult<()> {
         let mut machine = self.0.lock(py)?;
-        machine.links.close(link);
-        machine.core.disconnected(link).map_err(error::sentinel)
+        machine.disconnected(link).map_err(error::sentinel)
     }
 
     /// These bytes came over the connection, in pieces of any size.
@@ -107,10 +85,8 @@ impl Sentinel {
     /// `disconnected`.
     fn received(&self, py: Python<'_>, link: u64, data: Data<'_>, now: Millis) -> PyResult<()> {
         let mut machine = self.0.lock(py)?;
-        let Machine { core, links } = &mut *machine;
-        wires::feed(links, link, data.as_slice(), |value| {
-            core.reply(link, value, now).map_err(error::sentinel)
-        })
+        let result = machine.received(link, data.as_slice(), now);
+        result.map_err(|failed| wires::refusal(failed, error::sentinel))
     }
 
     /// A whole reply came over the connection, or a message of a subscription: as `quorate.resp.Decoder` makes it, where it was
@@ -118,7 +94,7 @@ impl Sentinel {
     fn reply(&self, py: Python<'_>, link: u64, value: &Bound<'_, PyAny>, now: Millis) -> PyResult<()> {
         let value = wires::value(value)?;
         let mut machine = self.0.lock(py)?;
-        machine.core.reply(link, &value, now).map_err(error::sentinel)
+        machine.reply(link, &value, now).map_err(error::sentinel)
     }
 
     /// A client, or another sentinel, sent this command: its name and arguments, as `quorate.resp.RequestDecoder` gives them. A
@@ -131,19 +107,19 @@ impl Sentinel {
         });
         let args = args.collect::<PyResult<Vec<Vec<u8>>>>()?;
         let argv: Vec<&[u8]> = args.iter().map(Vec::as_slice).collect();
-        self.0.lock(py)?.core.command(client, &argv, now);
+        self.0.lock(py)?.command(client, &argv, now);
         Ok(())
     }
 
     /// A client is gone.
     fn client_closed(&self, py: Python<'_>, client: u64) -> PyResult<()> {
-        self.0.lock(py)?.core.client_closed(client);
+        self.0.lock(py)?.client_closed(client);
         Ok(())
     }
 
     /// A name was looked up: an IP address, or `None` if there is none.
     fn resolved(&self, py: Python<'_>, host: &str, ip: Option<&str>, now: Millis) -> PyResult<()> {
-        self.0.lock(py)?.core.resolved(host, ip, now);
+        self.0.lock(py)?.resolved(host, ip, now);
         Ok(())
     }
 
@@ -157,51 +133,51 @@ impl Sentinel {
             Some(code) => ScriptExit::Code(small(code.unsigned_abs())),
         };
         let mut machine = self.0.lock(py)?;
-        machine.core.script_finished(script, exit, now).map_err(error::sentinel)
+        machine.script_finished(script, exit, now).map_err(error::sentinel)
     }
 
     /// The lines of that ticket are durable. Raises `SentinelError` (code ``unknown_ticket``).
     fn persisted(&self, py: Python<'_>, ticket: u64) -> PyResult<()> {
-        self.0.lock(py)?.core.persisted(ticket).map_err(error::sentinel)
+        self.0.lock(py)?.persisted(ticket).map_err(error::sentinel)
     }
 
     /// The run id: 40 hexadecimal digits.
     #[getter]
     fn id(&self, py: Python<'_>) -> PyResult<String> {
-        Ok(self.0.lock(py)?.core.id().to_string())
+        Ok(self.0.lock(py)?.id().to_string())
     }
 
     /// The epoch that all masters share.
     #[getter]
     fn current_epoch(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.core.current_epoch())
+        Ok(self.0.lock(py)?.current_epoch())
     }
 
     /// Whether time is not believed at present, so that nothing is done.
     #[getter]
     fn in_tilt(&self, py: Python<'_>) -> PyResult<bool> {
-        Ok(self.0.lock(py)?.core.in_tilt())
+        Ok(self.0.lock(py)?.in_tilt())
     }
 
     /// How long to wait for the next tick, in milliseconds: drawn anew at each, so that sentinels do not stand for election together.
     #[getter]
     fn tick_period(&self, py: Python<'_>) -> PyResult<Millis> {
-        Ok(self.0.lock(py)?.core.tick_period())
+        Ok(self.0.lock(py)?.tick_period())
     }
 
     /// Where the master of that name is, or `None`. During a failover it is the promoted replica as soon as that serves.
     fn master_address(&self, py: Python<'_>, name: &str) -> PyResult<Option<Address>> {
-        Ok(self.0.lock(py)?.core.master_address(name).cloned().map(Address))
+        Ok(self.0.lock(py)?.master_address(name).cloned().map(Address))
     }
 
     /// What the sentinel knows and believes, as plain dicts and lists: see `Status`.
     fn status<'py>(&self, py: Python<'py>) -> PyResult<Status<'py>> {
-        object(py, &self.0.lock(py)?.core.status(), Style::JSON).map(Status)
+        object(py, &self.0.lock(py)?.status(), Style::JSON).map(Status)
     }
 
     /// What would be persisted now: the ``sentinel`` lines of a configuration file.
     fn lines(&self, py: Python<'_>) -> PyResult<Vec<String>> {
-        Ok(self.0.lock(py)?.core.lines())
+        Ok(self.0.lock(py)?.lines())
     }
 
     /// All that the sentinel knows, as bytes: outputs that wait to be polled and replies that are not whole yet, too.
@@ -210,19 +186,19 @@ impl Sentinel {
     /// one that comes back after a crash starts from its persisted lines, for what was promised to others is there.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let machine = self.0.lock(py)?;
-        Ok(state::write(py, "sentinel", machine.core.state_hash(), &*machine))
+        Ok(state::write(py, &*machine))
     }
 
     /// Makes a sentinel that goes on where the one that gave `state` was. Raises `SentinelError` (code ``invalid_state``).
     #[staticmethod]
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let machine = state::read(&state, "sentinel", |machine: &Machine| machine.core.state_hash())?;
+        let machine = state::read::<_, error::SentinelError>(&state)?;
         Ok(Self(Lock::new(machine)))
     }
 
     /// A hash of everything that the sentinel knows, the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.core.state_hash())
+        Ok(self.0.lock(py)?.state_hash())
     }
 
     /// A sentinel in the same state, which goes its own way from here.
@@ -242,7 +218,7 @@ impl Sentinel {
 
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
         let machine = self.0.lock(py)?;
-        let status = machine.core.status();
+        let status = machine.status();
         let masters: Vec<&str> = status.masters.iter().map(|master| master.name.as_str()).collect();
         Ok(format!(
             "<Sentinel id={} epoch={} masters={}{}>",

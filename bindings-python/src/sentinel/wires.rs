@@ -2,29 +2,22 @@
 
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyList};
-use quorate::resp::{self, Links, NotTaken, Value};
+use quorate::resp::{self, NotTaken, Value};
 
 use crate::error;
 use crate::resp::value::to_core;
 
-/// Feeds what came over a link, and hands on every reply that is whole.
-///
-/// # Errors
-/// `ProtocolError` for bytes that are not RESP, and the first error that `take` returns: what follows that reply stays.
-pub(super) fn feed(
-    links: &mut Links,
-    link: u64,
-    data: &[u8],
-    take: impl FnMut(&Value) -> PyResult<()>,
-) -> PyResult<()> {
-    links.feed(link, data, take).map_err(|failed| match failed {
+/// Converts the error of `received`: `ProtocolError` for bytes that are not RESP, and otherwise the machine's own.
+pub(super) fn refusal<E>(failed: NotTaken<E>, convert: fn(E) -> PyErr) -> PyErr {
+    match failed {
         NotTaken::Protocol(failed) => error::protocol(&failed),
-        NotTaken::Refused(failed) => failed,
-    })
+        NotTaken::Refused(failed) => convert(failed),
+    }
 }
 
 /// A value as `quorate.resp` makes it, as the core has it. Strings come as bulk strings, but for a single line that is a reply of its
 /// own, such as `PONG`: a simple string.
+#[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 pub(super) fn value(object: &Bound<'_, PyAny>) -> PyResult<Value> {
     Ok(match to_core(object)? {
         Value::BulkString(text) if !text.contains(&b'\n') => Value::SimpleString(text),

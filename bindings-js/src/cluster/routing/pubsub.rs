@@ -6,12 +6,19 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::cluster::map::{RawSlotMap, address, value};
 use crate::parts::{Arguments, Outputs};
+use crate::saved;
 
 /// Subscriptions to sharded channels.
 #[wasm_bindgen]
 #[derive(Clone, Default)]
 pub struct RawShardSubscriptions {
     subscriptions: ShardSubscriptions,
+}
+
+/// Restores subscriptions from the state in the inbox.
+#[wasm_bindgen]
+pub fn subscriptions_from_state(len: usize) -> Option<RawShardSubscriptions> {
+    saved::read(len).map(|subscriptions| RawShardSubscriptions { subscriptions })
 }
 
 #[wasm_bindgen]
@@ -78,6 +85,14 @@ impl RawShardSubscriptions {
         let channels: Vec<&[u8]> = self.subscriptions.standing().collect();
         outputs.begin("standing").words("channels", &channels).end();
         outputs.leave()
+    }
+
+    pub fn state(&self) {
+        saved::leave(&self.subscriptions);
+    }
+
+    pub fn state_hash(&self) -> u64 {
+        self.subscriptions.state_hash()
     }
 
     pub fn copy(&self) -> RawShardSubscriptions {

@@ -10,8 +10,6 @@ use crate::parts::{Arguments, given};
 use crate::wire::{put_sized, written};
 use crate::{exchange, json, saved};
 
-const KIND: &str = "router";
-
 /// What a request is answered for with an error.
 const REFUSED: f64 = -1.0;
 
@@ -46,7 +44,7 @@ pub fn router_of(len: usize) -> Option<RawRouter> {
 /// Makes a router of the state in the inbox.
 #[wasm_bindgen]
 pub fn router_from_state(len: usize) -> Option<RawRouter> {
-    let router = saved::read(len, KIND, Router::state_hash)?;
+    let router = saved::read(len)?;
     Some(RawRouter { router })
 }
 
@@ -144,7 +142,7 @@ impl RawRouter {
     }
 
     pub fn state(&self) {
-        saved::leave(KIND, self.state_hash(), &self.router);
+        saved::leave(&self.router);
     }
 
     pub fn state_hash(&self) -> u64 {
@@ -178,29 +176,29 @@ fn put(output: RouterOutput, blocking: bool, bytes: &mut Vec<u8>) {
             put_sized(host.as_bytes(), bytes);
             put_sized(&command, bytes);
         }
-        RouterOutput::Done {
-            request,
-            reply: Ok(reply),
-        } => {
-            bytes.push(DONE);
-            bytes.extend((request as f64).to_le_bytes());
-            bytes.extend(written(&reply));
-        }
-        RouterOutput::Done {
-            request,
-            reply: Err(error),
-        } => {
-            let report = report_of(&error);
-            bytes.push(FAILED);
-            bytes.extend((request as f64).to_le_bytes());
-            for text in [report.code, &report.message, &report.details] {
-                put_sized(text.as_bytes(), bytes);
+        RouterOutput::Done { request, reply } => match reply {
+            Ok(reply) => {
+                bytes.push(DONE);
+                bytes.extend((request as f64).to_le_bytes());
+                bytes.extend(written(&reply));
             }
-        }
-        // What else there is, serde says as the facade has it.
-        other => {
+            Err(error) => {
+                let report = report_of(&error);
+                bytes.push(FAILED);
+                bytes.extend((request as f64).to_le_bytes());
+                for text in [report.code, &report.message, &report.details] {
+                    put_sized(text.as_bytes(), bytes);
+                }
+            }
+        },
+        // Each needs a member in TypeScript's union of outputs.
+        RouterOutput::Refresh { .. }
+        | RouterOutput::Changed(_)
+        | RouterOutput::Reconnect { .. }
+        | RouterOutput::Close { .. } => {
             bytes.push(JSON);
-            put_sized(json::text(&other, "kind").as_bytes(), bytes);
+            put_sized(json::text(&output, "kind").as_bytes(), bytes);
         }
+        _ => {}
     }
 }

@@ -1,0 +1,64 @@
+"""The states of `tests/core/saved`, which all four languages open and save again."""
+
+from pathlib import Path
+
+import pytest
+
+import quorate
+from quorate import cluster, raft, replication, revision, sentinel
+from quorate.cluster import node
+from quorate.revision import client
+from quorate.sentinel import discovery
+
+SAVED = Path(__file__).parents[1] / "core" / "saved"
+ANSWERS = b"*2\r\n$8\r\n10.0.0.1\r\n$4\r\n6379\r\n*0\r\n"
+KINDS = {
+    "auth": revision.Auth,
+    "client": client.Client,
+    "discovery": discovery.Discovery,
+    "ledger": replication.Ledger,
+    "node": node.Node,
+    "raft_node": raft.Node,
+    "raft_ready_node": raft.ReadyNode,
+    "router": cluster.Router,
+    "sentinel": sentinel.Sentinel,
+    "server": replication.Server,
+    "shard_subscriptions": cluster.ShardSubscriptions,
+    "store": revision.Store,
+}
+
+
+def sample(name):
+    return (SAVED / f"{name}.state").read_bytes()
+
+
+def test_every_sample_has_a_class():
+    assert sorted(path.stem for path in (SAVED / "checksummed").iterdir()) == sorted(KINDS)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_state_is_saved_as_it_was_read(kind):
+    state = sample(f"checksummed/{kind}")
+    assert KINDS[kind].from_state(state).state() == state
+    with pytest.raises(quorate.Error) as refused:
+        KINDS[kind].from_state(state[:-1] + bytes([state[-1] ^ 1]))
+    assert refused.value.code == "invalid_state"
+
+
+@pytest.mark.parametrize(
+    ("name", "received"),
+    [("checksummed/discovery", 12), ("3/discovery-from-rust", 0), ("3/discovery-from-c", 0), ("3/discovery-unicode-16", 0)],
+)
+def test_a_restored_discovery_reads_its_open_link(name, received):
+    restored = discovery.Discovery.from_state(sample(name))
+    restored.received(1, ANSWERS[received:], 1)
+    assert ("10.0.0.1", 6379) in [output.address for output in restored.drain() if isinstance(output, discovery.Connect)]
+
+
+def test_a_pipelined_hello_does_not_change_earlier_replies():
+    machine = sentinel.Sentinel.from_state(sample("checksummed/sentinel"))
+    for command in (["UNSUBSCRIBE"], ["HELLO", "3"], ["UNSUBSCRIBE"]):
+        machine.command(1, command, 100)
+    before, _, after = (output.data for output in machine.drain())
+    assert before == b"*3\r\n$11\r\nunsubscribe\r\n$-1\r\n:0\r\n"
+    assert after == b">3\r\n$11\r\nunsubscribe\r\n_\r\n:0\r\n"
