@@ -205,6 +205,7 @@ impl SerializeMap for Object {
     type Ok = Value;
     type Error = Never;
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "JSON has no further kinds of value")]
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Never> {
         self.1 = match key.serialize(Json)? {
             Value::String(text) => text,

@@ -116,6 +116,7 @@ pub(crate) struct Told {
 }
 
 impl Told {
+    #[expect(clippy::wildcard_enum_match_arm, reason = "JSON has no further kinds of value")]
     pub(crate) fn of(event: &impl Serialize) -> Self {
         let (kind, mut fields) = match json::value(event) {
             Value::Object(object) => object.into_iter().next().unwrap_or_default(),

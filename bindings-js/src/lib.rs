@@ -6,6 +6,9 @@
 //! - Bytes come in through [`exchange::inbox`] or a decoder's own tail; bytes go out through [`exchange::outbox`].
 //! - A decoder reports where its tape lies in a few words of its own; the other side reads the tape in place.
 //! - What failed is a status; why is in [`error`], fetched only then.
+// The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
+// one hides a variant that exists.
+#![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 #![deny(unsafe_code)]
 
 #[cfg(feature = "client")]

@@ -146,6 +146,10 @@ pub(crate) fn wire(error: raft::wire::WireError) -> PyErr {
 }
 
 #[cold]
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(crate) fn sim(error: &quorate_simulator::Error) -> PyErr {
     let line = match error {
         quorate_simulator::Error::Script { line, .. } => *line,
@@ -155,6 +159,10 @@ pub(crate) fn sim(error: &quorate_simulator::Error) -> PyErr {
 }
 
 #[cold]
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(crate) fn sentinel(error: sentinel::Error) -> PyErr {
     use sentinel::Error;
 
@@ -168,6 +176,10 @@ pub(crate) fn sentinel(error: sentinel::Error) -> PyErr {
 }
 
 #[cold]
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(crate) fn discovery(error: discovery::Error) -> PyErr {
     use discovery::Error;
 
@@ -180,6 +192,10 @@ pub(crate) fn discovery(error: discovery::Error) -> PyErr {
 }
 
 #[cold]
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(crate) fn replication(error: replication::Error) -> PyErr {
     use replication::Error;
 

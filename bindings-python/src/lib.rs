@@ -3,6 +3,9 @@
 //! One extension module holds everything; `python/quorate/*.py` lays it out in the modules that users import, and defines in
 //! Python what is better there: exceptions and values. A class here is frozen and holds its state behind a lock, so an object
 //! may be shared between threads, with or without a global interpreter lock.
+// The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
+// one hides a variant that exists.
+#![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 
 mod client;
 mod cluster;

@@ -322,19 +322,19 @@ impl Driver {
             // What is given out may refer to the client, so that it is made one's own first.
             let mut answered = None;
             let mut published = None;
-            match state.client.poll() {
-                None => return,
-                Some(Output::Connect { link, address, tls }) => {
+            let Some(output) = state.client.poll() else { return };
+            match output {
+                Output::Connect { link, address, tls } => {
                     self.links.push(Link::new(link, address, tls, self.tls.clone()));
                 }
-                Some(Output::Send { link, bytes }) => {
+                Output::Send { link, bytes } => {
                     if let Some(link) = self.links.iter_mut().find(|known| known.number == link) {
                         link.out.extend_from_slice(bytes);
                     }
                 }
-                Some(Output::Close { link }) => self.links.retain(|known| known.number != link),
-                Some(Output::Done { request, reply }) => answered = Some((request, Ok(reply.to_value()))),
-                Some(Output::Failed { request, error }) => {
+                Output::Close { link } => self.links.retain(|known| known.number != link),
+                Output::Done { request, reply } => answered = Some((request, Ok(reply.to_value()))),
+                Output::Failed { request, error } => {
                     let cause = self.cause.clone().filter(|_| matches!(error, Error::Unreachable(_)));
                     let error = match cause {
                         Some(cause) => crate::Error::Unreachable { error, cause },
@@ -342,12 +342,12 @@ impl Driver {
                     };
                     answered = Some((request, Err(error)));
                 }
-                Some(Output::Message {
+                Output::Message {
                     channel,
                     pattern,
                     payload,
                     is_sharded,
-                }) => {
+                } => {
                     let message = Message {
                         channel: channel.to_vec(),
                         payload: payload.to_vec(),
@@ -358,18 +358,20 @@ impl Driver {
                     };
                     published = Some((pattern.map(<[u8]>::to_vec), kind, message));
                 }
-                Some(Output::Monitored { session, line }) => {
+                Output::Monitored { session, line } => {
                     if let Some(monitor) = state.monitors.get(&session) {
                         _ = monitor.try_send(line.to_vec());
                     }
                 }
-                Some(Output::Ended { session }) => _ = state.monitors.remove(&session),
-                Some(Output::Interrupted) => {
+                Output::Ended { session } => _ = state.monitors.remove(&session),
+                Output::Interrupted => {
                     for listener in state.listeners.values().flatten() {
                         listener.missed.interruptions.fetch_add(1, Ordering::Relaxed);
                     }
                 }
-                Some(_) => {}
+                // The client has already dropped its cached value.
+                Output::Invalidated { .. } => {}
+                _ => {}
             }
             if let Some((request, reply)) = answered {
                 state.answer(request, reply);

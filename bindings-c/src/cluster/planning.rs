@@ -165,10 +165,8 @@ pub unsafe extern "C" fn quorate_cluster_steps_next(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        match show(steps, step, |steps, next| steps.next().map(|step| next.keep(&step)))? {
-            QUORATE_NOTHING => Ok(QUORATE_END),
-            status => Ok(status),
-        }
+        let status = show(steps, step, |steps, next| steps.next().map(|step| next.keep(&step)))?;
+        Ok(if status == QUORATE_NOTHING { QUORATE_END } else { status })
     })
 }
 

@@ -215,6 +215,10 @@ const NONE: quorate_cluster_send = quorate_cluster_send {
 };
 
 /// What a node answered last to a request that has no reply.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 fn answered(error: &RouteError) -> Option<&Value> {
     match error {
         RouteError::TooManyRetries { last, .. } => last.as_ref(),

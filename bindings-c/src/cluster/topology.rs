@@ -119,6 +119,7 @@ pub unsafe extern "C" fn quorate_cluster_map_apply_moved(
             Moved::Migrated => quorate_cluster_moved::QUORATE_CLUSTER_MOVED_MIGRATED,
             Moved::ReplicaLeft => quorate_cluster_moved::QUORATE_CLUSTER_MOVED_REPLICA_LEFT,
             Moved::NewNode => quorate_cluster_moved::QUORATE_CLUSTER_MOVED_NEW_NODE,
+            Moved::Ignored => quorate_cluster_moved::QUORATE_CLUSTER_MOVED_IGNORED,
             _ => quorate_cluster_moved::QUORATE_CLUSTER_MOVED_IGNORED,
         };
         if !moved.is_null() {

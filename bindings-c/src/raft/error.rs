@@ -93,6 +93,10 @@ fn dropped(reason: raft::Dropped) -> (&'static CStr, u64) {
 }
 
 impl quorate_raft_error {
+    #[expect(
+        clippy::wildcard_enum_match_arm,
+        reason = "other errors need only their code and message"
+    )]
     pub(super) fn of(latest: Option<&Latest>) -> Self {
         use raft::Error as E;
 

@@ -90,6 +90,7 @@ pub(super) fn first_value(decoder: &quorate_resp_decoder) -> Result<quorate_resp
 /// Writes the value whose first attribute, or else whose own token, is at `first`, and returns the index one past it. It is made in its
 /// place: moving it would take longer than reading it did.
 #[inline(always)]
+#[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 pub(super) fn write_value(
     decoder: &quorate_resp_decoder,
     first: usize,
@@ -362,6 +363,7 @@ pub unsafe extern "C" fn quorate_resp_next(
 ///
 /// QUORATE_ERR_WRONG_KIND for other kinds, QUORATE_ERR_STALE for a value that is not of the latest poll.
 #[unsafe(no_mangle)]
+#[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 pub unsafe extern "C" fn quorate_resp_value_copy(
     decoder: *const quorate_resp_decoder,
     value: *const quorate_resp_value,

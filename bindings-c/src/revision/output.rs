@@ -290,6 +290,7 @@ impl PolledClient {
             Said::Ended { reason } => match reason {
                 EndReason::Closed => QUORATE_REVISION_CLOSED,
                 EndReason::Expired => QUORATE_REVISION_EXPIRED,
+                EndReason::Unsure => QUORATE_REVISION_UNSURE,
                 _ => QUORATE_REVISION_UNSURE,
             },
             Said::Held { token, revision } => {
@@ -326,6 +327,7 @@ impl PolledClient {
                     RelistReason::Start => c"start",
                     RelistReason::Compacted => c"compacted",
                     RelistReason::Behind => c"behind",
+                    RelistReason::OtherCluster => c"other_cluster",
                     _ => c"other_cluster",
                 }
                 .as_ptr();

@@ -17,6 +17,10 @@ pub(super) fn plain<T, E: std::fmt::Display>(result: Result<T, E>, code: fn(&E) 
 }
 
 /// An error in words, and its fields as JSON.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(super) fn report_of(error: &RouteError) -> Report {
     let details = match error {
         RouteError::Plan(PlanError::CrossSlot { first, second, .. }) => format!("{{\"slots\":[{first},{second}]}}"),

@@ -42,6 +42,10 @@ fn refused(error: &Error) {
 }
 
 /// The fields of the class of that error in `ts/raft/error.ts`.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 fn details(error: &Error) -> String {
     match error {
         Error::ProposalDropped(dropped) => {

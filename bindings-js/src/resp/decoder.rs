@@ -225,6 +225,7 @@ fn row(token: Token) -> [f64; 8] {
     ]
 }
 
+#[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 fn class(token: &RawToken, bytes: &[u8]) -> u8 {
     match token.kind() {
         Kind::SimpleString | Kind::SimpleError | Kind::BulkString | Kind::BulkError | Kind::Verbatim => {

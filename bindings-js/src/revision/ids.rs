@@ -41,6 +41,10 @@ impl RawSnowflake {
     }
 }
 
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(super) fn made<T>(result: Result<T, IdError>) -> Option<T> {
     let report = |failed: IdError| Report {
         code: failed.code(),

@@ -7,6 +7,10 @@ use crate::error::{self, Report};
 use crate::json;
 
 /// Whether it went well; if not, why is reported.
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(super) fn status<T>(result: Result<T, Error>) -> Option<T> {
     let report = |error: Error| {
         let details = match &error {

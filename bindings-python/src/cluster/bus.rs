@@ -135,6 +135,7 @@ impl Message {
                 body.set_item("kind", kind)?;
                 body.set_item("payload", PyBytes::new(py, payload))?;
             }
+            Body::AuthRequest | Body::AuthAck | Body::ManualFailoverStart => {}
             _ => {}
         }
         Ok(BodyOut(body))

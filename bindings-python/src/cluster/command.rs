@@ -92,10 +92,17 @@ fn redirect<'py>(py: Python<'py>, redirect: &cluster::Redirect) -> PyResult<Redi
         cluster::Redirect::Moved { slot, address } => ("moved", Some(*slot), Some(address)),
         cluster::Redirect::Ask { slot, address } => ("ask", Some(*slot), Some(address)),
         cluster::Redirect::Redirect { address } => ("redirect", None, Some(address)),
-        other => {
-            let kind = object(py, other, Style::SNAKE)?;
+        cluster::Redirect::TryAgain
+        | cluster::Redirect::ClusterDown
+        | cluster::Redirect::MasterDown
+        | cluster::Redirect::Loading
+        | cluster::Redirect::ReadOnly
+        | cluster::Redirect::CrossSlot
+        | cluster::Redirect::Unblocked => {
+            let kind = object(py, redirect, Style::SNAKE)?;
             return make!(Records::get(py)?.redirect, py, kind, py.None(), py.None()).map(Redirect);
         }
+        other => return Err(pyo3::exceptions::PyNotImplementedError::new_err(format!("{other:?}"))),
     };
     let address = address_or_none(py, address)?;
     make!(Records::get(py)?.redirect, py, kind, slot, address).map(Redirect)

@@ -26,6 +26,10 @@ pub(super) fn keys(error: cluster::KeysError) -> PyErr {
 }
 
 #[cold]
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(super) fn plan(error: cluster::PlanError) -> PyErr {
     match error {
         cluster::PlanError::Keys(error) => keys(error),
@@ -50,6 +54,10 @@ pub(super) fn merge(py: Python<'_>, error: cluster::MergeError) -> PyErr {
 }
 
 #[cold]
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 pub(super) fn route(py: Python<'_>, error: cluster::RouteError) -> PyErr {
     let (text, code) = (error.to_string(), error.code());
     match error {

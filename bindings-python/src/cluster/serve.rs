@@ -76,7 +76,15 @@ pub(crate) fn decide<'py>(py: Python<'py>, slot: Slot, serving: SlotServing, ask
     let (kind, slot, address) = match &decision {
         cluster::Decision::Moved { slot, address } => ("moved".into(), Some(*slot), Some(address)),
         cluster::Decision::Ask { slot, address } => ("ask".into(), Some(*slot), Some(address)),
-        other => (object(py, other, Style::SNAKE)?.extract::<String>()?, None, None),
+        cluster::Decision::Serve
+        | cluster::Decision::TryAgain
+        | cluster::Decision::CrossSlot
+        | cluster::Decision::SlotUnserved
+        | cluster::Decision::ClusterDown
+        | cluster::Decision::ClusterDownReadOnly => {
+            (object(py, &decision, Style::SNAKE)?.extract::<String>()?, None, None)
+        }
+        other => return Err(pyo3::exceptions::PyNotImplementedError::new_err(format!("{other:?}"))),
     };
     let address = address_or_none(py, address)?;
     make!(

@@ -162,6 +162,7 @@ impl Builder {
     /// # Errors
     /// As of [`build`](Self::build).
     #[inline(always)]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
     pub(super) fn build_leaf<'py>(
         &mut self,
         py: Python<'py>,
@@ -198,6 +199,7 @@ impl Builder {
     }
 
     #[inline]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
     fn reply(
         &mut self,
         py: Python<'_>,
@@ -265,6 +267,7 @@ impl Builder {
 
     /// A frame for the aggregate that `token` begins.
     #[inline]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
     fn open(&mut self, token: &RawToken) -> Result<Frame, Raised> {
         let shape = match token.kind() {
             Kind::Map => Shape::Map,
@@ -308,6 +311,7 @@ impl Builder {
     /// Fills a new list for as long as its elements are the two that lists are full of, strings and integers, without a look at
     /// anything else. Returns how many it took; the loop in `reply` goes on from there.
     #[inline]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
     fn plain_elements(
         &self,
         py: Python<'_>,
@@ -415,6 +419,7 @@ impl Builder {
     }
 
     #[inline]
+    #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
     fn leaf(
         &mut self,
         py: Python<'_>,

@@ -190,6 +190,7 @@ fn first<'py>(py: Python<'py>, batch: &resp::Batch<'_>, builder: &mut Builder) -
     builder.build(py, source, &mut 0)
 }
 
+#[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 fn is_plain(value: &Value, depth: u32) -> bool {
     match value {
         Value::Array(items) => depth > 0 && items.iter().all(|item| is_plain(item, depth - 1)),
@@ -199,6 +200,7 @@ fn is_plain(value: &Value, depth: u32) -> bool {
     }
 }
 
+#[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 fn object<'py>(py: Python<'py>, value: &Value, text: Option<&Text>) -> PyResult<Bound<'py, PyAny>> {
     match value {
         Value::SimpleString(bytes) | Value::BulkString(bytes) => string(py, bytes, text),

@@ -82,6 +82,10 @@ impl Worker {
     }
 }
 
+#[expect(
+    clippy::wildcard_enum_match_arm,
+    reason = "other errors need only their code and message"
+)]
 fn refused(failed: IdError) -> PyErr {
     match failed {
         IdError::Wait(wait_ms) => IdNotDue::new_err((failed.to_string(), failed.code(), wait_ms)),
