@@ -431,7 +431,7 @@ static void limits(void) {
     CHECK_STATUS(quorate_resp_limits_init(&limits), QUORATE_OK);
     CHECK_INT(limits.max_depth, 1024);
     CHECK_INT(limits.max_bulk, 512LL << 20);
-    CHECK_INT(limits.max_line, 64 << 10);
+    CHECK(limits.max_line == QUORATE_RESP_DEFAULT_LINE);
     CHECK_INT(limits.max_elements, 1LL << 27);
     CHECK_INT(limits.max_reply, 1LL << 30);
     limits.max_depth = 2;

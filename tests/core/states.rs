@@ -77,6 +77,24 @@ fn request_states_that_differ_hash_differently() {
     }
 }
 
+#[test]
+fn a_stored_state_tells_a_given_line_limit_from_the_default() {
+    let line = [b"+".as_slice(), &[b'a'; 65_537]].concat();
+    let given = Limits {
+        max_line: Some(65_536),
+        ..Limits::default()
+    };
+    for (limits, is_default) in [(Limits::default(), true), (given, false)] {
+        let stored = serde_json::to_string(&fed(limits.clone(), &line).state()).expect("plain data");
+        assert_eq!(stored.contains(r#""max_line":65536,"#), is_default);
+        let mut decoder = Decoder::from_state(serde_json::from_str(&stored).expect("a state"));
+        assert_eq!(decoder.limits(), &limits);
+        assert_eq!(decoder.poll().is_ok(), is_default);
+    }
+    let settings: Limits = serde_json::from_str(r#"{"max_line":65536}"#).expect("limits");
+    assert!(fed(settings, &line).poll().is_err());
+}
+
 /// The same inputs give the same state, however they came.
 #[test]
 fn the_way_there_does_not_show() {

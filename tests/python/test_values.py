@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import dataclasses
 import pickle
 from collections.abc import Callable
 from typing import Any
@@ -234,6 +235,43 @@ def test_limits(limits: type[Limits] | type[RequestLimits]) -> None:
             limits(**{name: "5"})
     with pytest.raises(AttributeError):
         limits().max_bulk = 1  # type: ignore[misc]
+
+
+def takes_a_long_line(limits: Limits) -> bool:
+    decoder = Decoder(limits=limits)
+    decoder.feed(b"+" + b"a" * 65_537 + b"\r\n")
+    try:
+        return decoder.poll() == b"a" * 65_537
+    except ProtocolError as error:
+        if error.code != "line_limit":
+            raise
+        return False
+
+
+@pytest.mark.parametrize(
+    "duplicate",
+    [
+        copy.copy,
+        copy.deepcopy,
+        lambda limits: pickle.loads(pickle.dumps(limits)),
+        lambda limits: dataclasses.replace(limits, max_depth=8),
+        lambda limits: Limits(**dataclasses.asdict(limits)),
+        lambda limits: Decoder(limits=limits).limits,
+    ],
+)
+def test_a_given_line_limit_differs_from_the_default(duplicate: Callable[[Limits], Limits]) -> None:
+    default, given = duplicate(Limits(max_bulk=1 << 20)), duplicate(Limits(max_bulk=1 << 20, max_line=65_536))
+    assert (default.max_line, default.max_bulk) == (given.max_line, given.max_bulk) == (65_536, 1 << 20)
+    assert takes_a_long_line(default)
+    assert not takes_a_long_line(given)
+
+
+def test_limits_pickled_by_position_keep_their_meaning() -> None:
+    template = b"cquorate._values\nLimits\n)\x81(I8\nI536870912\nI%d\nI134217728\nI1073741824\nlb."
+    default, given = (pickle.loads(template % max_line) for max_line in (65_536, 65_535))
+    assert (default, given) == (Limits(max_depth=8), Limits(max_depth=8, max_line=65_535))
+    assert takes_a_long_line(default)
+    assert not takes_a_long_line(given)
 
 
 def test_the_largest_limits() -> None:

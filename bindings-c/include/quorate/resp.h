@@ -157,6 +157,12 @@
 #define QUORATE_RESP_NO_LIMIT UINT64_MAX
 
 /**
+ * The value of quorate_resp_limits.max_line that means "not set". It is a marker, not a length. Headers and numbers may then have 64 KiB. Simple
+ * strings and errors may be as long as max_bulk, because servers write whole values in them (MONITOR, the status reply of a script).
+ */
+#define QUORATE_RESP_DEFAULT_LINE (UINT64_MAX - 1)
+
+/**
  * What a value or token is. The numbers are stable and the same in every language.
  */
 typedef enum quorate_resp_kind {
@@ -389,8 +395,7 @@ typedef struct quorate_resp_limits {
      */
     uint64_t max_bulk;
     /**
-     * The longest line, in bytes between the type byte and the CR LF. Default 64 KiB; at this default simple strings and errors may be as
-     * long as max_bulk, because servers write whole values in them (MONITOR, the status reply of a script).
+     * The longest line, in bytes between the type byte and the CR LF. Default QUORATE_RESP_DEFAULT_LINE. Any other value bounds every line.
      */
     uint64_t max_line;
     /**

@@ -9,6 +9,13 @@ use crate::handle::put;
 /// Switches a bound off.
 pub const QUORATE_RESP_NO_LIMIT: u64 = u64::MAX;
 
+/// The value of quorate_resp_limits.max_line that means "not set". It is a marker, not a length. Headers and numbers may then have 64 KiB. Simple
+/// strings and errors may be as long as max_bulk, because servers write whole values in them (MONITOR, the status reply of a script).
+pub const QUORATE_RESP_DEFAULT_LINE: u64 = u64::MAX - 1;
+
+// cbindgen cannot read a constant of another crate.
+const _: () = assert!(QUORATE_RESP_DEFAULT_LINE == Limits::DEFAULT_LINE);
+
 /// Bounds on one reply, to be filled by quorate_resp_limits_init before single ones are changed. QUORATE_RESP_NO_LIMIT switches
 /// one off. Nothing is ever reserved by an announced number, so memory follows the bytes that really came.
 #[derive(Clone, Copy)]
@@ -18,8 +25,7 @@ pub struct quorate_resp_limits {
     pub max_depth: u64,
     /// The longest bulk string, bulk error, verbatim string or streamed string, in bytes. Default 512 MiB.
     pub max_bulk: u64,
-    /// The longest line, in bytes between the type byte and the CR LF. Default 64 KiB; at this default simple strings and errors may be as
-    /// long as max_bulk, because servers write whole values in them (MONITOR, the status reply of a script).
+    /// The longest line, in bytes between the type byte and the CR LF. Default QUORATE_RESP_DEFAULT_LINE. Any other value bounds every line.
     pub max_line: u64,
     /// The most values in one reply at all depths; a map of n pairs counts 2n. Default 2^27.
     pub max_elements: u64,

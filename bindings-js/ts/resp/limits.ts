@@ -8,7 +8,7 @@ export interface Limits {
   /** Bytes of one string. Default 512 MiB. */
   maxBulk?: number | null | undefined;
   /**
-   * Bytes of one line. Default 64 KiB; at this default simple strings and errors may be as long as {@link maxBulk}, because servers write whole
+   * Bytes of one line. If it is not given: 64 KiB, but simple strings and errors may be as long as {@link maxBulk}, because servers write whole
    * values in them (`MONITOR`, the status reply of a script).
    */
   maxLine?: number | null | undefined;

@@ -6,6 +6,7 @@ import enum
 import sys
 from collections.abc import Iterable
 from dataclasses import dataclass, fields
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeAlias, TypeVar
 
 from ._errors import ReplyError
@@ -285,6 +286,15 @@ class _Checked:
                 raise ValueError(f"{field.name} must be from 0 to 2**64 - 1, found {value}")
 
 
+class _DefaultLine(int):
+    """The type of a `Limits.max_line` that was not given. It reads as 65536, but differs from a given 65536."""
+
+    __slots__ = ()
+
+
+_DEFAULT_LINE: Final = _DefaultLine(64 * 1024)
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Limits(_Checked):
     """How much one reply may be. `None` turns a limit off. A reply that goes past one is a `ProtocolError`.
@@ -305,13 +315,34 @@ class Limits(_Checked):
     """Aggregates in each other. Default 1,024."""
     max_bulk: int | None = 512 * 1024 * 1024
     """Bytes of one string with a length. Default 512 MiB, as redis-server's ``proto-max-bulk-len``."""
-    max_line: int | None = 64 * 1024
-    """Bytes of one line: headers, numbers, simple strings and errors. Default 64 KiB; at this default the last two may be as
+    max_line: int | None = _DEFAULT_LINE
+    """Bytes of one line: headers, numbers, simple strings and errors. If it is not given: 64 KiB, but the last two may be as
     long as `max_bulk`, because servers write whole values in them (``MONITOR``, the status reply of a script)."""
     max_elements: int | None = 1 << 27
     """Values in one reply, at all depths. Default 2**27."""
     max_reply: int | None = 1024 * 1024 * 1024
     """Bytes of one reply. Default 1 GiB."""
+
+    @property
+    def _has_default_line(self) -> bool:
+        return isinstance(self.max_line, _DefaultLine)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        given = {field.name: getattr(self, field.name) for field in fields(self)}
+        if self._has_default_line:
+            del given["max_line"]
+        return partial(type(self), **given), ()
+
+
+def _load_positional_limits(self: Limits, state: Iterable[int | None]) -> None:
+    """Loads a pickle that holds the fields by position. That format writes the default `max_line` as 65536."""
+    for field, value in zip(fields(self), state, strict=True):
+        is_default = field.name == "max_line" and value == _DEFAULT_LINE
+        object.__setattr__(self, field.name, _DEFAULT_LINE if is_default else value)
+
+
+# Before Python 3.11.4, `dataclass` replaces a `__setstate__` that the class body defines.
+Limits.__setstate__ = _load_positional_limits  # type: ignore[attr-defined]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -100,11 +100,15 @@ impl Limits<'_> {
     pub(super) fn to_core(&self) -> PyResult<resp::Limits> {
         let py = self.0.py();
         let max_depth: Option<u64> = self.0.getattr(intern!(py, "max_depth"))?.extract()?;
+        let max_line = match self.0.getattr(intern!(py, "_has_default_line"))?.extract()? {
+            true => Some(resp::Limits::DEFAULT_LINE),
+            false => self.0.getattr(intern!(py, "max_line"))?.extract()?,
+        };
         Ok(resp::Limits {
             // No reply that fits a memory is deeper than 32 bits can say.
             max_depth: max_depth.map(|depth| u32::try_from(depth).unwrap_or(u32::MAX)),
             max_bulk: self.0.getattr(intern!(py, "max_bulk"))?.extract()?,
-            max_line: self.0.getattr(intern!(py, "max_line"))?.extract()?,
+            max_line,
             max_elements: self.0.getattr(intern!(py, "max_elements"))?.extract()?,
             max_reply: self.0.getattr(intern!(py, "max_reply"))?.extract()?,
         })

@@ -355,7 +355,7 @@ impl Decoder {
         let limits = &self.limits;
         hasher.option(limits.max_depth.map(u64::from));
         hasher.option(limits.max_bulk);
-        hasher.option(limits.max_line);
+        hasher.option(limits.max_header());
         hasher.option(limits.max_elements);
         hasher.option(limits.max_reply);
         hasher.u64(self.offset());
@@ -781,6 +781,7 @@ impl ExactSizeIterator for Batch<'_> {}
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct State {
     /// What it was made with.
+    #[cfg_attr(feature = "serde", serde(with = "super::limits::stored"))]
     pub limits: Limits,
     /// The absolute offset of the first pending byte.
     pub offset: u64,

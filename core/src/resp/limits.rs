@@ -21,8 +21,7 @@ pub struct Limits {
     /// `proto-max-bulk-len`.
     pub max_bulk: Option<u64>,
     /// The longest line, in bytes between the type byte and the CR LF: headers, numbers, simple strings, simple errors.
-    /// Default 64 KiB, the server's own bound; at this default, simple strings and errors may be as long as
-    /// [`max_bulk`](Self::max_bulk), because servers write whole values in them (`MONITOR`, the status reply of a script).
+    /// Default [`DEFAULT_LINE`](Self::DEFAULT_LINE). Any other value bounds every line.
     pub max_line: Option<u64>,
     /// The most values in one reply at all depths, counted as they are announced (a map of `n` pairs counts `2n`, an attribute
     /// likewise, or 1 if it is empty) or, in
@@ -32,7 +31,7 @@ pub struct Limits {
     pub max_reply: Option<u64>,
 }
 
-/// What [`Limits::max_line`] is unless it is set.
+/// The default bound on headers and numbers, which is the server's own.
 const MAX_LINE: u64 = 64 << 10;
 
 impl Default for Limits {
@@ -40,7 +39,7 @@ impl Default for Limits {
         Self {
             max_depth: Some(1024),
             max_bulk: Some(512 << 20),
-            max_line: Some(MAX_LINE),
+            max_line: Some(Self::DEFAULT_LINE),
             max_elements: Some(1 << 27),
             max_reply: Some(1 << 30),
         }
@@ -48,13 +47,11 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// The longest simple string or error.
-    pub(super) fn max_text(&self) -> Option<u64> {
-        match self.max_line {
-            Some(MAX_LINE) => self.max_bulk.map(|bulk| bulk.max(MAX_LINE)),
-            line => line,
-        }
-    }
+    /// The value of [`max_line`](Self::max_line) that means "not set". It is a marker, not a length.
+    ///
+    /// Headers and numbers may then have 64 KiB. Simple strings and errors may be as long as [`max_bulk`](Self::max_bulk), because servers
+    /// write whole values in them (`MONITOR`, the status reply of a script).
+    pub const DEFAULT_LINE: u64 = u64::MAX - 1;
 
     /// Every bound off, for input that is trusted or already bounded elsewhere.
     pub fn off() -> Self {
@@ -65,5 +62,46 @@ impl Limits {
             max_elements: None,
             max_reply: None,
         }
+    }
+
+    /// Returns the longest header or number.
+    pub(super) fn max_header(&self) -> Option<u64> {
+        match self.max_line {
+            Some(Self::DEFAULT_LINE) => Some(MAX_LINE),
+            line => line,
+        }
+    }
+
+    /// Returns the longest simple string or error.
+    pub(super) fn max_text(&self) -> Option<u64> {
+        match self.max_line {
+            Some(Self::DEFAULT_LINE) => self.max_bulk.map(|bulk| bulk.max(MAX_LINE)),
+            line => line,
+        }
+    }
+}
+
+/// Limits inside a stored decoder state. That format writes the default `max_line` as 65536, so a given 65536 is written as the marker.
+#[cfg(feature = "serde")]
+pub(super) mod stored {
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    use super::{Limits, MAX_LINE};
+
+    pub(in crate::resp) fn serialize<S: Serializer>(limits: &Limits, serializer: S) -> Result<S::Ok, S::Error> {
+        swap_default_line(limits.clone()).serialize(serializer)
+    }
+
+    pub(in crate::resp) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Limits, D::Error> {
+        Limits::deserialize(deserializer).map(swap_default_line)
+    }
+
+    fn swap_default_line(limits: Limits) -> Limits {
+        let max_line = match limits.max_line {
+            Some(Limits::DEFAULT_LINE) => Some(MAX_LINE),
+            Some(MAX_LINE) => Some(Limits::DEFAULT_LINE),
+            other => other,
+        };
+        Limits { max_line, ..limits }
     }
 }

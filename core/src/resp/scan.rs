@@ -39,7 +39,7 @@ impl Caps {
         Self {
             depth: limits.max_depth.map_or(usize::MAX, |limit| limit as usize),
             bulk: bytes(limits.max_bulk),
-            line: bytes(limits.max_line),
+            line: bytes(limits.max_header()),
             text: bytes(limits.max_text()),
             elements: limits.max_elements.unwrap_or(MOST_ELEMENTS).min(MOST_ELEMENTS),
             reply: bytes(limits.max_reply),
