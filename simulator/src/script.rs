@@ -11,6 +11,7 @@ use crate::config::Config;
 use crate::error::Error;
 use crate::kind::Kind;
 use crate::predicate::Predicate;
+use crate::stamp::{Checksum, Stamp, hash_mismatch};
 use crate::time::{Time, parse_time, print_time};
 use crate::world::{Moment, World};
 
@@ -38,6 +39,8 @@ pub(crate) enum Step {
     Mark(String),
     Back(String),
     Hash(Option<u64>),
+    /// The end of a saved run.
+    Stamp(Stamp),
     /// For those who watch: a title, a line of the story, a question, one of its answers, which of them is right.
     Text {
         what: &'static str,
@@ -62,6 +65,8 @@ pub(crate) struct Script {
     begun: bool,
     /// Whether the script says itself what may be violated.
     judges: bool,
+    /// Of the lines that were parsed so far.
+    checksum: Checksum,
 }
 
 const TEXTS: [&str; 5] = ["title", "say", "question", "option", "answer-is"];
@@ -73,9 +78,10 @@ impl Script {
             steps: Vec::new(),
             begun: false,
             judges: false,
+            checksum: Checksum::default(),
         };
         for (line_number, line) in quorate::text::lines(text) {
-            script.parse_line(line, line_number).map_err(|error| match error {
+            script.add_line(line, line_number).map_err(|error| match error {
                 Error::Script { reason, .. } => Error::Script {
                     line: line_number,
                     reason,
@@ -92,6 +98,23 @@ impl Script {
         }
         script.config.validate()?;
         Ok(script)
+    }
+
+    /// Parses a line, and the stamp that follows the time in the last line of a saved run.
+    fn add_line(&mut self, line: &str, number: usize) -> Result<(), Error> {
+        let is_end = |(moment, _): &(&str, &str)| matches!(words_of(moment)[..], ["at", _]);
+        let Some((moment, stamp)) = line.split_once(';').filter(is_end) else {
+            self.checksum.add_line(line);
+            return self.parse_line(line, number);
+        };
+        self.checksum.add_line(moment);
+        self.parse_line(moment, number)?;
+        let stamp = stamp.split_once(" #").map_or(stamp, |(stamp, _)| stamp.trim_end());
+        let stamp = Stamp::parse(stamp).map_err(|reason| Error::Script { line: number, reason })?;
+        if stamp.covers(self.checksum) {
+            self.steps.push((number, Step::Stamp(stamp)));
+        }
+        Ok(())
     }
 
     fn parse_line(&mut self, line: &str, number: usize) -> Result<(), Error> {
@@ -361,11 +384,13 @@ impl Run {
                 let found = world.state_hash();
                 self.expectations += 1;
                 self.hashes.push((line, found));
-                if expected != Some(found) {
-                    let expected = expected.map_or("?".to_string(), |hash| format!("{hash:016x}"));
-                    return Err(format!("expected the hash {expected}, found {found:016x}"));
+                match expected {
+                    None => return Err(format!("expected the hash ?, found {found:016x}")),
+                    Some(expected) if expected != found => return Err(hash_mismatch(expected, found)),
+                    Some(_) => {}
                 }
             }
+            Step::Stamp(stamp) => stamp.check(world.state_hash())?,
             Step::Text { .. } => {}
         }
         Ok(())

@@ -17,6 +17,7 @@ use crate::operation::Operation;
 use crate::payload::MessageKind;
 use crate::predicate::Predicate;
 use crate::script::{Report, Run, Script};
+use crate::stamp::Stamp;
 use crate::time::{Time, print_time};
 use crate::watch::Watch;
 
@@ -209,6 +210,11 @@ impl World {
         self.run.as_ref().map(|run| run.report(self)).unwrap_or_default()
     }
 
+    /// Returns whether no event is due at the current time.
+    fn is_settled(&self) -> bool {
+        self.engine.next_time().is_none_or(|next| next > self.engine.now)
+    }
+
     fn is_action_next(&self) -> bool {
         self.actions
             .get(self.done)
@@ -250,7 +256,7 @@ impl World {
     /// # Errors
     /// Whatever the action needs and does not find: see [`Error`]. [`Error::Refused`] is what a machine said of it.
     pub fn apply(&mut self, action: Action) -> Result<(), Error> {
-        let settled = self.engine.next_time().is_none_or(|next| next > self.engine.now);
+        let settled = self.is_settled();
         let (happened, future) = (self.watch.events().len(), self.watch.leave_future());
         let result = self.engine.act(&action, &mut self.watch);
         if !matches!(result, Ok(()) | Err(Error::Refused { .. })) {
@@ -464,7 +470,10 @@ impl World {
         self.engine.fingerprint()
     }
 
-    /// The script that leads to this moment in any world of this version.
+    /// Returns the script that leads to this moment.
+    ///
+    /// Its last line records [`RULES_VERSION`](crate::RULES_VERSION) and the state hash. If the unedited script ends in another state later,
+    /// the [`Report`] has a failure that says so.
     pub fn to_script(&self) -> String {
         let mut script = format!("{}\n", self.kind().name());
         for (name, value) in self.config.changes() {
@@ -474,15 +483,21 @@ impl World {
             script += &format!("broken {rule}\n");
         }
         for done in self.actions() {
-            let exact = if done.settled {
-                String::new()
-            } else {
-                format!("#{}", done.events)
-            };
             let refused = if done.refused { "try " } else { "" };
-            script += &format!("at {}{exact} {refused}{}\n", print_time(done.at), done.action);
+            let moment = print_moment(done.at, done.events, done.settled);
+            script += &format!("at {moment} {refused}{}\n", done.action);
         }
-        script += &format!("at {}\n", print_time(self.engine.now));
-        script
+        let end = print_moment(self.engine.now, self.engine.events, self.is_settled());
+        script += &format!("at {end}");
+        let stamp = Stamp::new(&script, self.state_hash());
+        script + &format!("{stamp}\n")
+    }
+}
+
+/// Formats a moment for a script. Between two events of the same time, it needs the number of events too.
+fn print_moment(at: Time, events: u64, settled: bool) -> String {
+    match settled {
+        true => print_time(at),
+        false => format!("{}#{events}", print_time(at)),
     }
 }

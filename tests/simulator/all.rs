@@ -14,6 +14,8 @@ mod guests;
 mod revision_broken;
 #[path = "revision_unkind.rs"]
 mod revision_unkind;
+#[path = "saved_runs.rs"]
+mod saved_runs;
 #[path = "scenarios.rs"]
 mod scenarios;
 #[path = "seeds.rs"]

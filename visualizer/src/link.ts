@@ -63,7 +63,7 @@ function isRun(script: string): boolean {
   const lines = script.trim().split("\n");
   const first = lines.findIndex((line) => line.startsWith("at "));
   const [settings, actions] = first < 0 ? [lines, []] : [lines.slice(0, first), lines.slice(first)];
-  return settings.every((line) => /^[\w-]+( \S+)?$/.test(line) && !/^(run|events|until|never|expect)\b/.test(line)) && actions.every((line) => /^at \d+(us|ms|s)(#\d+)?( (try )?(?!(run|events|until|never|expect|at|back|mark|hash|refused|try)\b)[a-z].*)?$/.test(line));
+  return settings.every((line) => /^[\w-]+( \S+)?$/.test(line) && !/^(run|events|until|never|expect)\b/.test(line)) && actions.every((line) => /^at \d+(us|ms|s)(#\d+)?(;\S+| (try )?(?!(run|events|until|never|expect|at|back|mark|hash|refused|try)\b)[a-z].*)?$/.test(line));
 }
 
 async function through(stream: GenericTransformStream, bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {

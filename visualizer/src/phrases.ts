@@ -83,6 +83,8 @@ const SENTENCES: readonly Phrase[] = [
   ["there is no such moment: {*}", undefined, "没有这个时刻：$1"],
   ["{} never had a lease", undefined, "$1 从未有过租约"],
   ["this script takes too long", undefined, "这个脚本耗时太长"],
+  ["this run has changed since it was saved: it ended with the hash {} under version {} of the rules, and ends with {} under version {}", undefined, "这次运行与保存时不同：在第 $2 版规则下，它结束时的哈希是 $1；在第 $4 版规则下是 $3"],
+  ["expected the hash {}, found {}: this run has changed. Unless the script was edited, a rule was corrected after it was saved; the rules are now at version {}", undefined, "哈希应为 $1，实际是 $2：这次运行变了。如果脚本没有改动过，那就是保存之后有规则被修正了；现在的规则是第 $3 版"],
   ["expected x=1, x+=1 or x?, found {*}", undefined, "应写成 x=1、x+=1 或 x?，而不是 $1"],
   ["expected {*}, found {*}", undefined, "应为 $1，实际是 $2"],
   ["{*} must be {*}", undefined, "设置超出范围：$1 must be $2"],

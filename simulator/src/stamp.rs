@@ -1,0 +1,99 @@
+//! The stamp on the last line of a saved run. It records what made the run, so that a replay can report that the run has changed.
+//!
+//! `at 2s;rules=2;hash=531875e8f8e696d2;script=9f3c…` has no blank after the time, because tools take `at TIME WORD` for an action.
+
+use alloc::format;
+use alloc::string::String;
+use core::fmt;
+
+use crate::hash::Hasher;
+
+/// The version of the simulation's rules. It rises when a corrected rule or a new default changes the run that a script describes.
+pub const RULES_VERSION: u32 = 2;
+
+/// What a saved run was made with, and how it ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stamp {
+    rules: u32,
+    state_hash: u64,
+    /// Tells an edited script, which may end as it likes, from a changed run.
+    checksum: u64,
+}
+
+impl Stamp {
+    /// Returns the stamp for `script`, which is the text up to the stamp.
+    pub(crate) fn new(script: &str, state_hash: u64) -> Self {
+        let mut checksum = Checksum::default();
+        quorate::text::lines(script).for_each(|(_, line)| checksum.add_line(line));
+        Self {
+            rules: RULES_VERSION,
+            state_hash,
+            checksum: checksum.0.finish(),
+        }
+    }
+
+    /// Parses the text after the first `;`.
+    pub(crate) fn parse(text: &str) -> Result<Self, String> {
+        let parse = || {
+            let (rules, rest) = text.strip_prefix("rules=")?.split_once(";hash=")?;
+            let (state_hash, checksum) = rest.split_once(";script=")?;
+            Some(Self {
+                rules: rules.parse().ok()?,
+                state_hash: u64::from_str_radix(state_hash, 16).ok()?,
+                checksum: u64::from_str_radix(checksum, 16).ok()?,
+            })
+        };
+        parse().ok_or_else(|| format!("expected a stamp as rules=N;hash=HEX;script=HEX, found {text:?}"))
+    }
+
+    /// Returns whether the stamp was made for the lines that gave `checksum`.
+    pub(crate) fn covers(&self, checksum: Checksum) -> bool {
+        self.checksum == checksum.0.finish()
+    }
+
+    /// Compares the end of a replay with the end of the saved run. The error is the notice for the report.
+    pub(crate) fn check(&self, found: u64) -> Result<(), String> {
+        let Self { rules, state_hash, .. } = *self;
+        if found == state_hash {
+            return Ok(());
+        }
+        Err(format!(
+            "this run has changed since it was saved: it ended with the hash {state_hash:016x} under version {rules} of the rules, \
+             and ends with {found:016x} under version {RULES_VERSION}"
+        ))
+    }
+}
+
+impl fmt::Display for Stamp {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            ";rules={};hash={:016x};script={:016x}",
+            self.rules, self.state_hash, self.checksum
+        )
+    }
+}
+
+/// A checksum of a script's lines, without comments and line endings.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Checksum(Hasher);
+
+impl Checksum {
+    pub(crate) fn add_line(&mut self, line: &str) {
+        self.0.bytes(line.as_bytes());
+    }
+}
+
+impl Default for Checksum {
+    fn default() -> Self {
+        Self(Hasher::new())
+    }
+}
+
+/// Returns the failure of a `hash` line. Such a line does not say which rules made it, so both causes are named.
+pub(crate) fn hash_mismatch(expected: u64, found: u64) -> String {
+    format!(
+        "expected the hash {expected:016x}, found {found:016x}: this run has changed. Unless the script was edited, a rule was \
+         corrected after it was saved; the rules are now at version {RULES_VERSION}"
+    )
+}
