@@ -310,6 +310,33 @@ def test_who_does_not_answer_is_given_up() -> None:
     assert failed.error.code == "timed_out"
 
 
+@pytest.mark.parametrize("trouble", ["READONLY replica", "MOVED 12182 b:1", "silence"])
+def test_a_driver_may_ignore_reconnect_and_close(trouble: str) -> None:
+    router = ready(answer_timeout_ms=100)
+    request = router.submit(["GET", "foo"], now=0)
+    [first] = router.drain()
+    assert isinstance(first, Send)
+    if trouble != "silence":
+        router.reply(first.id, ReplyError(trouble), now=0)
+    ignored, ended = [], []
+    for now in range(0, 2_000, 10):
+        router.tick(now)
+        for output in router.drain():
+            match output:
+                case Send():
+                    router.reply(output.id, b"PONG" if output.data == encode_command("PING") else b"bar", now)
+                case Refresh():
+                    router.topology(SlotMap.from_nodes(TWO, A), now)
+                case Done() | Failed():
+                    ended.append(output)
+                case Changed():
+                    pass
+                case _:
+                    ignored.append(output)
+    assert ignored == [Close(first.id) if trouble == "silence" else Reconnect(B)]
+    assert (ended, router.pending) == ([Done(request, b"bar")], 0)
+
+
 def test_what_an_earlier_release_pickled_has_defaults_for_the_rest() -> None:
     config, send = RouterConfig([A], max_retries=3), Send(1, A, b"x", 1, True)
     for value, fields in ((config, 11), (send, 5)):

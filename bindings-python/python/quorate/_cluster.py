@@ -445,7 +445,7 @@ class Close:
 
 
 RouterOutput: TypeAlias = Send | Refresh | Done | Failed | Changed | Reconnect | Close
-"""Any output of a router, for annotations."""
+"""Any output of a router, for annotations. Later releases may add to it: ignore outputs that you do not know."""
 
 
 def router_again(state: bytes, settings: Mapping[str, Any]) -> Router:
