@@ -3925,8 +3925,8 @@ enum quorate_status quorate_cluster_steps_next(struct quorate_cluster_steps *ste
  * Fits the steps that are still to come to a cluster of so many databases: what CONFIG GET cluster-databases says, and 1 where that says
  * nothing. Call it before the first quorate_cluster_steps_next.
  *
- * Without it a plan that moves keys begins with a script for each node that has them, which refuses if there are any in another database than
- * 0: they would be lost.
+ * Without it a plan moves database 0, and the old owner refuses to give up a slot that has keys in another. Unless the number is 1, the old owner
+ * is told first, so the two nodes redirect clients to each other until the next step. For a repair, use quorate_cluster_fix_with_databases.
  */
 enum quorate_status quorate_cluster_steps_with_databases(struct quorate_cluster_steps *steps,
                                                          uint32_t databases);
@@ -4035,6 +4035,15 @@ enum quorate_status quorate_cluster_migration_over(const uint8_t *reply,
 enum quorate_status quorate_cluster_fix(const struct quorate_cluster_node_slots *nodes,
                                         size_t count,
                                         struct quorate_cluster_steps **steps);
+
+/**
+ * As quorate_cluster_fix, for a cluster with that many databases; see quorate_cluster_steps_with_databases. With 1, owners are chosen exactly as
+ * redis-cli chooses them. Otherwise a migration that both sides know of is always completed.
+ */
+enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_cluster_node_slots *nodes,
+                                                       size_t count,
+                                                       uint32_t databases,
+                                                       struct quorate_cluster_steps **steps);
 
 /* ---- Sharded pub/sub across a cluster that changes. ---- */
 

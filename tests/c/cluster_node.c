@@ -288,9 +288,6 @@ static void reshard(network *net) {
     const char *from = ids[1];
     int at;
     CHECK_STATUS(quorate_cluster_reshard(map, 1, ids[2], &from, 1, &steps, NULL, 0), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-    /* Nothing is known of databases: a script refuses where there are several. */
-    CHECK(step.kind == QUORATE_CLUSTER_STEP_COMMAND && strstr(step.text, "EVAL") != NULL);
     CHECK_STATUS(quorate_cluster_steps_with_databases(steps, 16), QUORATE_OK);
     for (at = 0; at < 3; at++) {
         CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
@@ -320,7 +317,6 @@ static void reshard(network *net) {
     CHECK_STATUS(quorate_cluster_migrate(map, 5461, 5470, ids[1], QUORATE_CLUSTER_REDIS, &steps, error, sizeof error), QUORATE_ERR_NO_SLOTS);
 
     CHECK_STATUS(quorate_cluster_reshard(map, 3, ids[2], &from, 1, &steps, NULL, 0), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_with_databases(steps, 1), QUORATE_OK);
     CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
     CHECK_TEXT(step.text, "127.0.0.1:7002 CLUSTER SETSLOT 5461 IMPORTING 1111111111111111111111111111111111111111");
     run_step(net, &step);
@@ -365,8 +361,14 @@ static void fix(network *net) {
             says[count++].keys = keys;
         }
     }
+    keys[6000] = 1; /* on every node, so that keys have to move */
+    CHECK_STATUS(quorate_cluster_fix_with_databases(says, count, 16, &steps), QUORATE_OK);
+    while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK && step.kind != QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES) {
+    }
+    CHECK_INT(quorate_cluster_steps_databases(steps), 16);
+    quorate_cluster_steps_free(steps);
+    keys[6000] = 0;
     CHECK_STATUS(quorate_cluster_fix(says, count, &steps), QUORATE_OK);
-    CHECK_STATUS(quorate_cluster_steps_with_databases(steps, 1), QUORATE_OK);
     CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
     run_step(net, &step);
     CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
@@ -377,6 +379,7 @@ static void fix(network *net) {
         quorate_cluster_map_free(maps[at]);
     }
     says[0].keys = NULL;
+    CHECK_STATUS(quorate_cluster_fix_with_databases(says, 1, 16, &steps), QUORATE_ERR_NULL);
     CHECK_STATUS(quorate_cluster_fix(says, 1, &steps), QUORATE_ERR_NULL);
 }
 

@@ -1,7 +1,8 @@
 //! What `redis-cli --cluster` would do, without it. Ranges of slots were observed with a live 7.0.15 and its arithmetic in C.
 
 use quorate::cluster::planning::{
-    Balance, NodeSlots, Step, create, fix, migration_over, move_slot, rebalance, reshard, with_databases,
+    Balance, NodeSlots, Step, create, fix, fix_with_databases, migration_over, move_slot, rebalance, reshard,
+    with_databases,
 };
 use quorate::cluster::{Address, SlotMap};
 use quorate::resp::Value;
@@ -14,15 +15,6 @@ fn hosts(count: usize) -> Vec<Address> {
 
 fn words(step: &Step) -> String {
     match step {
-        Step::Command { node, argv } if argv[0] == b"EVAL" => {
-            let script = String::from_utf8_lossy(&argv[1]);
-            let asks = if script.contains("COUNTKEYSINSLOT") {
-                "none left"
-            } else {
-                "one database"
-            };
-            format!("{}: {asks}", node.host)
-        }
         Step::Command { node, argv } => {
             let words: Vec<_> = argv.iter().map(|word| String::from_utf8_lossy(word)).collect();
             format!("{}: {}", node.host, words.join(" "))
@@ -212,57 +204,23 @@ fn of_equals_the_first_that_was_named_gives_more_else_who_was_asked() {
     assert_eq!(given(&[]), [(5, "b".to_owned())]);
 }
 
+/// On Valkey 9 the commands that find and move keys act on one database, and a node that loses a slot deletes its keys in all (PR 1671).
 #[test]
-fn a_slot_is_opened_and_closed_at_the_new_owner_first() {
+fn the_old_owner_is_told_first_unless_there_is_one_database() {
     let (a, b, c) = (Address::new("a", 1), Address::new("b", 1), Address::new("c", 1));
-    let steps: Vec<String> = move_slot(5, (&a, "A"), (&b, "B"), &[c]).iter().map(words).collect();
-    assert_eq!(
-        steps,
-        [
-            "a: one database",
-            "b: CLUSTER SETSLOT 5 IMPORTING A",
-            "a: CLUSTER SETSLOT 5 MIGRATING B",
-            "keys of 5: a -> b",
-            "b: CLUSTER SETSLOT 5 NODE B",
-            "a: CLUSTER SETSLOT 5 NODE B",
-            "c: CLUSTER SETSLOT 5 NODE B",
-        ]
-    );
-}
-
-/// On Valkey 9 the commands that find and move keys act on one database, and who loses a slot deletes its keys in all (PR 1671).
-#[test]
-fn all_databases_are_covered_or_the_first_step_is_refused() {
-    let (a, b) = (Address::new("a", 1), Address::new("b", 1));
-    let plan = |databases| -> Vec<String> {
-        let steps = with_databases(move_slot(5, (&a, "A"), (&b, "B"), &[]), databases);
-        steps.iter().map(words).collect()
+    let steps = move_slot(5, (&a, "A"), (&b, "B"), &[c]);
+    let plan = |databases| -> Vec<String> { with_databases(steps.clone(), databases).iter().map(words).collect() };
+    let (old, new) = ("a: CLUSTER SETSLOT 5 NODE B", "b: CLUSTER SETSLOT 5 NODE B");
+    let expected = |keys, first, second| {
+        let (importing, migrating) = ("b: CLUSTER SETSLOT 5 IMPORTING A", "a: CLUSTER SETSLOT 5 MIGRATING B");
+        [importing, migrating, keys, first, second, "c: CLUSTER SETSLOT 5 NODE B"]
     };
-    let moved = |how: &[&'static str]| {
-        let before = ["b: CLUSTER SETSLOT 5 IMPORTING A", "a: CLUSTER SETSLOT 5 MIGRATING B"];
-        let behind = ["b: CLUSTER SETSLOT 5 NODE B", "a: CLUSTER SETSLOT 5 NODE B"];
-        [&before[..], how, &behind].concat()
-    };
-    assert_eq!(plan(1), moved(&["keys of 5: a -> b"]));
-    assert_eq!(plan(16), moved(&["keys of 5 in 16: a -> b", "a: none left"]));
-    assert_eq!(plan(0)[0], "a: one database");
-    assert_eq!(plan(0)[1..], plan(1));
-
-    let mut nodes = [node("a", 0..8192), node("b", 8192..16384)];
-    nodes[1].importing.push((7, "A".into()));
-    nodes[0].keys.push((7, 2));
-    nodes[1].keys.push((7, 1));
-    let mended = |databases| -> Vec<String> {
-        let steps = with_databases(fix(&nodes), databases);
-        steps.iter().map(words).collect()
-    };
-    assert_eq!(mended(0)[..3], ["a: one database", "b: one database", "epochs 2"]);
-    assert_eq!(mended(0)[2..], mended(1));
-    assert_eq!(mended(16)[1..3], ["keys of 7 in 16: b -> a", "b: none left"]);
-    assert!(
-        with_databases(fix(&[node("a", 0..16384)]), 0).is_empty(),
-        "nothing to do"
-    );
+    assert_eq!(with_databases(steps.clone(), 0), steps);
+    assert_eq!(plan(0), expected("keys of 5: a -> b", old, new));
+    assert_eq!(plan(1), expected("keys of 5: a -> b", new, old));
+    assert_eq!(plan(16), expected("keys of 5 in 16: a -> b", old, new));
+    let once = with_databases(steps.clone(), 1);
+    assert_eq!(with_databases(once.clone(), 1), once);
 }
 
 fn after(map: &SlotMap, moves: &[quorate::cluster::planning::SlotMove]) -> Vec<u16> {
@@ -350,13 +308,66 @@ fn node(name: &str, owned: std::ops::Range<u16>) -> NodeSlots {
     }
 }
 
-/// The steps behind the first, which is the same in all plans.
+/// The steps for one database, after the first, which is the same in all plans.
 fn fixed(nodes: &[NodeSlots]) -> Vec<String> {
-    let mut steps: Vec<String> = with_databases(fix(nodes), 1).iter().map(words).collect();
+    let mut steps: Vec<String> = fix_with_databases(nodes, 1).iter().map(words).collect();
     if !steps.is_empty() {
         assert_eq!(steps.remove(0), format!("epochs {}", nodes.len()));
     }
     steps
+}
+
+#[test]
+fn with_unknown_databases_a_migration_is_completed_and_the_owner_is_told_first() {
+    for (owner_keys, importer_keys) in [(3, 0), (3, 2), (2, 2), (2, 3), (0, 0), (0, 3)] {
+        let mut nodes = [node("c", 0..0), node("b", 8192..16384), node("a", 0..8192)];
+        nodes[2].migrating.push((7, "B".into()));
+        nodes[1].importing.push((7, "A".into()));
+        nodes[2].keys.push((7, owner_keys));
+        nodes[1].keys.push((7, importer_keys));
+        for (steps, keys) in [
+            (fix(&nodes), "keys of 7: a -> b"),
+            (fix_with_databases(&nodes, 16), "keys of 7 in 16: a -> b"),
+        ] {
+            let mut expected = vec!["epochs 3"];
+            expected.extend((owner_keys > 0).then_some(keys));
+            expected.extend([
+                "a: CLUSTER SETSLOT 7 NODE B",
+                "b: CLUSTER SETSLOT 7 NODE B",
+                "c: CLUSTER SETSLOT 7 NODE B",
+            ]);
+            assert_eq!(steps.iter().map(words).collect::<Vec<_>>(), expected);
+        }
+    }
+}
+
+/// `DELSLOTS` would hide the owner's keys in other databases.
+#[test]
+fn with_unknown_databases_an_owner_keeps_a_slot_that_no_node_imports() {
+    let mut nodes = [node("a", 0..8192), node("b", 8192..16384)];
+    nodes[0].migrating.push((7, "B".into()));
+    nodes[1].keys.push((7, 5));
+    assert!(fixed(&nodes).contains(&"a: CLUSTER DELSLOTS 7".to_string()));
+    assert_eq!(
+        fix(&nodes).iter().map(words).collect::<Vec<_>>(),
+        [
+            "epochs 2",
+            "a: CLUSTER SETSLOT 7 STABLE",
+            "b: CLUSTER SETSLOT 7 IMPORTING A",
+            "keys of 7: b -> a",
+            "a: CLUSTER SETSLOT 7 NODE A",
+            "b: CLUSTER SETSLOT 7 STABLE",
+            "b: CLUSTER SETSLOT 7 NODE A",
+        ]
+    );
+}
+
+#[test]
+fn with_unknown_databases_a_slot_that_was_given_up_goes_to_its_importer() {
+    let mut nodes = [node("a", 1..100), node("b", 100..16384)];
+    nodes[1].importing.push((0, "A".into()));
+    let last_command = fix(&nodes).iter().rev().nth(1).map(words);
+    assert_eq!(last_command.as_deref(), Some("a: CLUSTER SETSLOT 0 NODE B"));
 }
 
 #[test]

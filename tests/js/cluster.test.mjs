@@ -432,18 +432,17 @@ test("slots are moved, balanced and mended", () => {
   assert.throws(() => rebalance(map, { weights: { aa: -1 } }), code("invalid_weight"));
   const [a, b, c] = hosts(3);
   const [na, nb] = [{ address: a, name: "na" }, { address: b, name: "nb" }];
-  assert.deepEqual(moveSlot(7, na, nb, [c], 1).map(step), [
+  assert.deepEqual(moveSlot(7, na, nb, [c]).map(step), [
     "10.0.0.2: CLUSTER SETSLOT 7 IMPORTING na",
     "10.0.0.1: CLUSTER SETSLOT 7 MIGRATING nb",
     "keys of 7: 10.0.0.1 -> 10.0.0.2",
-    "10.0.0.2: CLUSTER SETSLOT 7 NODE nb",
     "10.0.0.1: CLUSTER SETSLOT 7 NODE nb",
+    "10.0.0.2: CLUSTER SETSLOT 7 NODE nb",
     "10.0.0.3: CLUSTER SETSLOT 7 NODE nb",
   ]);
-  // Without a word about databases the first step is a script that refuses where there are several.
+  // With one database no key can be left behind, so the new owner is told first.
   const untold = moveSlot(7, na, nb, [c]);
-  assert.deepEqual([untold[0].kind, untold[0].node, untold[0].argv[0]], ["command", a, "EVAL"]);
-  assert.deepEqual(untold.slice(1), moveSlot(7, na, nb, [c], 1));
+  assert.deepEqual(moveSlot(7, na, nb, [c], 1), [...untold.slice(0, 3), untold[4], untold[3], untold[5]]);
   assert.deepEqual(moveSlot(7, na, nb, [c], 16)[2], { kind: "migrate_keys_in_databases", slot: 7, databases: 16, from: a, to: b });
   assert.throws(() => moveSlot(7, na, nb, [c], -1), ArgumentError);
   const all = Array.from({ length: SLOTS }, (_, slot) => slot);
@@ -451,11 +450,12 @@ test("slots are moved, balanced and mended", () => {
   assert.deepEqual(fix(whole), []);
   const half = [{ ...whole[0], migrating: [[7, "nb"]], keys: [[7, 2]] }, { ...whole[1], importing: [[7, "na"]] }];
   assert.equal(fix(half, 16)[1].kind, "migrate_keys_in_databases");
-  assert.deepEqual(fix(half, 1).map(step), [
+  assert.deepEqual(fix(half, 1).slice(2), fix(half).slice(2).reverse());
+  assert.deepEqual(fix(half).map(step), [
     "await_epochs 2",
     "keys of 7: 10.0.0.1 -> 10.0.0.2",
-    "10.0.0.2: CLUSTER SETSLOT 7 NODE nb",
     "10.0.0.1: CLUSTER SETSLOT 7 NODE nb",
+    "10.0.0.2: CLUSTER SETSLOT 7 NODE nb",
   ]);
 });
 

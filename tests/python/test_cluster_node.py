@@ -8,7 +8,7 @@ from collections import Counter
 from typing import Any
 
 import pytest
-from quorate.cluster import ClusterError, tag_for_slot
+from quorate.cluster import ClusterError, planning, tag_for_slot
 from quorate.cluster.node import (
     BecomePrimary,
     BecomeReplicaOf,
@@ -138,6 +138,29 @@ def test_a_cluster_that_is_well(net: Net) -> None:
     assert {trace.kind for _, trace in net.events if isinstance(trace, Trace)} >= {"node_added", "replica_of", "state_changed"}
     became = [(index, event.node) for index, event in net.events if isinstance(event, BecomeReplicaOf)]
     assert became == [(3 + index, name(index)) for index in range(3)]
+
+
+def test_a_plan_moves_a_slot_unless_keys_are_left(net: Net) -> None:
+    source, target = ((("127.0.0.1", 7000 + index), name(index)) for index in (0, 1))
+    steps = planning.move_slot(42, source, target, [("127.0.0.1", 7002)])
+
+    def first_error() -> ReplyError | None:
+        for step in steps:
+            if isinstance(step, planning.Command):
+                reply = net.nodes[step.node.port - 7000].command(step.argv, net.now)
+                net.run(100)
+                if isinstance(reply, ReplyError):
+                    return reply
+        return None
+
+    net.nodes[0].set_keys(42, 1)
+    assert "still hold keys" in str(first_error())
+    net.run(2_000)
+    assert {node.owner(42) for node in net.nodes} == {name(0)}
+    net.nodes[0].set_keys(42, 0)
+    assert first_error() is None
+    net.run(2_000)
+    assert {node.owner(42) for node in net.nodes} == {name(1)}
 
 
 def test_a_replica_takes_over(net: Net) -> None:

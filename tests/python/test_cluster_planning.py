@@ -77,23 +77,21 @@ def test_slots_that_move() -> None:
 
 
 def test_one_slot_moves() -> None:
-    steps = planning.move_slot(5, (A, "aa"), (C, "cc"), [B], databases=1)
+    steps = planning.move_slot(5, (A, "aa"), (C, "cc"), [B])
     assert [words(step) for step in steps] == [
         "c:1 CLUSTER SETSLOT 5 IMPORTING aa",
         "a:1 CLUSTER SETSLOT 5 MIGRATING cc",
         "a:1 -> c:1 5",
-        "c:1 CLUSTER SETSLOT 5 NODE cc",
         "a:1 CLUSTER SETSLOT 5 NODE cc",
+        "c:1 CLUSTER SETSLOT 5 NODE cc",
         "b:1 CLUSTER SETSLOT 5 NODE cc",
     ]
 
 
 def test_slots_of_several_databases() -> None:
     untold = planning.move_slot(5, (A, "aa"), (C, "cc"), [])
-    # A script that refuses where there are more databases than one.
-    assert isinstance(untold[0], Command)
-    assert (untold[0].node, untold[0].argv[0]) == (A, b"EVAL")
-    assert untold[1:] == planning.move_slot(5, (A, "aa"), (C, "cc"), [], 1)
+    # With one database no key can be left behind, so the new owner is told first.
+    assert planning.move_slot(5, (A, "aa"), (C, "cc"), [], 1) == [*untold[:3], untold[4], untold[3]]
     told = planning.move_slot(5, (A, "aa"), (C, "cc"), [], databases=16)
     assert told[2] == MigrateKeysInDatabases(5, 16, A, C)
     half = [
@@ -112,14 +110,15 @@ def test_what_is_broken() -> None:
         NodeSlots(A, "aa", range(16383), migrating=[(0, "bb")], keys=[(0, 5)]),
         NodeSlots(B, "bb", [16383], importing=[(0, "aa")]),
     ]
-    assert [words(step) for step in planning.fix(half, 1)] == [
+    assert [words(step) for step in planning.fix(half)] == [
         "epochs 2",
         "a:1 -> b:1 0",
-        "b:1 CLUSTER SETSLOT 0 NODE bb",
         "a:1 CLUSTER SETSLOT 0 NODE bb",
+        "b:1 CLUSTER SETSLOT 0 NODE bb",
     ]
+    assert planning.fix(half, 1)[2:] == planning.fix(half)[:1:-1]
     nobody = [NodeSlots(A, "aa", range(16383)), NodeSlots(B, "bb", [])]
-    assert [words(step) for step in planning.fix(nobody, 1)] == [
+    assert [words(step) for step in planning.fix(nobody)] == [
         "epochs 2",
         "b:1 CLUSTER BUMPEPOCH",
         "b:1 CLUSTER SETSLOT 16383 NODE bb",

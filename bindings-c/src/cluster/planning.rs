@@ -173,8 +173,8 @@ pub unsafe extern "C" fn quorate_cluster_steps_next(
 /// Fits the steps that are still to come to a cluster of so many databases: what CONFIG GET cluster-databases says, and 1 where that says
 /// nothing. Call it before the first quorate_cluster_steps_next.
 ///
-/// Without it a plan that moves keys begins with a script for each node that has them, which refuses if there are any in another database than
-/// 0: they would be lost.
+/// Without it a plan moves database 0, and the old owner refuses to give up a slot that has keys in another. Unless the number is 1, the old owner
+/// is told first, so the two nodes redirect clients to each other until the next step. For a repair, use quorate_cluster_fix_with_databases.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_steps_with_databases(
     steps: *mut quorate_cluster_steps,
@@ -401,6 +401,19 @@ pub unsafe extern "C" fn quorate_cluster_fix(
     count: usize,
     steps: *mut *mut quorate_cluster_steps,
 ) -> quorate_status {
+    // SAFETY: both functions have the same contract for these pointers.
+    unsafe { quorate_cluster_fix_with_databases(nodes, count, 0, steps) }
+}
+
+/// As quorate_cluster_fix, for a cluster with that many databases; see quorate_cluster_steps_with_databases. With 1, owners are chosen exactly as
+/// redis-cli chooses them. Otherwise a migration that both sides know of is always completed.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
+    nodes: *const quorate_cluster_node_slots,
+    count: usize,
+    databases: u32,
+    steps: *mut *mut quorate_cluster_steps,
+) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(steps, (null_mut(), 0), || {
@@ -408,7 +421,8 @@ pub unsafe extern "C" fn quorate_cluster_fix(
                 let keys = slice(node.keys, usize::from(SLOTS))?;
                 node_slots(&quorate_cluster_map::get(node.map)?.machine().inner, keys)
             })?;
-            Ok(Ok::<_, PlanningError>(planning::fix(&nodes).into_iter()))
+            let planned = planning::fix_with_databases(&nodes, databases);
+            Ok(Ok::<_, PlanningError>(planned.into_iter()))
         })
     })
 }

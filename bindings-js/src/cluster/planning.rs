@@ -52,7 +52,7 @@ pub fn rebalance(map: &RawSlotMap, len: usize) -> bool {
 #[wasm_bindgen]
 pub fn fix(databases: u32, len: usize) -> Option<usize> {
     let nodes: Vec<NodeSlots> = given(len)?;
-    Some(leave_steps(&with_databases(planning::fix(&nodes), databases)))
+    Some(leave_steps(&planning::fix_with_databases(&nodes, databases)))
 }
 
 /// Leaves steps, and says how many. The inbox is who has the slot, who gets it, and the other primaries.

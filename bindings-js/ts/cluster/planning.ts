@@ -197,7 +197,7 @@ export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
  * Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them, from what
  * each primary says of itself, as `redis-cli --cluster fix` does. No step loses a key.
  *
- * @param databases As in {@link moveSlot}.
+ * @param databases As in {@link moveSlot}. Unless it is 1, a migration that both sides know of is always completed.
  */
 export function fix(nodes: Iterable<NodeSlots>, databases: number): StepInDatabases[];
 export function fix(nodes: Iterable<NodeSlots>): Step[];
@@ -214,8 +214,9 @@ const named = object({ address, name: text }, ["address", "name"]);
  * The steps by which a slot moves while clients go on, in the order that is safe.
  *
  * @param others The remaining primaries.
- * @param databases How many the cluster has: what `CONFIG GET cluster-databases` says, and 1 where that says nothing. If it is not told, the first
- * step is a script that refuses if there are keys in another database than 0: they would be lost.
+ * @param databases How many the cluster has: what `CONFIG GET cluster-databases` says, and 1 where that says nothing. Without it, the steps move
+ * database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes
+ * redirect clients to each other until the next step.
  */
 export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others: Iterable<Address> | undefined, databases: number): StepInDatabases[];
 export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others?: Iterable<Address>): Step[];

@@ -3484,7 +3484,7 @@ def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0) ->
     """
     Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
     from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others. `databases` is as in
-    `move_slot`.
+    `move_slot`. Unless it is 1, a migration that both sides know of is always completed.
     """
 
 def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:
@@ -3572,11 +3572,12 @@ def migration_over(reply: Any) -> bool:
 
 def move_slot(slot: SupportsIndex, from_: tuple[tuple[str, int], str], to: tuple[tuple[str, int], str], others: SupportsGetItem[int, tuple[str, int]], databases: SupportsIndex = 0) -> list[Step]:
     """
-    The steps by which a slot moves while clients go on, in the order that is safe: the new owner opens it first and is the first to be
-    told that it is its own. `from_` and `to` are the address and the name of the two, `others` the remaining primaries.
+    Returns the steps that move a slot while clients go on. `from_` and `to` are the address and the name of the two nodes, `others` the
+    remaining primaries.
 
-    `databases` is how many the cluster has: what ``CONFIG GET cluster-databases`` says, and 1 where that says nothing. If it is not told, the first
-    step is a script that refuses if there are keys in another database than 0: they would be lost.
+    `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the steps move database 0, and the
+    old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes redirect clients
+    to each other until the next step.
     """
 
 def pack_command(cmd: "tuple[Any, ...]") -> bytes:

@@ -144,11 +144,12 @@ pub(crate) fn rebalance<'py>(
     moves(py, planning::rebalance(&map.core, &balance).map_err(refused)?)
 }
 
-/// The steps by which a slot moves while clients go on, in the order that is safe: the new owner opens it first and is the first to be
-/// told that it is its own. `from_` and `to` are the address and the name of the two, `others` the remaining primaries.
+/// Returns the steps that move a slot while clients go on. `from_` and `to` are the address and the name of the two nodes, `others` the
+/// remaining primaries.
 ///
-/// `databases` is how many the cluster has: what ``CONFIG GET cluster-databases`` says, and 1 where that says nothing. If it is not told, the first
-/// step is a script that refuses if there are keys in another database than 0: they would be lost.
+/// `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the steps move database 0, and the
+/// old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes redirect clients
+/// to each other until the next step.
 #[pyfunction]
 #[pyo3(signature = (slot, from_, to, others, databases=0))]
 pub(crate) fn move_slot<'py>(
@@ -236,12 +237,12 @@ read_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
 
 /// Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
 /// from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others. `databases` is as in
-/// `move_slot`.
+/// `move_slot`. Unless it is 1, a migration that both sides know of is always completed.
 #[pyfunction]
 #[pyo3(signature = (nodes, databases=0))]
 pub(crate) fn fix(py: Python<'_>, nodes: Vec<NodeSlots>, databases: u32) -> PyResult<Steps<'_>> {
     let nodes: Vec<planning::NodeSlots> = nodes.into_iter().map(|node| node.0).collect();
-    steps(py, planning::with_databases(planning::fix(&nodes), databases))
+    steps(py, planning::fix_with_databases(&nodes, databases))
 }
 
 fn moves(py: Python<'_>, moves: Vec<planning::SlotMove>) -> PyResult<Moves<'_>> {

@@ -5,7 +5,7 @@ use alloc::collections::{BTreeSet, VecDeque};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::cluster::planning::{NodeSlots, Step, fix, move_slot, reshard, with_databases};
+use quorate::cluster::planning::{NodeSlots, Step, fix_with_databases, move_slot, reshard, with_databases};
 use quorate::cluster::{Address as NodeAddress, ClusterNode, Health, NodeRole, OpenWay, SLOTS, SlotMap};
 use quorate::resp::{Bytes, Value};
 
@@ -383,7 +383,7 @@ impl Administrator {
     }
 
     fn mend(&mut self) {
-        let steps = with_databases(fix(&self.found), 1);
+        let steps = fix_with_databases(&self.found, 1);
         self.tasks.extend(steps.into_iter().map(Task::Step));
     }
 }

@@ -341,6 +341,8 @@ static void reshard(cluster *it) {
         int target = at < MOVING ? to : from;
         CHECK_STATUS(quorate_cluster_move_slot(map, (uint16_t)slot, it->ids[target], &steps, NULL, 0), QUORATE_OK);
         quorate_cluster_map_free(map);
+        /* Clients are running, so the new owner must be told first: otherwise a slow step would use up their redirects. */
+        CHECK_STATUS(quorate_cluster_steps_with_databases(steps, 1), QUORATE_OK);
         run_steps(it, steps);
         CHECK_INT(owner(it, slot), target);
     }

@@ -145,6 +145,7 @@ export class Cluster {
   steps(slot, from, to) {
     const named = (place) => ({ address: this.nodes[place], name: this.ids[place] });
     const others = this.primaries.filter((place) => place !== from && place !== to).map((place) => this.nodes[place]);
+    // Clients are running, so the new owner must be told first: otherwise a slow step would use up their redirects.
     return moveSlot(slot, named(from), named(to), others, 1);
   }
 

@@ -143,11 +143,34 @@ class Group:
             self.at(from_).tell_in(database, "MIGRATE", to.host, to.port, "", database, 60_000, "KEYS", *keys)
         return len(keys)
 
-    def steps_of(self, slot: int, to: Member, databases: int = 1) -> list[planning.Step]:
+    def steps_of(self, slot: int, to: Member, databases: int = 0) -> list[planning.Step]:
+        """Plans a move. While clients run, pass 1 for `databases`: otherwise a slow step would use up their redirects."""
         from_ = self.owner(slot)
         primaries = {node.address for node in self.alive()[0].view().nodes if node.role == "primary" and node.address}
         others = primaries - {from_.address, to.address}
         return planning.move_slot(slot, (from_.address, from_.id), (to.address, to.id), sorted(others), databases)
+
+    def survey(self, slot: int, databases: int = 1) -> list[planning.NodeSlots]:
+        """Returns the input of `planning.fix`, with the keys of one slot counted in the first `databases` databases."""
+
+        def of(member: Member) -> planning.NodeSlots:
+            view = member.view()
+            mine = [one.slots for one in view.ranges() if one.shard.primary and one.shard.primary.id == member.id]
+            keys = sum(member.tell_in(database, "CLUSTER", "COUNTKEYSINSLOT", slot) for database in range(databases))
+            return planning.NodeSlots(
+                member.address,
+                member.id,
+                [owned for slots in mine for owned in slots],
+                migrating=[(one.slot, one.peer) for one in view.open_slots if one.way == "migrating"],
+                importing=[(one.slot, one.peer) for one in view.open_slots if one.way == "importing"],
+                keys=[(slot, keys)],
+            )
+
+        return [of(member) for member in self.members]
+
+    def forbid_scripts(self) -> None:
+        for member in self.members:
+            member.tell("ACL", "SETUSER", "default", "-@scripting")
 
     def close(self) -> None:
         for member in self.members:

@@ -124,7 +124,7 @@ def test_a_cluster_is_gone_on_with_while_slots_move_and_a_primary_dies(tmp_path:
 
             await go_on()
             to = await asyncio.to_thread(members.owner, SLOTS[1])
-            await asyncio.to_thread(members.run, members.steps_of(SLOTS[0], to))
+            await asyncio.to_thread(members.run, members.steps_of(SLOTS[0], to, 1))
             await go_on()
             assert sum(counter.unknown for counter in counters) == 0, "a slot on its way breaks no connection"
             for counter in counters:

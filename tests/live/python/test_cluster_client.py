@@ -98,7 +98,7 @@ def test_requests_go_on_while_slots_move_and_primaries_hand_over(tmp_path: Path)
             await traffic.go_on(5)
             to = await asyncio.to_thread(group.owner, thirds[1])
             for slot in (thirds[0], thirds[2]):
-                await asyncio.to_thread(group.run, group.steps_of(slot, to))
+                await asyncio.to_thread(group.run, group.steps_of(slot, to, 1))
                 await traffic.go_on(5)
             heir = await asyncio.to_thread(group.replica, thirds[1])
             await asyncio.to_thread(heir.tell, "CLUSTER", "FAILOVER")

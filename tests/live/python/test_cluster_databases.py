@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from clusters import Group, Member, cluster
 from quorate.cluster import planning, tag_for_slot
+from sentinels import eventually
 
 pytestmark = pytest.mark.server("Valkey")
 
@@ -21,6 +22,7 @@ KEYS = {0: 5, 1: 25, 15: 1}
 @pytest.fixture
 def group(tmp_path: Path) -> Iterator[Group]:
     with cluster(tmp_path, replicas=0, databases=DATABASES) as group:
+        group.forbid_scripts()
         for database, count in KEYS.items():
             for number in range(count):
                 group.owner(SLOT).tell_in(database, "SET", f"{{{tag_for_slot(SLOT)}}}{number}", database)
@@ -45,13 +47,56 @@ def test_a_slot_takes_the_keys_of_all_databases_along(group: Group) -> None:
     assert (held(from_), held(to)) == ({}, KEYS)
 
 
-def test_a_plan_that_knows_nothing_of_databases_is_refused_before_anything_changes(group: Group) -> None:
+def total(*members: Member) -> dict[int, int]:
+    return {database: sum(held(member).get(database, 0) for member in members) for database in KEYS}
+
+
+def await_gossip(group: Group) -> None:
+    """Waits until each node has had a pong from every other: by then a claim to the slot would have deleted keys."""
+
+    def pongs() -> list[int]:
+        lines = [line.split() for member in group.members for line in member.tell("CLUSTER", "NODES").splitlines()]
+        return [int(fields[5]) for fields in sorted(lines) if b"myself" not in fields[2]]
+
+    latest = max(pongs())
+    eventually("all have heard from all", lambda: min(pongs()) > latest)
+
+
+def test_a_plan_without_databases_stops_before_a_key_is_lost(group: Group) -> None:
     from_ = group.owner(SLOT)
     to = next(member for member in group.members if member is not from_)
-    with pytest.raises(AssertionError, match=r"there are keys in database 1.*tell the planner"):
-        group.run(group.steps_of(SLOT, to, databases=0))
-    assert not is_open(group)
-    assert held(from_) == KEYS
+    with pytest.raises(AssertionError, match="still hold keys"):
+        group.run(group.steps_of(SLOT, to))
+    await_gossip(group)
+    assert group.owner(SLOT) is from_
+    assert (held(from_), held(to)) == ({1: 25, 15: 1}, {0: 5})
+    assert from_.tell_in(15, "GET", f"{{{tag_for_slot(SLOT)}}}0") == b"15"
+    group.run(group.steps_of(SLOT, to, DATABASES))
+    assert (held(from_), held(to)) == ({}, KEYS)
+
+
+def test_a_plan_without_databases_moves_a_slot_that_uses_only_database_0(group: Group) -> None:
+    from_ = group.owner(SLOT + 1)
+    to = next(member for member in group.members if member is not from_)
+    key = f"{{{tag_for_slot(SLOT + 1)}}}"
+    from_.tell("SET", key, "value")
+    group.run(group.steps_of(SLOT + 1, to))
+    assert (to.tell("GET", key), held(from_)) == (b"value", KEYS)
+
+
+@pytest.mark.parametrize("keys_moved", [0, 2, 5])
+def test_fix_without_databases_loses_no_key_on_either_side(group: Group, keys_moved: int) -> None:
+    from_ = group.owner(SLOT)
+    to = next(member for member in group.members if member is not from_)
+    group.run(group.steps_of(SLOT, to)[:2])
+    assert group.migrate_some(SLOT, from_.address, to.address, keys_moved) == keys_moved
+    assert group.migrate_some(SLOT, from_.address, to.address, 3, database=1) == 3
+    with pytest.raises(AssertionError, match="still hold keys"):
+        group.run(planning.fix(group.survey(SLOT)))
+    await_gossip(group)
+    assert total(from_, to) == KEYS
+    # Both sides stay open, so clients still find every key.
+    assert [[one.way for one in member.view().open_slots] for member in (from_, to)] == [["migrating"], ["importing"]]
 
 
 def test_who_passes_over_what_he_does_not_know_loses_nothing(group: Group) -> None:
@@ -59,7 +104,7 @@ def test_who_passes_over_what_he_does_not_know_loses_nothing(group: Group) -> No
     to = next(member for member in group.members if member is not from_)
     steps = group.steps_of(SLOT, to, DATABASES)
     known = [step for step in steps if not isinstance(step, planning.MigrateKeysInDatabases)]
-    with pytest.raises(AssertionError, match="keys of slot 42 are left in database 0"):
+    with pytest.raises(AssertionError, match="still hold keys"):
         group.run(known)
     assert held(from_) == KEYS
     group.run(steps)
@@ -71,22 +116,7 @@ def test_a_migration_that_was_interrupted_is_mended_in_all_databases(group: Grou
     to = next(member for member in group.members if member is not from_)
     group.run(group.steps_of(SLOT, to, DATABASES)[:2])
     assert group.migrate_some(SLOT, from_.address, to.address, 20, 1) == 20
-
-    def says(member: Member) -> planning.NodeSlots:
-        view = member.view()
-        return planning.NodeSlots(
-            member.address,
-            member.id,
-            [slot for one in view.ranges() for slot in one.slots if one.shard.primary and one.shard.primary.id == member.id],
-            migrating=[(one.slot, one.peer) for one in view.open_slots if one.way == "migrating"],
-            importing=[(one.slot, one.peer) for one in view.open_slots if one.way == "importing"],
-            keys=[(SLOT, sum(held(member).values()))],
-        )
-
-    said = [says(member) for member in group.members]
-    with pytest.raises(AssertionError, match="there are keys in database 1"):
-        group.run(planning.fix(said))
-    group.run(planning.fix(said, DATABASES))
+    group.run(planning.fix(group.survey(SLOT, DATABASES), DATABASES))
     assert not is_open(group)
     assert group.owner(SLOT) is to
     assert (held(from_), held(to)) == ({}, KEYS)

@@ -8,7 +8,7 @@ The plans are those of ``redis-cli --cluster``. Whoever carries them out sends c
 [(0, range(0, 5461)), (1, range(5461, 10923)), (2, range(10923, 16384))]
 >>> creation.replicas
 [(4, 0), (5, 1), (3, 2)]
->>> for step in planning.move_slot(42, (("10.0.0.1", 6379), "a" * 40), (("10.0.0.2", 6379), "b" * 40), others=[], databases=1):
+>>> for step in planning.move_slot(42, (("10.0.0.1", 6379), "a" * 40), (("10.0.0.2", 6379), "b" * 40), others=[]):
 ...     match step:
 ...         case planning.Command(node, argv):
 ...             print(node, b" ".join(argv[:4]).decode())
@@ -17,8 +17,8 @@ The plans are those of ``redis-cli --cluster``. Whoever carries them out sends c
 10.0.0.2:6379 CLUSTER SETSLOT 42 IMPORTING
 10.0.0.1:6379 CLUSTER SETSLOT 42 MIGRATING
 the keys of 42 from 10.0.0.1:6379 to 10.0.0.2:6379
-10.0.0.2:6379 CLUSTER SETSLOT 42 NODE
 10.0.0.1:6379 CLUSTER SETSLOT 42 NODE
+10.0.0.2:6379 CLUSTER SETSLOT 42 NODE
 """
 
 from .._errors import PlanningError

@@ -1,37 +1,24 @@
 //! Clusters of several databases (`cluster-databases`, since Valkey 9).
 //!
-//! A slot is one of all databases, but `GETKEYSINSLOT`, `COUNTKEYSINSLOT` and `MIGRATE` act on the one that the connection selected (valkey
-//! PR 1671). Who gives a slot away and still has keys of it elsewhere deletes them.
+//! A slot spans all databases, but `GETKEYSINSLOT`, `COUNTKEYSINSLOT` and `MIGRATE` act on the selected one (valkey PR 1671). A node that
+//! hears over the bus that it has lost a slot deletes the slot's keys in every database.
+//!
+//! Without scripts, only one command checks all databases and fails if keys are left: `CLUSTER SETSLOT slot NODE id`, sent to the owner.
+//! So a plan sends it to the old owner before the new owner may claim the slot, unless the cluster is known to have one database.
 
-use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::Step;
-use crate::cluster::address::Address;
 
-/// Refuses where a plan for one database would lose keys. A server that has one database says OK.
-const ONE_DATABASE: &str = "local other = redis.call('INFO', 'keyspace'):match('db([1-9]%d*):') \
-     if other then return redis.error_reply('ERR there are keys in database ' .. other .. \
-     ', which this plan does not move: tell the planner how many databases the cluster has') end \
-     return redis.status_reply('OK')";
-
-/// Refuses while there are keys of a slot, in any database.
-const NONE_LEFT: &str = "for database in redis.call('INFO', 'keyspace'):gmatch('db(%d+):') do \
-     redis.call('SELECT', database) \
-     if redis.call('CLUSTER', 'COUNTKEYSINSLOT', ARGV[1]) > 0 then \
-     return redis.error_reply('ERR keys of slot ' .. ARGV[1] .. ' are left in database ' .. database) end end \
-     return redis.status_reply('OK')";
-
-/// The first step of a plan that was told nothing of databases: whoever carries it out stops here rather than lose keys.
-pub(super) fn one_database(node: &Address) -> Step {
-    Step::command(node, &["EVAL", ONE_DATABASE, "0"])
-}
-
-/// Fits a plan to a cluster of so many databases, which is what `CONFIG GET cluster-databases` says; where that says nothing, there is one.
+/// Adapts a plan to the cluster's number of databases: the value of `CONFIG GET cluster-databases`, or 1 if there is no such setting.
 ///
-/// [`move_slot`](super::move_slot) and [`fix`](super::fix) know nothing of databases. Their plans begin with a question to each node whose keys
-/// may move, a script that refuses if there are any in another database than 0. Here it is left out, and all databases are covered
-/// ([`Step::MigrateKeysInDatabases`]). With 0 the plan stays as it is.
+/// | `databases` | Result |
+/// |---|---|
+/// | 0 (unknown) | The plan is unchanged. It moves database 0, and the old owner refuses to give up a slot that has keys in another |
+/// | 1 | No check is needed, so the new owner is told first. Clients are then never redirected back and forth (redis#7116) |
+/// | more | [`Step::MigrateKeysInDatabases`] moves the keys of every database. The old owner still checks that none is left |
+///
+/// For a repair, prefer [`fix_with_databases`](super::fix_with_databases), which also uses the number to choose owners.
 ///
 /// ```
 /// use quorate::cluster::Address;
@@ -42,23 +29,34 @@ pub(super) fn one_database(node: &Address) -> Step {
 /// assert!(matches!(steps[2], Step::MigrateKeysInDatabases { slot: 42, databases: 16, .. }));
 /// ```
 pub fn with_databases(steps: Vec<Step>, databases: u32) -> Vec<Step> {
-    if databases == 0 {
-        return steps;
+    match databases {
+        0 => steps,
+        1 => tell_new_owners_first(steps),
+        _ => steps.into_iter().map(|step| in_databases(step, databases)).collect(),
     }
-    let fitted = |step| match step {
-        Step::Command { argv, .. } if argv.get(1).is_some_and(|script| script == ONE_DATABASE.as_bytes()) => Vec::new(),
-        Step::MigrateKeys { slot, from, to } if databases > 1 => {
-            // Whoever passes over a step that he does not know stops here.
-            let none_left = Step::command(&from, &["EVAL", NONE_LEFT, "0", &slot.to_string()]);
-            let migrate = Step::MigrateKeysInDatabases {
-                slot,
-                databases,
-                from,
-                to,
-            };
-            Vec::from([migrate, none_left])
+}
+
+/// Swaps the two `SETSLOT NODE` commands after each migration of keys, if the first goes to the old owner.
+fn tell_new_owners_first(mut steps: Vec<Step>) -> Vec<Step> {
+    for index in 0..steps.len() {
+        if let [Step::MigrateKeys { from, to, .. }, first, second, ..] = &mut steps[index..]
+            && let (Step::Command { node: old, argv }, Step::Command { node: new, argv: same }) = (&*first, &*second)
+            && (old, new, argv) == (&*from, &*to, same)
+        {
+            core::mem::swap(first, second);
         }
-        other => Vec::from([other]),
-    };
-    steps.into_iter().flat_map(fitted).collect()
+    }
+    steps
+}
+
+fn in_databases(step: Step, databases: u32) -> Step {
+    match step {
+        Step::MigrateKeys { slot, from, to } => Step::MigrateKeysInDatabases {
+            slot,
+            databases,
+            from,
+            to,
+        },
+        other => other,
+    }
 }

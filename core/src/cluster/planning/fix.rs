@@ -5,8 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::Step;
-use super::databases::one_database;
+use super::{Step, with_databases};
 use crate::cluster::SLOTS;
 use crate::cluster::address::Address;
 
@@ -62,9 +61,28 @@ impl NodeSlots {
 /// And no node claims a slot before it has heard of all epochs ([`Step::AwaitEpochs`]); the tool does not wait for them. They are waited
 /// for behind the last `BUMPEPOCH`, too: it tells nobody, while who closes an import tells all.
 ///
-/// The plan is for a cluster that uses database 0 alone, and its first steps are refused in any other: see
-/// [`with_databases`](super::with_databases).
+/// The plan moves the keys of database 0. Other databases may hold keys too, and only the owner of a slot can be made to check that. So a
+/// migration that both sides know of is always completed, a slot passes from its one owner only to a node that imports it, and the old owner
+/// is told first: it refuses while it has keys. Keys in other databases stay where they are if their node is not the slot's only owner.
+/// [`fix_with_databases`] moves those as well.
 pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
+    fix_with_databases(nodes, 0)
+}
+
+/// As [`fix`], for a cluster with that many databases; see [`with_databases`]. With 1, owners are chosen exactly as `redis-cli` chooses them.
+pub fn fix_with_databases(nodes: &[NodeSlots], databases: u32) -> Vec<Step> {
+    let known = if databases == 1 { Databases::One } else { Databases::Any };
+    with_databases(plan(nodes, known), databases)
+}
+
+/// Whether keys may lie outside database 0.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Databases {
+    One,
+    Any,
+}
+
+fn plan(nodes: &[NodeSlots], databases: Databases) -> Vec<Step> {
     let (mut closed, mut moved) = (Vec::new(), Vec::new());
     // Slots that get another owner, by who that is, and the keys that go there.
     let (mut claimed, mut gathered) = (BTreeMap::<usize, Vec<Step>>::new(), Vec::new());
@@ -75,9 +93,12 @@ pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
         let target = match owners[..] {
             [_] if !open => continue,
             [owner] => {
-                let target = choose(slot, owner, nodes);
+                let target = match databases {
+                    Databases::One => choose(slot, owner, nodes),
+                    Databases::Any => choose_without_hiding_keys(slot, owner, nodes),
+                };
                 if target == owner || nodes[target].imports(slot) {
-                    let mut steps = close(slot, owner, target, nodes);
+                    let mut steps = close(slot, owner, target, nodes, databases);
                     let moving = steps.iter().any(|step| matches!(step, Step::MigrateKeys { .. }));
                     if moving { &mut moved } else { &mut closed }.append(&mut steps);
                     continue;
@@ -89,7 +110,9 @@ pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
                 candidates.max_by_key(|place| {
                     let fewest = if owners.is_empty() { counts[*place] } else { 0 };
                     let keys = nodes[*place].keys_in(slot);
-                    (keys, owners.contains(place), Reverse(fewest), Reverse(*place))
+                    // A move that stopped after the old owner gave up the slot left all keys with the importer.
+                    let imports = databases == Databases::Any && nodes[*place].imports(slot);
+                    (keys, owners.contains(place), imports, Reverse(fewest), Reverse(*place))
                 })
             }
         };
@@ -121,9 +144,6 @@ pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
         steps.push(await_epochs());
         steps.append(&mut moved);
     }
-    if !steps.is_empty() {
-        steps.splice(0..0, nodes.iter().map(|node| one_database(&node.address)));
-    }
     steps
 }
 
@@ -146,10 +166,21 @@ fn choose(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
     }
 }
 
+/// As [`choose`], but every node that serves keys of the slot either gets it or is its owner, which refuses to leave keys behind.
+fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
+    let migrates_to = |node: &NodeSlots| {
+        let mut migrating = nodes[owner].migrating.iter();
+        migrating.any(|(open, to)| *open == slot && *to == node.name)
+    };
+    let destination = nodes.iter().position(|node| node.imports(slot) && migrates_to(node));
+    let importer = || Some(choose(slot, owner, nodes)).filter(|chosen| nodes[*chosen].imports(slot));
+    destination.or_else(importer).unwrap_or(owner)
+}
+
 /// An open slot of one owner becomes that of a node that has opened it, or stays the owner's. On its way to another it stays open while
 /// keys move, so that clients find them on either side. On its way back it cannot: an owner that gives a slot away answers `ASK` to
 /// what `MIGRATE` brings.
-fn close(slot: u16, owner: usize, target: usize, nodes: &[NodeSlots]) -> Vec<Step> {
+fn close(slot: u16, owner: usize, target: usize, nodes: &[NodeSlots], databases: Databases) -> Vec<Step> {
     let text = slot.to_string();
     let (mut steps, mut opened) = (Vec::new(), Vec::new());
     // Who takes a slot over from a node that was replaced did not hear of the new owner (`clusterUpdateSlotsConfigWith`), and knows none:
@@ -185,7 +216,12 @@ fn close(slot: u16, owner: usize, target: usize, nodes: &[NodeSlots]) -> Vec<Ste
             to: nodes[target].address.clone(),
         });
     }
-    for place in core::iter::once(target).chain((0..nodes.len()).filter(|place| *place != target)) {
+    let first: &[usize] = match databases {
+        Databases::Any if target != owner => &[owner, target],
+        _ => &[target],
+    };
+    let rest = (0..nodes.len()).filter(|place| !first.contains(place));
+    for place in first.iter().copied().chain(rest) {
         let node = &nodes[place];
         let open = node.opens(slot) || opened.contains(&place);
         if open && place != target && place != owner {

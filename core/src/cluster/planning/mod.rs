@@ -14,7 +14,7 @@ use super::map::SlotMap;
 
 pub use create::{Creation, create};
 pub use databases::with_databases;
-pub use fix::{NodeSlots, fix};
+pub use fix::{NodeSlots, fix, fix_with_databases};
 pub use migrate::{Servers, migrate, migration_over};
 pub use rebalance::{Balance, rebalance};
 pub use reshard::{SlotMove, move_slot, reshard};

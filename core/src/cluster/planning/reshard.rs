@@ -4,7 +4,6 @@ use alloc::borrow::ToOwned;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::databases::one_database;
 use super::{PlanningError, Step, primaries};
 use crate::cluster::address::Address;
 use crate::cluster::map::SlotMap;
@@ -82,15 +81,15 @@ pub(super) fn give(sources: &mut [(String, Vec<u16>)], wanted: u16) -> Vec<(u16,
     moves
 }
 
-/// The steps by which a slot moves while clients go on, in the order that is safe: the new owner opens it first and is the first to be
-/// told that it is its own, so that no two nodes send clients to each other (redis#7116). `others` are the remaining primaries.
+/// Returns the steps that move a slot while clients go on. `others` are the remaining primaries.
 ///
-/// They are for a cluster that uses database 0 alone, and the first is refused in any other: see [`with_databases`](super::with_databases).
+/// The steps move the keys of database 0. The old owner gives up the slot before the new owner claims it, and refuses while it has keys of
+/// the slot in any database. The slot then stays open, and no key is lost. Between those two steps the nodes redirect clients to each other
+/// (redis#7116). [`with_databases`](super::with_databases) avoids that on a cluster with one database, and moves all keys on one with more.
 pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others: &[Address]) -> Vec<Step> {
     let text = slot.to_string();
     let own = |node: &Address| Step::command(node, &["CLUSTER", "SETSLOT", &text, "NODE", to.1]);
     let mut steps = alloc::vec![
-        one_database(from.0),
         Step::command(to.0, &["CLUSTER", "SETSLOT", &text, "IMPORTING", from.1]),
         Step::command(from.0, &["CLUSTER", "SETSLOT", &text, "MIGRATING", to.1]),
         Step::MigrateKeys {
@@ -98,8 +97,8 @@ pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others
             from: from.0.clone(),
             to: to.0.clone(),
         },
-        own(to.0),
         own(from.0),
+        own(to.0),
     ];
     steps.extend(others.iter().map(own));
     steps

@@ -5,7 +5,9 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 
 use crate::cluster_net::{Cluster, epoch_of, key_of, migrate_some, until, view};
-use quorate::cluster::planning::{Balance, NodeSlots, SlotMove, Step, create, fix, rebalance, reshard};
+use quorate::cluster::planning::{
+    Balance, NodeSlots, SlotMove, Step, create, fix, fix_with_databases, rebalance, reshard,
+};
 use quorate::cluster::{Address, OpenWay, SlotMap};
 use quorate::resp::Value;
 use quorate_live::{Server, port};
@@ -319,7 +321,8 @@ fn try_to_mend(cluster: &Cluster, by_tool: bool) -> bool {
             .into_iter()
             .map(|place| says(cluster, place))
             .collect();
-        let steps: Vec<Step> = fix(&nodes);
+        // Owners are compared with those of the tool, which knows one database.
+        let steps: Vec<Step> = fix_with_databases(&nodes, 1);
         cluster.run(&steps);
         check(cluster);
         !steps.is_empty()

@@ -9,7 +9,8 @@ use std::net::TcpStream;
 use std::process::Command;
 
 use quorate::cluster::bus::{Body, BusDecoder, Header, Message, MessageFlags, NodeFlags, NodeId, Ping, SlotSet};
-use quorate::cluster::{key_slot, tag_for_slot};
+use quorate::cluster::planning::{Step, move_slot};
+use quorate::cluster::{Address, key_slot, tag_for_slot};
 use quorate_live::port;
 use quorate_live::sentinels::{Process, until};
 
@@ -223,6 +224,28 @@ fn ours_joins_gossips_and_follows_as_slots_move() {
         ours.say(&format!("GET {{{}}}", &*tag_for_slot(0).expect("a slot"))),
         moved
     );
+}
+
+#[test]
+fn a_plan_moves_slots_to_and_from_our_node() {
+    if port("cluster_seat").is_none() {
+        return;
+    }
+    let group = Group::start(10_000, FIRST);
+    let address = |index: usize| Address::new("127.0.0.1", group.nodes[index].port);
+    for (slot, from, to) in [(16_383, OURS, FIRST), (0, FIRST, OURS)] {
+        let (source, target) = ((&address(from), &*group.ids[from]), (&address(to), &*group.ids[to]));
+        for step in move_slot(slot, source, target, &[address(SECOND)]) {
+            // The slots are empty, so only commands have anything to do.
+            if let Step::Command { node, argv } = step {
+                let index = group.nodes.iter().position(|one| one.port == node.port);
+                group.tell(index.expect("a member"), &String::from_utf8_lossy(&argv.join(&b' ')));
+            }
+        }
+        group.settled();
+    }
+    assert!(group.view(OURS, SECOND).ends_with(" 0 10923-16382"));
+    assert!(group.view(FIRST, SECOND).ends_with(" 1-5460 16383"));
 }
 
 #[test]

@@ -135,6 +135,7 @@ impl Cluster {
             .collect();
         let (from, to) = (self.place(&one.from), self.place(&one.to));
         let (from, to) = ((&self.addresses[from], &*one.from), (&self.addresses[to], &*one.to));
+        // Clients are running, so the new owner must be told first: otherwise a slow step would use up their redirects.
         with_databases(move_slot(one.slot, from, to, &others), 1)
     }
 

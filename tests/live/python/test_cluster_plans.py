@@ -1,0 +1,69 @@
+"""Plans that are made without a number of databases, on servers that forbid scripts."""
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from clusters import Group, cluster
+from quorate.cluster import planning, tag_for_slot
+from quorate.resp import ReplyError
+from sentinels import eventually
+
+SLOT = 42
+KEYS = [f"{{{tag_for_slot(SLOT)}}}{number}" for number in range(25)]
+
+
+@pytest.fixture
+def group(tmp_path: Path) -> Iterator[Group]:
+    with cluster(tmp_path, 5_000, replicas=0) as group:
+        group.forbid_scripts()
+        for key in KEYS:
+            group.owner(SLOT).tell("SET", key, key)
+        yield group
+
+
+def assert_moved(group, target):
+    assert target.tell("MGET", *KEYS) == [key.encode() for key in KEYS]
+    for member in group.members:
+        view = member.view()
+        assert (view.node_for_slot(SLOT).id, list(view.open_slots)) == (target.id, [])
+
+
+def test_a_slot_moves(group):
+    target = group.owner(12_000)
+    refused = target.call("EVAL", "return 1", 0)
+    assert isinstance(refused, ReplyError)
+    assert refused.code == "NOPERM"
+    group.run(group.steps_of(SLOT, target))
+    assert_moved(group, target)
+
+
+@pytest.mark.parametrize("keys_moved", [0, 5, 20])
+def test_fix_completes_a_move_that_stopped_among_the_keys(group, keys_moved):
+    source, target = group.owner(SLOT), group.owner(12_000)
+    group.run(group.steps_of(SLOT, target)[:2])
+    assert group.migrate_some(SLOT, source.address, target.address, keys_moved) == keys_moved
+    group.run(planning.fix(group.survey(SLOT)))
+    assert_moved(group, target)
+
+
+def test_fix_completes_a_move_that_stopped_after_the_source_gave_up_the_slot(group):
+    target = group.owner(12_000)
+    group.run(group.steps_of(SLOT, target)[:4])
+    group.run(planning.fix(group.survey(SLOT)))
+    # Valkey's importer may claim the slot itself, and then tells the others over the bus.
+    eventually("all know the owner", group.is_well)
+    assert_moved(group, target)
+
+
+def test_a_primary_gives_away_its_last_slot(group):
+    source, target = group.owner(SLOT), group.owner(12_000)
+    other = next(member for member in group.members if member not in (source, target))
+    slots = [slot for slot in range(5461) if slot != SLOT]
+    for member in group.members:
+        member.tell("CLUSTER", "DELSLOTS", *slots)
+    other.tell("CLUSTER", "BUMPEPOCH")
+    other.tell("CLUSTER", "ADDSLOTS", *slots)
+    eventually("all slots are served", group.is_well)
+    group.run(group.steps_of(SLOT, target))
+    assert_moved(group, target)
