@@ -1,11 +1,6 @@
 //! What real servers of version 7.0.15 did, compared with what the machines say of it.
 //!
-//! The recordings stand beside the project, in `shared/traces/sentinel`. Where they are not, the tests say so and pass.
-
-use crate::common;
-
-use std::fs;
-use std::path::PathBuf;
+//! The recordings are in `tests/traces/sentinel`.
 
 use quorate::replication::{
     Access, Config, Discarded, FullReason, History, Ledger, PsyncRequest, Refusal, ReplicationId, Resync, SecondId,
@@ -13,21 +8,14 @@ use quorate::replication::{
 };
 use serde_json::Value;
 
-/// The events of a recorded run, or `None` where there are no recordings.
-fn events(run: &str) -> Option<Vec<Value>> {
-    let path: PathBuf = common::root()
-        .join("../shared/traces/sentinel")
-        .join(run)
-        .join("events.jsonl");
-    let Ok(text) = fs::read_to_string(&path) else {
-        eprintln!("SKIP {run}: there is no {}", path.display());
-        return None;
-    };
-    Some(
-        text.lines()
-            .map(|line| serde_json::from_str(line).expect("JSON"))
-            .collect(),
-    )
+use crate::traces::read_trace;
+
+/// Returns the events of a recorded run.
+fn events(run: &str) -> Vec<Value> {
+    let text = read_trace(&format!("sentinel/{run}/events.jsonl.gz"));
+    text.lines()
+        .map(|line| serde_json::from_str(line).expect("JSON"))
+        .collect()
 }
 
 fn of_kind<'a>(events: &'a [Value], kind: &'a str) -> impl Iterator<Item = &'a Value> {
@@ -199,7 +187,7 @@ fn survivors(bytes: u64, other: u64) -> u64 {
 }
 
 fn ledger_agrees(run: &str, lost: u64, window_ms: u64) {
-    let Some(events) = events(run) else { return };
+    let events = events(run);
     let split = SplitBrain::read(&events);
     let recorded = of_kind(&events, "note")
         .find(|note| note["msg"] == "writer A")
@@ -232,9 +220,7 @@ fn the_ledger_counts_the_126_writes_that_were_lost_with_min_replicas() {
 /// The old primary of that split brain asked for 90,880 and was told that the new one could answer up to 14,374.
 #[test]
 fn a_demoted_primary_loses_76506_bytes_of_history() {
-    let Some(events) = events("e2a_split_brain_default") else {
-        return;
-    };
+    let events = events("e2a_split_brain_default");
     let split = SplitBrain::read(&events);
     let promoted = split
         .samples
@@ -267,9 +253,7 @@ fn a_demoted_primary_loses_76506_bytes_of_history() {
 /// with that clock and that second of the cron refuses at the same turn of it.
 #[test]
 fn a_stopped_replica_is_missed_at_the_cron_at_which_it_was() {
-    let Some(events) = events("e5_min_replicas_lag") else {
-        return;
-    };
+    let events = events("e5_min_replicas_lag");
     let mut checked = 0;
     for record in of_kind(&events, "lag").filter(|lag| lag["tag"].as_str().is_some_and(|tag| tag.contains("stopped"))) {
         let steps = record["transitions"].as_array().expect("steps");

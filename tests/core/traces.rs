@@ -1,28 +1,25 @@
-//! Exchanges with a real redis-server that were recorded elsewhere, where they lie beside the project.
+//! Decodes the recorded replies of a real redis-server in `tests/traces/redis`.
 
-use crate::common;
+use std::fs::File;
+use std::io;
 
-use std::fs;
-use std::io::{self, Write};
-
-use common::{DRIVES, outcome, pieces, root};
+use flate2::read::GzDecoder;
 use quorate::resp::Limits;
+
+use crate::common::{DRIVES, outcome, pieces, root};
+
+/// Returns the decompressed text of a file in `tests/traces`.
+pub(crate) fn read_trace(name: &str) -> String {
+    let path = root().join("tests/traces").join(name);
+    let text = File::open(&path).and_then(|file| io::read_to_string(GzDecoder::new(file)));
+    text.unwrap_or_else(|error| panic!("{}: {error}", path.display()))
+}
 
 #[test]
 fn every_recorded_answer_is_one_whole_reply_or_push_and_reply() {
-    let path = root().join("../shared/traces/redis/real_redis_7_0_15.json");
-    let Ok(text) = fs::read_to_string(&path) else {
-        assert!(
-            std::env::var("CI").as_deref() != Ok("true"),
-            "{} is not there",
-            path.display()
-        );
-        // Past the test harness, which hides what a passing test prints.
-        let _ = writeln!(io::stderr(), "\nSKIP traces: {} is not there", path.display());
-        return;
-    };
+    let text = read_trace("redis/real_redis_7_0_15.json.gz");
     let exchanges: Vec<serde_json::Value> = serde_json::from_str(&text).expect("a list of exchanges");
-    assert!(!exchanges.is_empty());
+    assert_eq!(exchanges.len(), 61);
     for exchange in &exchanges {
         let wire: Vec<u8> = match exchange["wire"].as_str() {
             Some(wire) => wire
@@ -44,5 +41,4 @@ fn every_recorded_answer_is_one_whole_reply_or_push_and_reply() {
             }
         }
     }
-    println!("{} exchanges", exchanges.len());
 }

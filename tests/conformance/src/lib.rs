@@ -4,6 +4,7 @@
 //! Sentinel ([`sentinel`]), and recorded answers of etcd ([`revision`]).
 
 pub mod datadriven;
+mod jsonl;
 pub mod raft;
 pub mod revision;
 pub mod sentinel;

@@ -23,7 +23,9 @@ holds, and compares what it publishes, answers and sends, timing apart.
 usage: cargo xtask conformance revision PATH...
 
 Puts the core's store in the place of a recorded etcd, and compares every answer: PATHs are files of operations
-(*.ops.jsonl, scenarios.jsonl), or hold such.";
+(*.ops.jsonl, scenarios.jsonl), or hold such.
+
+Recordings may be compressed with gzip, as those in tests/traces are.";
 
 fn main() -> ExitCode {
     match run(std::env::args().skip(1).collect()) {
@@ -79,13 +81,14 @@ fn run(words: Vec<String>) -> Result<bool, String> {
 
 /// Whether our machine does in each recording what the recorded sentinels did.
 fn run_recordings(folders: &[String]) -> Result<bool, String> {
-    let (mut passed, mut failed) = (0, 0);
+    let (mut passed, mut failed, mut skipped) = (0, 0, 0);
     for folder in folders {
         for outcome in sentinel::run(Path::new(folder))? {
             let count = outcome.items;
             let what = format!("{folder}: {} {}, {count} recorded", outcome.sentinel, outcome.part);
             if let Some(reason) = outcome.skipped {
                 println!("{what}: skipped, {reason}");
+                skipped += 1;
                 continue;
             }
             let same = outcome.differences.is_empty();
@@ -100,8 +103,8 @@ fn run_recordings(folders: &[String]) -> Result<bool, String> {
         }
     }
     println!();
-    println!("{passed} passed, {failed} failed");
-    Ok(failed == 0)
+    println!("{passed} passed, {failed} failed, {skipped} skipped");
+    Ok(failed == 0 && passed > 0)
 }
 
 /// Whether our store answers as the recorded etcd did.

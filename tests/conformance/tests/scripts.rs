@@ -1,10 +1,9 @@
-//! Runs etcd-io/raft's scripts and recordings of real servers, where they lie beside the project, and scripts of our own. All must match to the letter.
+//! Runs our own Raft scripts, and etcd-io/raft's if they are beside the project. All output must match exactly.
 
 use std::path::Path;
 use std::process::ExitCode;
 
 use quorate_conformance::raft::{self, Level};
-use quorate_conformance::{revision, sentinel};
 
 /// Where scripts are, from the project's root: their own, which are no part of the project, and ours.
 const FOLDERS: [&str; 4] = [
@@ -27,7 +26,6 @@ fn main() -> ExitCode {
                 continue;
             }
             _ => {
-                println!("SKIP {folder}: it is not on this machine");
                 println!("test {folder} ... ignored, it is not on this machine");
                 ignored += 1;
                 continue;
@@ -44,55 +42,6 @@ fn main() -> ExitCode {
                     println!("test {name} ... FAILED\n{error}");
                     failed += 1;
                 }
-            }
-        }
-    }
-    // Answers of a real etcd, which are no part of the project either.
-    let recordings = root.join("../shared/traces/etcd");
-    for file in revision::files(&recordings).unwrap_or_default() {
-        let name = name("etcd", &file);
-        match revision::run(&file) {
-            Ok(report) if report.differences.is_empty() => {
-                println!("test {name} ({} answers) ... ok", report.passed);
-                passed += 1;
-            }
-            Ok(report) => {
-                println!("test {name} ... FAILED\n{}", report.differences.join("\n"));
-                failed += 1;
-            }
-            Err(error) => {
-                println!("test {name} ... FAILED\n{error}");
-                failed += 1;
-            }
-        }
-    }
-    if !recordings.is_dir() {
-        println!("SKIP {}: it is not on this machine", recordings.display());
-        println!("test answers of etcd ... ignored, they are not on this machine");
-        ignored += 1;
-    }
-    // Runs of real sentinels, likewise.
-    for run in ["e1b_crash_failover_full", "e3_no_majority_and_tilt", "e4_fake_peer"] {
-        let folder = root.join("../shared/traces/sentinel").join(run);
-        if !folder.is_dir() {
-            println!("SKIP {}: it is not on this machine", folder.display());
-            println!("test sentinel/{run} ... ignored, it is not on this machine");
-            ignored += 1;
-            continue;
-        }
-        let outcomes = sentinel::run(&folder);
-        let outcomes = outcomes.unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
-        let compared = outcomes.iter().filter(|outcome| outcome.skipped.is_none());
-        let items: usize = compared.map(|outcome| outcome.items).sum();
-        let differences: Vec<&String> = outcomes.iter().flat_map(|outcome| &outcome.differences).collect();
-        match differences.is_empty() && items > 0 {
-            true => {
-                println!("test sentinel/{run} ({items} items) ... ok");
-                passed += 1;
-            }
-            false => {
-                println!("test sentinel/{run} ... FAILED\n{differences:#?}");
-                failed += 1;
             }
         }
     }

@@ -3,6 +3,7 @@
 //! A file of operations (`*.ops.jsonl`, `scenarios.jsonl`) has a request a line, as etcd's JSON gateway takes it, and what it answered. A file
 //! of watches (`*.watch.jsonl`) beside it says what long-lived watches were told meanwhile. Every answer must be equal, but for what etcd does
 //! not promise: the order of equal keys where something else is sorted by, and how a watch of the past is cut into answers.
+//! The files may be compressed, with `.gz` after their names.
 
 mod compare;
 mod server;
@@ -10,9 +11,9 @@ mod server;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use serde::Deserialize;
 use serde_json::Value;
 
+use crate::jsonl;
 use server::Server;
 
 /// What became of a file.
@@ -32,7 +33,7 @@ pub struct Report {
 /// What is wrong with the path.
 pub fn files(path: &Path) -> Result<Vec<PathBuf>, String> {
     let cannot = |error| format!("cannot read {}: {error}", path.display());
-    if let Some(name) = path.to_string_lossy().strip_suffix(".watch.jsonl") {
+    if let Some(name) = stem(path, ".watch.jsonl") {
         println!(
             "{} has what the watches of {name}.ops.jsonl were told, and is compared with that",
             path.display()
@@ -45,8 +46,8 @@ pub fn files(path: &Path) -> Result<Vec<PathBuf>, String> {
     let mut files = Vec::new();
     for entry in fs::read_dir(path).map_err(cannot)? {
         let file = entry.map_err(cannot)?.path();
-        let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        if name.ends_with(".ops.jsonl") || name == "scenarios.jsonl" {
+        let name = Path::new(file.file_name().unwrap_or_default());
+        if stem(name, ".ops.jsonl").is_some() || stem(name, "scenarios.jsonl") == Some("") {
             files.push(file);
         }
     }
@@ -64,15 +65,14 @@ pub fn run(file: &Path) -> Result<Report, String> {
         passed: 0,
         differences: Vec::new(),
     };
-    let watches = match file.to_string_lossy().strip_suffix(".ops.jsonl") {
-        Some(name) if Path::new(&format!("{name}.watch.jsonl")).exists() => {
-            lines(Path::new(&format!("{name}.watch.jsonl")))?
-        }
+    let watch_file = stem(file, ".ops.jsonl").map(|name| format!("{name}.watch.jsonl"));
+    let watches = match watch_file.map(|name| jsonl::plain_or_compressed(Path::new(&name))) {
+        Some(path) if path.exists() => jsonl::read(&path)?,
         _ => Vec::new(),
     };
     let mut server = Server::new(&watches)?;
     let mut scenario = Value::Null;
-    for (number, line) in lines(file)?.iter().enumerate() {
+    for (number, line) in jsonl::read(file)?.iter().enumerate() {
         if line["scenario"] != scenario {
             // Each begins with a server of its own.
             scenario = line["scenario"].clone();
@@ -104,15 +104,8 @@ impl Report {
     }
 }
 
-fn lines(file: &Path) -> Result<Vec<Value>, String> {
-    let cannot = |error: String| format!("cannot read {}: {error}", file.display());
-    let text = fs::read_to_string(file).map_err(|error| cannot(error.to_string()))?;
-    let lines = text.lines().filter(|line| !line.trim().is_empty());
-    // Transactions are nested as deep as etcd allows.
-    let read = |line: &str| {
-        let mut reader = serde_json::Deserializer::from_str(line);
-        reader.disable_recursion_limit();
-        Value::deserialize(&mut reader).map_err(|error| cannot(error.to_string()))
-    };
-    lines.map(read).collect()
+/// Returns the part of `path` before `suffix`, which `.gz` may follow.
+fn stem<'a>(path: &'a Path, suffix: &str) -> Option<&'a str> {
+    let path = path.to_str()?;
+    path.strip_suffix(".gz").unwrap_or(path).strip_suffix(suffix)
 }

@@ -1,12 +1,13 @@
 //! A recording as it lies on the disk.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::path::Path;
 
 use quorate::resp::Value;
 use quorate::sentinel::MasterConfig;
 use serde_json::Value as Json;
+
+use crate::jsonl;
 
 /// One line of `frames.jsonl`.
 #[derive(Clone, Debug)]
@@ -82,10 +83,11 @@ impl Recording {
             failovers: Vec::new(),
             signals: Vec::new(),
         };
-        for line in lines(&folder.join("frames.jsonl"))? {
+        let lines = |name: &str| jsonl::read(&jsonl::plain_or_compressed(&folder.join(name)));
+        for line in lines("frames.jsonl")? {
             recording.frames.extend(frame(&line));
         }
-        for line in lines(&folder.join("events.jsonl"))? {
+        for line in lines("events.jsonl")? {
             recording.event(&line);
         }
         Ok(recording)
@@ -228,18 +230,6 @@ impl Recording {
         names.retain(|name| !ports.values().any(|known| known == name));
         ports.extend(told.into_iter().zip(names));
     }
-}
-
-fn lines(path: &Path) -> Result<Vec<Json>, String> {
-    let text = fs::read_to_string(path).map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-    let parse = |(at, line): (usize, &str)| {
-        serde_json::from_str(line).map_err(|error| format!("{}:{}: {error}", path.display(), at + 1))
-    };
-    text.lines()
-        .enumerate()
-        .filter(|(_, line)| !line.is_empty())
-        .map(parse)
-        .collect()
 }
 
 fn frame(line: &Json) -> Option<Frame> {
