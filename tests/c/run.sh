@@ -135,9 +135,11 @@ if have pkg-config; then
     # The sanitizer and valgrind do see leaks here: a program that leaks a decoder fails.
     printf '#include <quorate.h>\nint main(void) { return quorate_resp_decoder_new(0) == 0; }\n' >"$out/leak.c"
     # shellcheck disable=SC2086
-    if $cc -std=c99 $include "$out/leak.c" -o "$out/leak" $shared && have valgrind; then
-        check leak-check-can-fail bash -c \
-            "! valgrind --quiet --leak-check=full --error-exitcode=9 '$out/leak'"
+    if have valgrind; then
+        check leak-check-can-fail bash -c "$cc -std=c99 $include '$out/leak.c' -o '$out/leak' $shared &&
+            { valgrind --quiet --leak-check=full --error-exitcode=9 '$out/leak'; test \$? = 9; }"
+    else
+        skip leak-check-can-fail "needs valgrind (apt-get install valgrind)"
     fi
 else
     skip pkg-config "is not installed (apt-get install pkg-config)"

@@ -55,6 +55,11 @@ def test_example(language, code, prints, tmp_path, monkeypatch):
     assert ran.stdout == prints or not prints
 
 
+def test_the_readme_has_an_example_with_output_in_each_language():
+    checked = {example.values[0] for example in EXAMPLES if example.id == f"README-{example.values[0]}" and example.values[2]}
+    assert checked == {"python", "js", "c"}
+
+
 @pytest.mark.parametrize(
     "page",
     [*PAGES, *ROOT.glob("*/README.md"), *ROOT.glob("tests/corpus/**/README.md")],

@@ -75,11 +75,17 @@ def test_docstring(name: str) -> None:
     assert doc.endswith(".") or ">>>" in doc
 
 
-@pytest.mark.parametrize("name", THINGS)
+EXAMPLES = {
+    name: doc
+    for name, thing in THINGS.items()
+    if isinstance(thing, type | ModuleType) or callable(thing) or inspect.isgetsetdescriptor(thing)
+    if ">>>" in (doc := inspect.getdoc(thing) or "")
+}
+
+
+@pytest.mark.parametrize("name", EXAMPLES)
 def test_examples(name: str) -> None:
-    thing = THINGS[name]
-    if isinstance(thing, type | ModuleType) or callable(thing) or inspect.isgetsetdescriptor(thing):
-        run(name, inspect.getdoc(thing) or "")
+    run(name, EXAMPLES[name])
 
 
 def test_readme() -> None:
@@ -92,6 +98,7 @@ def run(name: str, text: str) -> None:
     # A fence would be read as what the line above it prints.
     text = text.replace("```python\n", "\n").replace("```\n", "\n")
     test = doctest.DocTestParser().get_doctest(text, {}, name, None, 0)
+    assert test.examples
     failures: list[str] = []
     doctest.DocTestRunner(verbose=False, optionflags=OPTIONS).run(test, out=failures.append)
     assert not failures, "".join(failures)

@@ -43,10 +43,9 @@ pub(crate) enum Count {
     Nothing,
     /// The step as a whole is one test.
     One,
-    /// `test result: ok. 3 passed; 0 failed; 1 ignored; ...`, once a test binary.
+    /// `test result: ok. 3 passed; 0 failed; 1 ignored; ...`, once per test binary. Cargo cannot skip a test that has started, so
+    /// such a test prints `SKIP name reason` and is moved from the passed to the skipped.
     Cargo,
-    /// The same, with a line `SKIP name reason` for each test that found no server: such a test passes, as far as cargo knows.
-    CargoLive,
     /// `3 passed, 1 skipped in 0.12s`.
     Pytest,
     /// `ℹ pass 3`, `ℹ fail 0`, `ℹ skipped 1`.
@@ -64,7 +63,6 @@ impl Count {
             Self::One if success => return Tally::PASSED,
             Self::Nothing | Self::One => return Tally::FAILED,
             Self::Cargo => cargo(output),
-            Self::CargoLive => cargo_live(output),
             Self::Pytest => pytest(output),
             Self::Node => node(output),
             Self::Lines => lines(output),
@@ -80,10 +78,10 @@ impl Count {
     pub(crate) fn skips(self, output: &str) -> Vec<String> {
         let skip = |line: &&str| match self {
             Self::Nothing | Self::One => false,
-            Self::Cargo => line.ends_with("... ignored") || line.contains("... ignored,"),
+            Self::Cargo => line.ends_with("... ignored") || line.contains("... ignored,") || line.starts_with("SKIP "),
             Self::Pytest => line.starts_with("SKIPPED ") || line.starts_with("XFAIL "),
-            Self::Node => line.starts_with('﹣') || line.contains("# SKIP") || line.contains("# TODO"),
-            Self::CargoLive | Self::Lines => line.starts_with("SKIP "),
+            Self::Node => is_node_skip(line) || is_node_file_without_tests(line),
+            Self::Lines => line.starts_with("SKIP "),
         };
         let trimmed = output.lines().map(str::trim);
         trimmed.filter(skip).map(String::from).collect()
@@ -99,13 +97,12 @@ fn cargo(output: &str) -> Tally {
             before(line, " ignored"),
         );
     }
-    tally
-}
-
-fn cargo_live(output: &str) -> Tally {
     let skipped = lines(output).skipped;
-    let tally = cargo(output);
-    Tally::new(tally.passed.saturating_sub(skipped), tally.failed, skipped)
+    Tally::new(
+        tally.passed.saturating_sub(skipped),
+        tally.failed,
+        tally.skipped + skipped,
+    )
 }
 
 fn pytest(output: &str) -> Tally {
@@ -135,11 +132,25 @@ fn node(output: &str) -> Tally {
         }
         sum
     };
+    let count = |matches: fn(&str) -> bool| output.lines().filter(|line| matches(line.trim())).count() as u64;
+    // Node's totals leave out skipped suites, and count a file that defines no test as one pass.
+    let skipped = count(is_node_skip).max(after("skipped") + after("todo"));
+    let empty_files = count(is_node_file_without_tests);
     Tally::new(
-        after("pass"),
+        after("pass").saturating_sub(empty_files),
         after("fail") + after("cancelled"),
-        after("skipped") + after("todo"),
+        skipped + empty_files,
     )
+}
+
+fn is_node_skip(line: &str) -> bool {
+    line.starts_with('﹣') || line.contains("# SKIP") || line.contains("# TODO")
+}
+
+/// Node reports such a file under its path: `✔ tests/empty.test.mjs (12ms)`.
+fn is_node_file_without_tests(line: &str) -> bool {
+    let name = line.strip_prefix("✔ ").and_then(|rest| rest.rsplit_once(" ("));
+    name.is_some_and(|(name, _)| name.ends_with(".test.mjs"))
 }
 
 fn lines(output: &str) -> Tally {
@@ -175,8 +186,24 @@ mod tests {
     fn a_live_test_that_found_no_server_is_skipped() {
         let output = "running 2 tests\n\nSKIP a: etcd is not installed\ntest a ... ok\ntest b ... ok\n\
                       test result: ok. 2 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out\n";
-        assert_eq!(Count::CargoLive.tally(output, true), Tally::new(1, 0, 1));
-        assert_eq!(Count::CargoLive.skips(output), ["SKIP a: etcd is not installed"]);
+        assert_eq!(Count::Cargo.tally(output, true), Tally::new(1, 0, 1));
+        assert_eq!(Count::Cargo.skips(output), ["SKIP a: etcd is not installed"]);
+    }
+
+    #[test]
+    fn ignored_tests_and_skip_lines_add_up() {
+        let output = "SKIP a: no server\ntest a ... ok\ntest b ... ignored\ntest c ... ok\n\
+                      test result: ok. 2 passed; 0 failed; 1 ignored; 0 measured; 0 filtered out\n";
+        assert_eq!(Count::Cargo.tally(output, true), Tally::new(1, 0, 2));
+        assert_eq!(Count::Cargo.skips(output).len(), 2);
+    }
+
+    #[test]
+    fn a_skipped_node_suite_and_a_file_without_tests_are_skipped() {
+        let output = "✔ /tests/empty.test.mjs (116ms)\n﹣ suite (1ms) # no server\n﹣ test (1ms) # SKIP\n✔ runs (1ms)\n\
+                      ℹ tests 3\nℹ suites 1\nℹ pass 2\nℹ fail 0\nℹ cancelled 0\nℹ skipped 1\nℹ todo 0\n";
+        assert_eq!(Count::Node.tally(output, true), Tally::new(1, 0, 3));
+        assert_eq!(Count::Node.skips(output).len(), 3);
     }
 
     #[test]
@@ -208,7 +235,7 @@ mod tests {
 
     #[test]
     fn a_run_of_no_test_has_failed() {
-        for count in [Count::Cargo, Count::CargoLive, Count::Pytest, Count::Node, Count::Lines] {
+        for count in [Count::Cargo, Count::Pytest, Count::Node, Count::Lines] {
             assert_eq!(count.tally("", true), Tally::FAILED, "{count:?}");
         }
         assert_eq!(

@@ -341,5 +341,5 @@ int main(int argc, char **argv) {
     }
     end_story();
     fclose(file);
-    return 0;
+    return begun ? 0 : 1;
 }

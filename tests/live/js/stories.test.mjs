@@ -11,6 +11,7 @@ if (skip && CI === "true") throw new Error(skip);
 if (skip) console.error(skip);
 
 const [, ...stories] = readFileSync(new URL("../stories/client.txt", import.meta.url), "utf8").split("\n# ");
+assert.notEqual(stories.length, 0);
 const me = `story${process.pid}`;
 const names = { HOST: `127.0.0.1:${port}`, CUT: `127.0.0.1:${cut}`, ME: me };
 

@@ -56,8 +56,18 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "server(start): is about servers whose `--version` starts so")
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """`cargo xtask test` runs this folder once for each server: what is about one of them runs on that one."""
+    version = server_version()
+    # Without a server all tests stay selected, so that they are counted as skipped.
+    others = [
+        item for item in items if version and not all(version.startswith(mark.args[0]) for mark in item.iter_markers("server"))
+    ]
+    config.hook.pytest_deselected(items=others)
+    items[:] = [item for item in items if item not in others]
+
+
+def server_version() -> str:
+    """Returns the output of `redis-server --version`, or an empty string if it is not installed."""
     program = shutil.which("redis-server")
-    version = subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout if program else ""
-    items[:] = [item for item in items if all(version.startswith(mark.args[0]) for mark in item.iter_markers("server"))]
+    return subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout if program else ""

@@ -12,7 +12,7 @@ pub(crate) const REFERENCE: &str = "reference";
 
 /// Examples in Rust are tested by `xtask/whole`.
 pub(crate) fn examples(purpose: Purpose) -> Step {
-    let pytest = cmd(format!("{} -m pytest -q tests/manual", tested_python()));
+    let pytest = cmd(format!("{} -m pytest -q -rs tests/manual", tested_python()));
     Step::new(Language::Python, "manual", Count::Pytest)
         .needs(&C_TOOLS)
         .after(&[PYTHON, PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])

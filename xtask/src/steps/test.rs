@@ -161,6 +161,7 @@ fn unit_tests() -> Step {
         .alone_in("target")
         .run(Purpose::Trial.flags().into_iter().fold(core, Cmd::arg))
         .run(Purpose::Trial.cargo(&call("quorate-simulator", "--lib")))
+        .run(Purpose::Trial.cargo(&call("quorate-c", "--lib")))
 }
 
 /// A call of cargo that only looks. It has a folder of its own, so that nothing that is built waits for it.
@@ -196,7 +197,7 @@ fn rust() -> Vec<Step> {
                 "build --bins -p quorate-raft-example -p quorate-sentinel-example -p quorate-cluster-node-example",
             ))
             .run(live("--no-run")),
-        Step::new(Language::Rust, "rust live", Count::CargoLive)
+        Step::new(Language::Rust, "rust live", Count::Cargo)
             .after(&["rust live tests"])
             .live()
             .uses(&[Tool::Etcd])
@@ -224,6 +225,7 @@ fn live(flag: &str) -> Cmd {
     Purpose::Trial
         .cargo(&format!("test -p quorate-live --test live {flag}"))
         .env("QUORATE_EXAMPLES", absolute(&Purpose::Trial.built()))
+        .env("QUORATE_COUNTS_SKIPS", "1")
 }
 
 /// Each module of the core builds by itself, without a warning, and so does the part of the C library that stands alone.
@@ -278,7 +280,7 @@ const NOT_TODAY: &str = "--skip raft:: --skip revision::";
 /// The live tests that are about servers, on today's.
 fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
     let rust = |name, folder| {
-        let step = Step::new(Language::Rust, name, Count::CargoLive).after(&[SERVERS, "rust live tests"]);
+        let step = Step::new(Language::Rust, name, Count::Cargo).after(&[SERVERS, "rust live tests"]);
         let words = ["--no-fail-fast", "--"].into_iter().chain(NOT_TODAY.split(' '));
         step.live_on(folder).run(words.fold(live(""), Cmd::arg))
     };
@@ -330,13 +332,7 @@ fn on_etcd_3_5() -> Vec<Step> {
         Step::build(Language::Python, "etcd 3.5")
             .after(&["pytest"])
             .run(cmd("sh -c").arg(copy)),
-        step(
-            Language::Rust,
-            "rust live, etcd 3.5",
-            Count::CargoLive,
-            "rust live tests",
-        )
-        .run(live("revision::")),
+        step(Language::Rust, "rust live, etcd 3.5", Count::Cargo, "rust live tests").run(live("revision::")),
         step(Language::Python, "python live, etcd 3.5", Count::Pytest, PYTHON_WHEEL)
             .run(cmd(format!("{python} -m pytest -q -rs tests/live/python -k")).arg("etcd or revision")),
         step(Language::JavaScript, "node live, etcd 3.5", Count::Node, NODE_PACKAGE).run(cmd(

@@ -14,8 +14,7 @@ use std::time::Duration;
 
 use quorate::resp::{Decoder, Value, encode_command, encode_pipeline};
 
-/// The port of the server to test against. Without one it says so, past the test harness, and the test is skipped; where
-/// `CI` is `true`, it fails.
+/// Returns the port of the server to test against. Without one, reports the test as skipped and returns `None`.
 pub fn port(test: &str) -> Option<u16> {
     let port = std::env::var("QUORATE_REDIS_PORT").ok();
     if port.is_none() {
@@ -33,10 +32,41 @@ pub fn version() -> &'static str {
     &VERSION
 }
 
-/// Says past the test harness that a test is skipped, and why; where `CI` is `true`, it fails.
-fn skip(test: &str, reason: &str) {
-    assert!(std::env::var("CI").as_deref() != Ok("true"), "{reason}");
-    // In one piece, so that the harness writes nothing in its midst.
+/// A server release whose exact answers the tests know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Release {
+    /// Redis 7.0.
+    Redis7_0,
+    /// Redis 8.8.
+    Redis8_8,
+    /// Valkey 9.1.
+    Valkey9_1,
+}
+
+/// Returns the release of `redis-server`. For any other, reports the test as skipped and returns `None`.
+pub fn release(test: &str) -> Option<Release> {
+    let releases = [
+        ("Redis server v=7.0.", Release::Redis7_0),
+        ("Redis server v=8.8.", Release::Redis8_8),
+        ("Valkey server v=9.1.", Release::Valkey9_1),
+    ];
+    let found = releases.into_iter().find(|(prefix, _)| version().starts_with(prefix));
+    if found.is_none() {
+        skip(test, &format!("no expected answers for {}", version().trim()));
+    }
+    found.map(|(_, release)| release)
+}
+
+/// Reports a test that cannot run.
+///
+/// Cargo counts a test that returns early as passed. So this fails the test unless `QUORATE_COUNTS_SKIPS` is set, as it is by
+/// `cargo xtask test`, which counts the `SKIP` lines.
+pub fn skip(test: &str, reason: &str) {
+    assert!(
+        std::env::var_os("QUORATE_COUNTS_SKIPS").is_some(),
+        "{test} cannot run: {reason}. Use `cargo xtask test --only live`"
+    );
+    // One write that bypasses the harness's capture, so that the line stays whole.
     let _ = io::stderr().write_all(format!("\nSKIP {test}: {reason}\n").as_bytes());
 }
 

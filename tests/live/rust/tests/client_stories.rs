@@ -115,12 +115,13 @@ async fn count(redis: &Redis, key: &str, times: i64) -> Result<(), Error> {
 
 #[test]
 fn every_story_ends_as_it_is_told() {
-    let (Some(port), Some(cut)) = (
-        port("every_story_ends_as_it_is_told"),
-        std::env::var("QUORATE_CUT_PORT").ok(),
-    ) else {
+    let Some(port) = port("every_story_ends_as_it_is_told") else {
         return;
     };
+    let Ok(cut) = std::env::var("QUORATE_CUT_PORT") else {
+        return quorate_live::skip("every_story_ends_as_it_is_told", "QUORATE_CUT_PORT is not set");
+    };
+    assert!(STORIES.contains("\n# "), "no stories were found");
     let me = format!("story{}", std::process::id());
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let told = async {
