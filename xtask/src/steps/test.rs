@@ -368,6 +368,13 @@ fn python_sources() -> Vec<Step> {
             .after(&["python tools"])
             .run(ruff("check"))
             .run(ruff("format --check")),
+        // The package's pytest plugin imports pytest, so this takes the Python that has it.
+        Step::new(Language::Python, "mypy --strict, package", Count::One)
+            .after(&["pytest"])
+            .run(cmd(format!(
+                "{} -m mypy --config-file bindings-python/pyproject.toml --strict bindings-python/python/quorate",
+                tested_python()
+            ))),
     ]
 }
 
