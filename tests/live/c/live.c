@@ -186,12 +186,13 @@ static quorate_resp_value lookup(const connection *it, const char *key) {
 }
 
 static void third_protocol(connection *it) {
+    const int is_valkey = strstr(ASK(it, "INFO", "server"), "server_name:valkey") != NULL;
     ASK(it, "HELLO", "3");
     CHECK_INT(it->value.kind, QUORATE_RESP_MAP);
     CHECK_INT(lookup(it, "proto").integer, 3);
     {
         quorate_resp_value server = lookup(it, "server");
-        if (server.len == 6) {
+        if (is_valkey) {
             CHECK_BYTES(server.data, server.len, "valkey");
         } else {
             CHECK_BYTES(server.data, server.len, "redis");

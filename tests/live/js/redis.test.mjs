@@ -179,6 +179,8 @@ test("other shapes: objects, bytes, attributes and copies", { skip, timeout: 60_
   assert.equal(hello.proto, 3);
   assert.ok(!(hello instanceof Map) && !(hello instanceof Pairs));
   assert.ok(hello.server instanceof Uint8Array);
-  assert.match(new TextDecoder().decode(hello.server), /^(redis|valkey)$/);
+  await client.call("HELLO", 2);
+  const info = new TextDecoder().decode(await client.call("INFO", "server"));
+  assert.equal(new TextDecoder().decode(hello.server), info.includes("server_name:valkey") ? "valkey" : "redis");
   client.close();
 });

@@ -73,6 +73,8 @@ async def ride(old: Server, replicas: list[Server], sentinels: list[Sentinel]) -
                         writer = await finder.connect("primary")
                     reply = await writer.call("SET", "k", "after")
                     if reply == b"OK":
+                        # A demotion closes the connection, so a reply on it comes from the primary that took the write.
+                        assert await writer.call("GET", "k") == b"after"
                         break
                 except ConnectionError:
                     await asyncio.sleep(0.05)
@@ -86,6 +88,8 @@ async def ride(old: Server, replicas: list[Server], sentinels: list[Sentinel]) -
             writer = await finder.connect("primary")
             assert writer.address == ("127.0.0.1", primary.port)
             assert await writer.call("SET", "k", "settled") == b"OK"
+            assert await writer.call("GET", "k") == b"settled"
+            assert await asyncio.to_thread(primary.call, "GET", "k") == b"settled"
             reader = await finder.connect("replica")
             assert reader.address != writer.address
             while await reader.call("GET", "k") != b"settled":

@@ -51,7 +51,7 @@ def test_hello(connect: Connect, protocol: int) -> None:
     if protocol == 2:
         hello = dict(zip(hello[::2], hello[1::2], strict=True))
     assert type(hello) is dict
-    assert hello[b"server"] in (b"redis", b"valkey")
+    assert hello[b"server"] == (b"valkey" if b"server_name:valkey" in connect(2).call("INFO", "server") else b"redis")
     assert hello[b"proto"] == protocol
     error = connect(protocol).call("HELLO", 9)
     assert isinstance(error, ReplyError)

@@ -259,9 +259,12 @@ fn its_report_and_its_vote_count_and_it_votes_once_an_epoch() {
     group.nodes[FIRST].kill();
     // Two masters of three are left: a majority needs both, to say that the third failed and to vote for its replica.
     let reports = format!("CLUSTER COUNT-FAILURE-REPORTS {}", group.ids[FIRST]);
-    // Valkey takes no more reports of a node that failed.
     until("its report is counted", || {
-        group.nodes[SECOND].say(&reports) == "1" || group.view(FIRST, SECOND).contains("master,fail ")
+        // Valkey drops the reports on a node when it marks the node as failed.
+        match quorate_live::version().starts_with("Valkey") {
+            true => group.view(FIRST, SECOND).contains("master,fail "),
+            false => group.nodes[SECOND].say(&reports) == "1",
+        }
     });
     group.wait_for_master(REPLICA, [OURS, SECOND]);
     group.settled();

@@ -7,10 +7,11 @@ use quorate::cluster::{
     Address, Asked, CommandFlag, CommandInfo, Decision, Owner, SlotMap, SlotServing, decide, key_slot, keys_of,
 };
 use quorate::resp::Value;
-use quorate_live::{Client, port, version};
+use quorate_live::{Client, Release, port, release};
 
 /// What the test knows of a node and its cluster.
 struct Seat<'a> {
+    release: Release,
     cluster: &'a Cluster,
     map: SlotMap,
     place: usize,
@@ -43,7 +44,7 @@ impl Seat<'_> {
         };
         let open = self.open.filter(|(open, ..)| *open == slot);
         // Replicas know what their primaries do only on Valkey.
-        let is_told = |from| self.cluster.replicas(from).contains(&self.place) && version().starts_with("Valkey");
+        let is_told = |from| self.cluster.replicas(from).contains(&self.place) && self.release == Release::Valkey9_1;
         SlotServing {
             owner,
             migrating_to: open
@@ -79,14 +80,17 @@ impl Seat<'_> {
             allow_reads_when_down: self.reads_when_down,
             allow_pubsub_when_down: self.pubsub_when_down,
         };
-        decide(slot, &self.serving(slot), &asked)
+        match decide(slot, &self.serving(slot), &asked) {
+            // Redis 8.8 and Valkey 9.1 compare the keys' slots before they look up the first slot's owner.
+            Decision::SlotUnserved if asked.several_slots && self.release != Release::Redis7_0 => Decision::CrossSlot,
+            decision => decision,
+        }
     }
 
     /// Asks the node all of these in each way, and says how often each kind of answer came.
     fn compare(&self, commands: &[Vec<&str>]) -> BTreeSet<String> {
         let mut client = self.cluster.client(self.place, 2);
         let mut kinds = BTreeSet::new();
-        let is_recent = !version().contains("v=7.");
         for readonly in [false, true] {
             call(&mut client, &[if readonly { "READONLY" } else { "READWRITE" }]);
             for asking in [false, true] {
@@ -99,10 +103,6 @@ impl Seat<'_> {
                         .decision(std::slice::from_ref(command), asking, readonly)
                         .to_string();
                     let place = self.place;
-                    // Redis 8.8 and Valkey 9 look for other slots before they look for a slot's owner.
-                    if decision == Decision::SlotUnserved.to_string() && answer.starts_with("CROSSSLOT") && is_recent {
-                        continue;
-                    }
                     assert_eq!(
                         decision, answer,
                         "{command:?} to node {place}, asking {asking}, readonly {readonly}"
@@ -136,9 +136,10 @@ fn redirect(reply: &Value) -> String {
 
 #[test]
 fn a_node_decides_as_the_server_does() {
-    if port("a_node_decides_as_the_server_does").is_none() {
+    let test = "a_node_decides_as_the_server_does";
+    let Some(release) = port(test).and_then(|_| release(test)) else {
         return;
-    }
+    };
     let cluster = Cluster::of_six(15_000);
     let primaries = cluster.primaries();
     let (from, to, third) = (primaries[0], primaries[1], primaries[2]);
@@ -188,6 +189,7 @@ fn a_node_decides_as_the_server_does() {
     }
     commands.push(vec!["MIGRATE", "127.0.0.1", &target_port, new, "0", "1000"]);
     let seat = |place: usize| Seat {
+        release,
         cluster: &cluster,
         map: map.clone(),
         place,

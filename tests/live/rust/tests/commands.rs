@@ -1,6 +1,9 @@
-//! The table of commands against a real server: it is what `COMMAND` says, and keys are found where `COMMAND GETKEYSANDFLAGS` finds
-//! them. `QUORATE_BLESS=1` adds to it what the server that runs has beside.
+//! Compares the command table with a real server's `COMMAND`, and `keys_of` with its `COMMAND GETKEYSANDFLAGS`.
+//!
+//! One table serves three servers that disagree in details. `tests/live/rust/differences` lists every difference for each server.
+//! `QUORATE_BLESS=1` adds the running server's new commands and wider arities to the table.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -9,7 +12,7 @@ use quorate::cluster::{
     keys_of,
 };
 use quorate::resp::Value;
-use quorate_live::{Client, port};
+use quorate_live::{Client, Release, port, release};
 
 /// A field of a map; RESP3 has maps there.
 fn field<'a>(map: &'a Value, name: &str) -> &'a Value {
@@ -44,15 +47,46 @@ fn integer(value: &Value) -> i64 {
     }
 }
 
-fn bits<T: Copy>(names: &Value, all: &[(&str, T)], bit: fn(T) -> u32) -> u32 {
-    let flag = |name: &Value| {
-        let name = text(name);
-        // Later servers have flags that say nothing of routing.
-        all.iter()
-            .find(|(known, _)| *known == name)
-            .map_or(0, |known| bit(known.1))
+fn names(flags: &Value) -> BTreeSet<String> {
+    items(flags).iter().map(text).collect()
+}
+
+/// Returns the bits of the flags that the table can hold. The others show up as differences of [`names`].
+fn bits<T: Copy>(flags: &Value, all: &[(&str, T)], bit: fn(T) -> u32) -> u32 {
+    let names = names(flags);
+    let known = all.iter().filter(|(name, _)| names.contains(*name));
+    known.fold(0, |bits, (_, flag)| bits | bit(*flag))
+}
+
+fn access_names(access: u32) -> BTreeSet<String> {
+    let set = KeyAccess::ALL.iter().filter(|(_, flag)| access & *flag as u32 != 0);
+    set.map(|(name, _)| (*name).to_owned()).collect()
+}
+
+/// Returns `+flag` for each flag that only the server has and `-flag` for each that only Quorate has, or `None` if they agree.
+fn flag_difference(ours: &BTreeSet<String>, theirs: &BTreeSet<String>) -> Option<String> {
+    let added = theirs.difference(ours).map(|name| format!("+{name}"));
+    let removed = ours.difference(theirs).map(|name| format!("-{name}"));
+    (ours != theirs).then(|| added.chain(removed).collect::<Vec<_>>().join(" "))
+}
+
+/// Asserts that `found` is exactly the list in `differences/SERVER.SUBJECT.txt`.
+fn assert_differences(release: Release, subject: &str, found: &BTreeSet<String>) {
+    let server = match release {
+        Release::Redis7_0 => "redis-7.0",
+        Release::Redis8_8 => "redis-8.8",
+        Release::Valkey9_1 => "valkey-9.1",
     };
-    items(names).iter().map(flag).fold(0, |all, bit| all | bit)
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("differences/{server}.{subject}.txt"));
+    let listed = std::fs::read_to_string(&path).expect("a list of differences");
+    let listed: BTreeSet<String> = listed.lines().map(String::from).collect();
+    assert!(
+        listed == *found,
+        "{}\nnot listed: {:#?}\nlisted, but not found: {:#?}",
+        path.display(),
+        found.difference(&listed).collect::<Vec<_>>(),
+        listed.difference(found).collect::<Vec<_>>()
+    );
 }
 
 fn spec(value: &Value) -> KeySpec {
@@ -84,7 +118,46 @@ fn spec(value: &Value) -> KeySpec {
     KeySpec { begin, find, access }
 }
 
-fn collect(value: &Value, into: &mut Vec<CommandInfo>) {
+/// A command as the server describes it.
+struct Described {
+    info: CommandInfo,
+    flags: BTreeSet<String>,
+    /// The flags of each key specification.
+    key_flags: Vec<BTreeSet<String>>,
+}
+
+impl Described {
+    /// Returns one line for each field in which the server differs from the table's entry.
+    fn differences(&self, ours: &CommandInfo) -> Vec<String> {
+        let theirs = &self.info;
+        let mut lines = Vec::new();
+        if theirs.arity != ours.arity {
+            lines.push(format!("arity {}, not {}", theirs.arity, ours.arity));
+        }
+        if theirs.request_policy != ours.request_policy {
+            lines.push(format!(
+                "request policy {:?}, not {:?}",
+                theirs.request_policy, ours.request_policy
+            ));
+        }
+        if theirs.response_policy != ours.response_policy {
+            lines.push(format!(
+                "response policy {:?}, not {:?}",
+                theirs.response_policy, ours.response_policy
+            ));
+        }
+        let flags = CommandFlag::ALL.iter().filter(|(_, flag)| ours.is(*flag));
+        let flags = flags.map(|(name, _)| (*name).to_owned()).collect();
+        lines.extend(flag_difference(&flags, &self.flags).map(|flags| format!("flags {flags}")));
+        for (index, (spec, flags)) in ours.keys.iter().zip(&self.key_flags).enumerate() {
+            let difference = flag_difference(&access_names(spec.access), flags);
+            lines.extend(difference.map(|flags| format!("key spec {index} {flags}")));
+        }
+        lines.iter().map(|line| format!("{}: {line}", ours.name)).collect()
+    }
+}
+
+fn collect(value: &Value, into: &mut Vec<Described>) {
     let [name, arity, flags, _, _, _, _, tips, specs, subcommands] = items(value) else {
         panic!("{value} has not ten fields");
     };
@@ -98,13 +171,18 @@ fn collect(value: &Value, into: &mut Vec<CommandInfo>) {
         let known = ResponsePolicy::NAMES.iter().find(|(name, _)| *name == policy);
         known.unwrap_or_else(|| panic!("{policy} is not known")).1
     });
-    into.push(CommandInfo {
+    let info = CommandInfo {
         name: text(name).to_lowercase().leak(),
         arity: integer(arity) as i8,
         flags: bits(flags, CommandFlag::ALL, |flag| flag as u32),
         keys: items(specs).iter().map(spec).collect::<Vec<_>>().leak(),
         request_policy: request.unwrap_or(RequestPolicy::Default),
         response_policy: response.unwrap_or(ResponsePolicy::Default),
+    };
+    into.push(Described {
+        info,
+        flags: names(flags),
+        key_flags: items(specs).iter().map(|spec| names(field(spec, "flags"))).collect(),
     });
     for sub in items(subcommands) {
         collect(sub, into);
@@ -153,7 +231,7 @@ fn source(commands: &[CommandInfo]) -> String {
     text + "];\n"
 }
 
-fn commands_of(client: &mut Client) -> Vec<CommandInfo> {
+fn commands_of(client: &mut Client) -> Vec<Described> {
     let mut commands = Vec::new();
     for command in items(&client.call(&[b"COMMAND"])) {
         collect(command, &mut commands);
@@ -166,61 +244,51 @@ fn admits(table: i8, server: i8) -> bool {
     table == server || (table < 0 && table.abs() <= server.abs())
 }
 
-/// What decides where a command goes, and whether it may be sent again.
+/// Returns the fields in which no server may differ from the table: key positions, and whether the command reads or writes.
 fn routing(command: &CommandInfo) -> impl PartialEq + std::fmt::Debug {
     let keys: Vec<_> = command.keys.iter().map(|key| (key.begin, key.find)).collect();
-    let nodes = (!OTHER_NODES.contains(&command.name)).then_some(command.request_policy);
-    (
-        command.name,
-        keys,
-        nodes,
-        [CommandFlag::Write, CommandFlag::Readonly].map(|flag| command.is(flag)),
-    )
+    let access = [CommandFlag::Write, CommandFlag::Readonly].map(|flag| command.is(flag));
+    (command.name, keys, access)
+}
+
+fn table_entry(name: &str) -> Option<&'static CommandInfo> {
+    CommandInfo::ALL.iter().find(|entry| entry.name == name)
+}
+
+fn extend_table(described: &[Described]) {
+    let mut commands: Vec<CommandInfo> = described.iter().map(|command| command.info).collect();
+    commands.retain(|command| table_entry(command.name).is_none_or(|entry| !admits(entry.arity, command.arity)));
+    commands.extend(CommandInfo::ALL);
+    commands.sort_by_key(|command| command.name);
+    commands.dedup_by_key(|command| command.name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../core/src/cluster/command/table.rs");
+    std::fs::write(path, source(&commands)).expect("the table is written");
 }
 
 #[test]
 fn the_table_is_what_the_server_says() {
-    let Some(port) = port("the_table_is_what_the_server_says") else {
-        return;
-    };
-    let mut client = Client::connect(port, 3);
-    let mut commands = commands_of(&mut client);
-    let known = |name: &str| CommandInfo::ALL.iter().find(|known| known.name == name);
+    let test = "the_table_is_what_the_server_says";
+    let Some(port) = port(test) else { return };
+    let commands = commands_of(&mut Client::connect(port, 3));
     if std::env::var_os("QUORATE_BLESS").is_some() {
-        commands.retain(|command| known(command.name).is_none_or(|known| !admits(known.arity, command.arity)));
-        commands.extend(CommandInfo::ALL);
-        commands.sort_by_key(|command| command.name);
-        commands.dedup_by_key(|command| command.name);
-        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../core/src/cluster/command/table.rs");
-        std::fs::write(path, source(&commands)).expect("the table is written");
-        return;
+        extend_table(&commands);
+        return quorate_live::skip(test, "the table was rewritten, and not compared");
     }
-    // Servers disagree about other flags. There the table follows 7.0.
-    let is_7_0 = quorate_live::version().contains("v=7.0.");
+    let Some(release) = release(test) else { return };
+    let mut differences = BTreeSet::new();
     for command in &commands {
-        let known = known(command.name).unwrap_or_else(|| panic!("{} is not known", command.name));
-        assert!(admits(known.arity, command.arity), "{known:?} refuses {command:?}");
-        assert_eq!(routing(known), routing(command));
-        if is_7_0 && known.arity == command.arity && !OTHER_NODES.contains(&command.name) {
-            assert_eq!(known, command);
-        }
+        let info = &command.info;
+        let entry = table_entry(info.name).unwrap_or_else(|| panic!("{} is not known", info.name));
+        assert!(admits(entry.arity, info.arity), "{entry:?} refuses {info:?}");
+        assert_eq!(routing(entry), routing(info));
+        differences.extend(command.differences(entry));
     }
+    differences.insert(format!("{} commands", commands.len()));
+    assert_differences(release, "commands", &differences);
 }
 
-/// What servers since 7.2 would send to other nodes than 7.0.
-const OTHER_NODES: [&str; 8] = [
-    "acl|deluser",
-    "acl|save",
-    "acl|setuser",
-    "client|setname",
-    "config|resetstat",
-    "config|rewrite",
-    "latency|reset",
-    "msetnx",
-];
-
-/// What the server says of a command's keys: places and flags, or an error.
-fn ask(client: &mut Client, argv: &[String]) -> Result<Vec<(String, u32)>, String> {
+/// Returns the keys that the server finds in a command, with their flags, or its error.
+fn ask(client: &mut Client, argv: &[String]) -> Result<Vec<(String, BTreeSet<String>)>, String> {
     let mut question: Vec<&[u8]> = vec![b"COMMAND", b"GETKEYSANDFLAGS"];
     question.extend(argv.iter().map(String::as_bytes));
     let reply = client.call(&question);
@@ -231,81 +299,77 @@ fn ask(client: &mut Client, argv: &[String]) -> Result<Vec<(String, u32)>, Strin
         let [key, flags] = items(pair) else {
             panic!("{pair} is no pair")
         };
-        (text(key), bits(flags, KeyAccess::ALL, |access| access as u32))
+        (text(key), names(flags))
     };
     Ok(items(&reply).iter().map(key).collect())
 }
 
-fn compare(client: &mut Client, argv: &[String], seen: &mut usize) {
-    let theirs = ask(client, argv);
-    let ours = keys_of(argv);
-    match (&theirs, &ours) {
-        (Ok(theirs), Ok(ours)) => {
-            // The server leaves out what is hashed like a key and is none.
-            let ours = ours.iter().filter(|key| !key.is(KeyAccess::NotKey));
-            // How sure a rule is says nothing of one key.
-            let of_rule = match argv[0].as_str() {
-                // Servers disagree about how these use their key.
-                "sinterstore" | "hgetex" | "hsetex" => u32::MAX,
-                _ => KeyAccess::Incomplete as u32 | KeyAccess::VariableFlags as u32,
-            };
-            let ours: Vec<_> = ours
-                .map(|key| (argv[key.index as usize].clone(), key.access & !of_rule))
-                .collect();
-            let theirs: Vec<_> = theirs
-                .iter()
-                .map(|(key, access)| (key.clone(), access & !of_rule))
-                .collect();
-            assert_eq!(ours, theirs, "{argv:?}");
-            *seen += 1;
-        }
-        (Err(error), Ok(ours)) => {
-            // A range that may be empty and is, the server takes for a mistake, and runs the command nevertheless.
-            if ["pfmerge"].contains(&argv[0].as_str()) && argv.len() == 2 {
-                return;
+/// Compares `keys_of` with a server, and collects the differences.
+struct KeyComparison {
+    client: Client,
+    with_keys: usize,
+    differences: BTreeSet<String>,
+}
+
+impl KeyComparison {
+    fn compare(&mut self, argv: &[String]) {
+        let name = CommandInfo::find(argv).map_or("", |info| info.name);
+        // The server leaves out shard channels, which are hashed like keys.
+        let ours = keys_of(argv).map(|mut keys| {
+            keys.retain(|key| !key.is(KeyAccess::NotKey));
+            keys
+        });
+        match (ask(&mut self.client, argv), ours) {
+            (Ok(theirs), Ok(ours)) => {
+                let our_keys: Vec<&String> = ours.iter().map(|key| &argv[key.index as usize]).collect();
+                let their_keys: Vec<&String> = theirs.iter().map(|(key, _)| key).collect();
+                assert_eq!(our_keys, their_keys, "{argv:?}");
+                for (key, (_, flags)) in ours.iter().zip(&theirs) {
+                    if let Some(flags) = flag_difference(&access_names(key.access), flags) {
+                        self.differences
+                            .insert(format!("{name}: argument {} {flags}", key.index));
+                    }
+                }
+                self.with_keys += 1;
             }
-            let none = ours.iter().all(|key| key.is(KeyAccess::NotKey));
-            assert!(
-                none && error.contains("no key arguments"),
-                "{argv:?}: ours {ours:?}, theirs {error}"
-            );
+            (Err(error), Ok(ours)) if ours.is_empty() && error.contains("no key arguments") => {}
+            (Err(error), Ok(_)) => {
+                self.differences
+                    .insert(format!("{name}: {} words: {error}", argv.len()));
+            }
+            (Err(error), Err(ours)) => {
+                // The server looks for keys in its table before it counts arguments.
+                let keyless = CommandInfo::find(argv)
+                    .is_some_and(|info| info.keys.iter().all(|spec| spec.access & KeyAccess::NotKey as u32 != 0));
+                let same = match ours {
+                    _ if keyless => error.contains("no key arguments"),
+                    KeysError::UnknownCommand => error.contains("Invalid command"),
+                    KeysError::WrongArity { .. } => error.to_lowercase().contains("number of arguments"),
+                    _ => error.contains("Invalid arguments"),
+                };
+                assert!(same, "{argv:?}: ours {ours}, theirs {error}");
+            }
+            (Ok(theirs), Err(ours)) => panic!("{argv:?}: theirs {theirs:?}, ours {ours}"),
         }
-        (Err(error), Err(ours)) => {
-            // The server looks for keys in its table before it counts arguments.
-            let keyless = CommandInfo::find(argv)
-                .is_some_and(|info| info.keys.iter().all(|spec| spec.access & KeyAccess::NotKey as u32 != 0));
-            let same = match ours {
-                _ if keyless => error.contains("no key arguments"),
-                KeysError::UnknownCommand => error.contains("Invalid command"),
-                KeysError::WrongArity { .. } => error.to_lowercase().contains("number of arguments"),
-                _ => error.contains("Invalid arguments"),
-            };
-            assert!(same, "{argv:?}: ours {ours}, theirs {error}");
-        }
-        (Ok(theirs), Err(ours)) => panic!("{argv:?}: theirs {theirs:?}, ours {ours}"),
     }
 }
 
 #[test]
 fn keys_are_where_the_server_finds_them() {
-    let Some(port) = port("keys_are_where_the_server_finds_them") else {
-        return;
+    let test = "keys_are_where_the_server_finds_them";
+    let Some(port) = port(test) else { return };
+    let Some(release) = release(test) else { return };
+    let mut comparison = KeyComparison {
+        client: Client::connect(port, 3),
+        with_keys: 0,
+        differences: BTreeSet::new(),
     };
-    let mut client = Client::connect(port, 3);
-    let mut seen = 0;
     // Every command, with every number of arguments that it may have, all of them numbers in turn so that counts are small.
-    for command in commands_of(&mut client) {
+    for Described { info: command, .. } in commands_of(&mut comparison.client) {
         let name: Vec<String> = command.name.split('|').map(str::to_string).collect();
         let least = usize::from(command.arity.unsigned_abs());
-        let is_wider = CommandInfo::ALL
-            .iter()
-            .any(|known| known.name == command.name && known.arity != command.arity);
         // The question itself needs two words.
         for length in least.saturating_sub(1).max(name.len()).max(2)..least + 6 {
-            // Another server takes what this one refuses.
-            if is_wider && !admits(command.arity, length as i8) {
-                continue;
-            }
             for numbers in 0..4_usize {
                 let argument = |place: usize| match (place + numbers) % 4 {
                     0 => "1".to_string(),
@@ -314,7 +378,7 @@ fn keys_are_where_the_server_finds_them() {
                 };
                 let rest = (name.len()..length).map(argument);
                 let argv: Vec<String> = name.iter().cloned().chain(rest).collect();
-                compare(&mut client, &argv, &mut seen);
+                comparison.compare(&argv);
             }
         }
     }
@@ -367,21 +431,18 @@ fn keys_are_where_the_server_finds_them() {
         "GETEX a",
         "COPY a b DB 0",
         "LCS a b IDX",
+        "DELEX a IFEQ b",
+        "DELEX a ifne b",
+        "DELEX a IFDEQ b",
+        "DELEX a IFDNE b",
         "DEBUG OBJECT a",
         "NOSUCH a",
         "CONFIG NOSUCH a",
     ] {
         let argv: Vec<String> = line.split(' ').map(str::to_string).collect();
-        compare(&mut client, &argv, &mut seen);
+        comparison.compare(&argv);
     }
-    if commands_of(&mut client).iter().any(|command| command.name == "delex") {
-        for condition in ["IFEQ", "ifne", "IFDEQ", "IFDNE"] {
-            compare(
-                &mut client,
-                &["DELEX", "a", condition, "b"].map(String::from),
-                &mut seen,
-            );
-        }
-    }
-    assert!(seen > 2_000, "only {seen} commands had keys");
+    let with_keys = comparison.with_keys;
+    assert!(with_keys > 2_000, "only {with_keys} commands had keys");
+    assert_differences(release, "keys", &comparison.differences);
 }

@@ -7,7 +7,7 @@ use std::thread;
 use std::time::Duration;
 
 use quorate::resp::{Decoder, Encoder, Protocol, RequestDecoder, RequestLimits, Value, encode_command};
-use quorate_live::{Client, port, version};
+use quorate_live::{Client, Release, port, release};
 
 /// A proxy for one connection; the port that it listens on.
 fn proxy(server: u16) -> u16 {
@@ -142,6 +142,9 @@ fn requests_are_read_and_refused_as_the_server_does() {
     let Some(port) = port("requests_are_read_and_refused_as_the_server_does") else {
         return;
     };
+    let Some(release) = release("requests_are_read_and_refused_as_the_server_does") else {
+        return;
+    };
     let long = b"1".repeat(70_000);
     let requests: Vec<Vec<u8>> = vec![
         b"PING\r\n".to_vec(),
@@ -157,7 +160,6 @@ fn requests_are_read_and_refused_as_the_server_does() {
         b"*2\r\n$4\r\nECHO\r\n$0\r\n\r\n".to_vec(),
         // From here on the server refuses.
         b"ECHO \"a\r\n".to_vec(),
-        b"ECHO 'a'b\r\n".to_vec(),
         b"*x\r\n".to_vec(),
         b"*01\r\n".to_vec(),
         b"*+1\r\n".to_vec(),
@@ -172,18 +174,8 @@ fn requests_are_read_and_refused_as_the_server_does() {
         b"*1\r\nxyz\r\n".to_vec(),
         [b"a", &long[..]].concat(),
         [b"*", &long[..]].concat(),
-        [b"*1\r\n$", &long[..]].concat(),
     ];
-    let is_valkey = version().starts_with("Valkey");
     for request in requests {
-        // Valkey 9 takes what stands behind a quote for a part of the word.
-        if is_valkey && request.starts_with(b"ECHO 'a'b") {
-            continue;
-        }
-        // Redis 8.8 waits for more of a bulk length that has no end.
-        if version().contains("v=8.") && request.starts_with(b"*1\r\n$111") {
-            continue;
-        }
         let expected = answer(port, &request);
         let found = answer(proxy(port), &request);
         assert_eq!(
@@ -192,5 +184,32 @@ fn requests_are_read_and_refused_as_the_server_does() {
             "{:?}",
             String::from_utf8_lossy(&request[..request.len().min(60)])
         );
+    }
+
+    // Servers differ on the next two requests. Quorate follows Redis 7.0.
+    let refusal = |reason: &str| format!("!\"ERR Protocol error: {reason}\"");
+    let text_after_quote = b"ECHO 'a'b\r\n";
+    let unbalanced = refusal("unbalanced quotes in request");
+    assert_eq!(answer(proxy(port), text_after_quote), unbalanced);
+    match release {
+        Release::Redis7_0 | Release::Redis8_8 => assert_eq!(answer(port, text_after_quote), unbalanced),
+        Release::Valkey9_1 => assert_eq!(answer(port, text_after_quote), "\"ab\""),
+    }
+
+    let endless_length = [b"*1\r\n$", &long[..]].concat();
+    let too_big = refusal("too big bulk count string");
+    assert_eq!(answer(proxy(port), &endless_length), too_big);
+    match release {
+        Release::Redis7_0 | Release::Valkey9_1 => assert_eq!(answer(port, &endless_length), too_big),
+        // It sends no reply, and keeps the connection until the client ends it.
+        Release::Redis8_8 => {
+            let mut socket = TcpStream::connect(("127.0.0.1", port)).expect("a connection");
+            socket
+                .set_read_timeout(Some(Duration::from_secs(10)))
+                .expect("a timeout");
+            socket.write_all(&endless_length).expect("it reads");
+            socket.shutdown(std::net::Shutdown::Write).expect("an open socket");
+            assert_eq!(std::io::read_to_string(socket).expect("a clean close"), "");
+        }
     }
 }

@@ -12,7 +12,7 @@ use quorate::replication::{
     Config, Discarded, FullReason, LinkState, Output, ReplicaId, Resync, RoleReply, Server, Trace,
 };
 use quorate::resp::{RequestDecoder, Value};
-use quorate_live as live;
+use quorate_live::{self as live, Release};
 
 /// A real server, which ends with the test.
 struct Redis(live::Server);
@@ -338,17 +338,48 @@ fn wait_at_a_real_primary_counts_ours() {
     );
 }
 
-/// Ours has the fields of version 7.0, in the same order. Later ones have more.
-fn says_the_same(ours: &Server, theirs: &Redis) {
-    let (ours, mut theirs) = (names(&ours.info()), theirs.info_names());
-    if !live::version().contains("v=7.0") {
-        theirs.retain(|name| ours.contains(name));
+/// Returns the fields of `INFO replication` that a release adds to those of Redis 7.0, and the field that they precede.
+fn added_fields(release: Release) -> &'static [(&'static str, &'static [&'static str])] {
+    match release {
+        Release::Redis7_0 => &[],
+        Release::Redis8_8 => &[(
+            "slave_priority",
+            &[
+                "replica_full_sync_buffer_size",
+                "replica_full_sync_buffer_peak",
+                "master_current_sync_attempts",
+                "master_total_sync_attempts",
+                "master_link_up_since_seconds",
+                "master_client_io_thread",
+                "total_disconnect_time_sec",
+            ],
+        )],
+        Release::Valkey9_1 => &[
+            (
+                "slave_priority",
+                &["replicas_repl_buffer_size", "replicas_repl_buffer_peak"],
+            ),
+            ("master_failover_state", &["replicas_waiting_psync"]),
+        ],
     }
-    assert_eq!(ours, theirs);
+}
+
+/// Asserts that the real server's `INFO replication` has exactly our fields and its release's additions, in order.
+fn says_the_same(ours: &Server, theirs: &Redis, release: Release) {
+    let mut expected = Vec::new();
+    for name in names(&ours.info()) {
+        let added = added_fields(release).iter().filter(|(next, _)| *next == name);
+        expected.extend(added.flat_map(|(_, fields)| fields.iter().map(|field| (*field).to_owned())));
+        expected.push(name);
+    }
+    assert_eq!(theirs.info_names(), expected);
 }
 
 #[test]
 fn a_real_replica_follows_ours_and_says_the_same_of_itself() {
+    let Some(release) = live::release("a_real_replica_follows_ours_and_says_the_same_of_itself") else {
+        return;
+    };
     let (pattern, other) = (
         Redis::start(&["--min-replicas-to-write", "1"]),
         Redis::start(&["--min-replicas-to-write", "1"]),
@@ -397,10 +428,10 @@ fn a_real_replica_follows_ours_and_says_the_same_of_itself() {
             ours.turn();
             other.ask(&["ROLE"]).to_string().contains("connected") && pattern.info_names().contains(&"slave0".into())
         });
-        says_the_same(&ours.server, &pattern);
+        says_the_same(&ours.server, &pattern, release);
         // And as a replica.
         ours.follow(&empty);
-        says_the_same(&ours.server, &other);
+        says_the_same(&ours.server, &other, release);
     }
 }
 
