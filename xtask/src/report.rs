@@ -150,7 +150,7 @@ fn is_node_skip(line: &str) -> bool {
 /// Node reports such a file under its path: `✔ tests/empty.test.mjs (12ms)`.
 fn is_node_file_without_tests(line: &str) -> bool {
     let name = line.strip_prefix("✔ ").and_then(|rest| rest.rsplit_once(" ("));
-    name.is_some_and(|(name, _)| name.ends_with(".test.mjs"))
+    name.is_some_and(|(name, _)| name.ends_with(".test.mjs") && (name.starts_with('/') || !name.contains(' ')))
 }
 
 fn lines(output: &str) -> Tally {
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn a_skipped_node_suite_and_a_file_without_tests_are_skipped() {
-        let output = "✔ /tests/empty.test.mjs (116ms)\n﹣ suite (1ms) # no server\n﹣ test (1ms) # SKIP\n✔ runs (1ms)\n\
+        let output = "✔ /tests/empty.test.mjs (116ms)\n﹣ suite (1ms) # no server\n﹣ test (1ms) # SKIP\n✔ lints a.test.mjs (1ms)\n\
                       ℹ tests 3\nℹ suites 1\nℹ pass 2\nℹ fail 0\nℹ cancelled 0\nℹ skipped 1\nℹ todo 0\n";
         assert_eq!(Count::Node.tally(output, true), Tally::new(1, 0, 3));
         assert_eq!(Count::Node.skips(output).len(), 3);
