@@ -8,14 +8,27 @@ const CORPUS = new URL("../tests/corpus/", import.meta.url);
 /** Where the packages are, and the visualizer is to be. */
 const DIST = process.env["QUORATE_DIST"] ?? fileURLToPath(new URL("../dist", import.meta.url));
 
-/** `vite build` makes the site; `vite build --mode single` one file that works from a disk, without a server. */
+const SOURCES = fileURLToPath(new URL("../bindings-js/ts", import.meta.url));
+/** The npm package as its sources and the two modules that the demo compiles first. One simulator stands in for all three. */
+const UNPACKAGED = [
+  { find: "quorate/slim", replacement: `${SOURCES}/slim.ts` },
+  { find: "quorate/sim/slim", replacement: `${SOURCES}/sim-slim.ts` },
+  { find: /^quorate\/quorate\.wasm/, replacement: `${DIST}/lab/quorate_bg.wasm` },
+  { find: /^quorate\/sim(?:\/raft)?\.wasm/, replacement: `${DIST}/lab/sim_bg.wasm` },
+  { find: /^(?:\.\.\/)+pkg\//, replacement: `${DIST}/lab/` },
+];
+
+/**
+ * `vite build` makes the site; `vite build --mode single` one file that works from a disk, without a server; `--mode demo` the site before
+ * the npm package is built.
+ */
 export default defineConfig(({ mode }) => {
   const single = mode === "single";
   return {
     base: "./",
     plugins: [titles(), styles(), ...(single ? [viteSingleFile()] : [])],
     // Scenarios and the lab are the project's own, beside this folder.
-    resolve: { alias: { "quorate-lab": `${DIST}/lab` } },
+    resolve: { alias: [{ find: "quorate-lab", replacement: `${DIST}/lab` }, ...(mode === "demo" ? UNPACKAGED : [])] },
     server: { fs: { allow: [".."] } },
     build: {
       target: "es2022",

@@ -10,30 +10,14 @@ import { build, transformSync } from "esbuild";
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const [ts, pkg, dist] = ["ts", "pkg", "dist"].map((folder) => join(root, folder));
 const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etcd", "testing", "gateway", "compat/redis-parser", "compat/ioredis", "compat/node-redis", "compat/redis", "compat/cluster-key-slot", "cluster", "cluster-slim", "cluster-node", "cluster-node-slim", "slim", "raft", "raft-slim", "revision", "revision-slim", "sentinel", "sentinel-slim", "replication", "replication-slim", "sim", "sim-slim"];
-/**
- * The modules: each is the WebAssembly of some entries, so that nobody loads what they do not import. Here with an entry, and what
- * an application pays for importing that, bundled, minified and compressed.
- */
-const modules = {
-  quorate: { entry: "index", budget: 64 * 1024 },
-  client: { entry: "client", budget: 235 * 1024 },
-  cluster: { entry: "cluster", budget: 375 * 1024 },
-  node: { entry: "cluster-node", budget: 195 * 1024 },
-  gateway: { entry: "gateway", budget: 300 * 1024 },
-  raft: { entry: "raft", budget: 120 * 1024 },
-  revision: { entry: "revision", budget: 320 * 1024 },
-  sentinel: { entry: "sentinel", budget: 375 * 1024 },
-  sim: { entry: "sim", budget: 1160 * 1024 },
-};
-
-/** What the glue lacks: another module in place of its own. */
-const REPLACE = "\nexport function __wbg_replace(module) { wasmModule = module; __wbg_reset_state(); }\n";
+/** The modules: each is the WebAssembly of some entries, so that nobody loads what they do not import. */
+const modules = ["quorate", "client", "cluster", "node", "gateway", "raft", "revision", "sentinel", "sim"];
 
 rmSync(dist, { recursive: true, force: true });
 execFileSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", root], { stdio: "inherit" });
 for (const file of sources(ts)) write(join(dist, file.replace(/\.ts$/, ".js")), script(read(join(ts, file)), "ts"));
 write(join(dist, "compat/redis-parser.cjs"), read(join(ts, "compat/redis-parser.cjs")));
-for (const name of Object.keys(modules)) embed(name);
+for (const name of modules) embed(name);
 // Worlds of Raft alone, behind the same glue: for pages that have to load fast.
 writeFileSync(join(dist, "sim-raft.wasm"), readFileSync(join(root, "pkg/sim-raft/sim_bg.wasm")));
 for (const license of ["LICENSE-MIT", "LICENSE-APACHE"]) {
@@ -41,15 +25,16 @@ for (const license of ["LICENSE-MIT", "LICENSE-APACHE"]) {
 }
 prune();
 // Packages that are only tried on this machine are not made small.
-if (!process.env.QUORATE_DIST) await report();
+if (process.env.QUORATE_DIST) console.log("size budgets SKIPPED: this is not a release build");
+else await report();
 
 /** Puts a module in: its glue, its bytes as a file and, for the entries that need no init, as text. */
 function embed(name) {
   const glue = read(join(pkg, `${name}.js`));
   const wasm = readFileSync(join(pkg, `${name}_bg.wasm`));
-  if (!glue.includes("export function __wbg_reset_state")) fail(`pkg/${name}.js has no __wbg_reset_state: run wasm-bindgen with it`);
+  if (!glue.includes("export function __wbg_instantiate")) fail(`pkg/${name}.js has no __wbg_instantiate: generate it with xtask/glue`);
   if (/new URL\(/.test(glue)) fail(`pkg/${name}.js loads a file of its own: run wasm-bindgen without a default module path`);
-  write(join(dist, `raw/${name}.js`), script(glue + REPLACE, "js"));
+  write(join(dist, `raw/${name}.js`), script(glue, "js"));
   const packed = deflateRawSync(wasm, { level: 9 }).toString("base64");
   write(join(dist, `embedded/${name}.js`), `import { unpack } from "../inflate.js";\nexport default () => unpack("${packed}", ${wasm.length});\n`);
   // Where no WebAssembly may be compiled while a program runs, it is compiled before, and an import gives the module.
@@ -86,23 +71,24 @@ function prune() {
   }
 }
 
+/** Checks the size of a bundle of each entry, minified and compressed, against its budget. */
 async function report() {
-  for (const [name, { entry, budget }] of Object.entries(modules)) {
+  const { exports } = JSON.parse(read(join(root, "package.json")));
+  const over = [];
+  for (const [entry, kib] of Object.entries(JSON.parse(read(join(root, "scripts/budgets-kib.json"))))) {
     const { outputFiles } = await build({
-      entryPoints: [join(dist, `${entry}.js`)],
+      entryPoints: [join(root, exports[entry.replace("quorate", ".")].default)],
       bundle: true,
       minify: true,
       format: "esm",
       write: false,
       logLevel: "warning",
     });
-    const wasm = readFileSync(join(dist, `${name}.wasm`));
-    const [{ contents }] = outputFiles;
-    for (const [what, bytes] of [[`${name}.wasm`, wasm], [`a bundle of ${entry}`, contents]]) {
-      console.log(`${what}: ${bytes.length} bytes, ${packed(bytes)} compressed`);
-    }
-    if (packed(contents) > budget) fail(`a bundle of ${entry} must stay below ${budget} bytes compressed`);
+    const bytes = packed(outputFiles[0].contents);
+    console.log(`a bundle of ${entry}: ${bytes} bytes compressed, budget ${kib * 1024}`);
+    if (bytes >= kib * 1024) over.push(entry);
   }
+  if (over.length > 0) fail(`over the size budget: ${over.join(", ")}`);
 }
 
 function packed(bytes) {

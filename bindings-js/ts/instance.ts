@@ -42,9 +42,10 @@ export interface Memory {
 export interface Glue {
   default(source: { module_or_path: WasmSource | Promise<WasmSource> }): Promise<{ memory: WebAssembly.Memory }>;
   initSync(options: { module: BufferSource | WebAssembly.Module }): { memory: WebAssembly.Memory };
-  __wbg_reset_state(): void;
-  /** The build adds it: see `scripts/build.mjs`. */
-  __wbg_replace?(module: WebAssembly.Module): void;
+  __wbg_reset_state(instance?: WebAssembly.Instance): void;
+  /** The build adds these two: see `xtask/glue`. */
+  __wbg_instantiate?(module?: WebAssembly.Module): Promise<WebAssembly.Instance>;
+  __wbg_replace?(module: WebAssembly.Module, instance?: WebAssembly.Instance): void;
   inbox(length: number): number;
   outbox(): number;
   outbox_length(): number;
@@ -59,7 +60,7 @@ export interface Instance {
   /** Compiles and starts the module, unless one runs already. */
   start(source: WasmSource | Promise<WasmSource>): Promise<void>;
   /** Starts another module of the same doors in place of the one that runs, whose objects are lost. */
-  replaceSync(module: BufferSource | WebAssembly.Module): void;
+  replaceSync(module: BufferSource | WebAssembly.Module, instance?: WebAssembly.Instance): void;
   /** Says where the module is for those who have it at hand: it is started when something of it is used first. */
   carry(module: () => BufferSource | WebAssembly.Module): void;
   /**
@@ -126,7 +127,10 @@ export function instanceOf(raw: Glue, slim: string): Instance {
   }
 
   function startSync(module: BufferSource | WebAssembly.Module): void {
-    if (running === undefined) started(raw.initSync({ module }));
+    if (running !== undefined) return;
+    // The glue still holds the instance that trapped.
+    if (generation > 0) raw.__wbg_reset_state();
+    started(raw.initSync({ module }));
   }
 
   function writeUtf8(text: string, at: number): number {
@@ -142,13 +146,18 @@ export function instanceOf(raw: Glue, slim: string): Instance {
     carry(module) {
       carried = module;
     },
-    replaceSync(module) {
-      if (running === undefined) return startSync(module);
-      raw.__wbg_replace!(module instanceof WebAssembly.Module ? module : new WebAssembly.Module(module));
+    replaceSync(module, instance) {
+      raw.__wbg_replace!(module instanceof WebAssembly.Module ? module : new WebAssembly.Module(module), instance);
       restarted();
     },
     async start(source) {
-      if (running === undefined) {
+      if (running === undefined && generation > 0) {
+        // The instance trapped, and could not be replaced synchronously.
+        const instance = await raw.__wbg_instantiate!();
+        if (running !== undefined) return;
+        raw.__wbg_reset_state(instance);
+        restarted();
+      } else if (running === undefined) {
         const exports = await raw.default({ module_or_path: source });
         // Two starts may have been under way at once: the glue keeps the first.
         if (running === undefined) started(exports);
@@ -157,8 +166,15 @@ export function instanceOf(raw: Glue, slim: string): Instance {
     trapped(cause) {
       if (cause instanceof QuorateError || cause instanceof ArgumentError) return cause;
       if (running === undefined) return uninitialized();
-      raw.__wbg_reset_state();
-      restarted();
+      try {
+        raw.__wbg_reset_state();
+        restarted();
+      } catch {
+        // Chromium instantiates no module over 8 MB synchronously. The next `start` replaces the instance.
+        running = undefined;
+        generation += 1;
+        views.u8 = new Uint8Array(0);
+      }
       return new InternalError(
         "internal",
         "the WebAssembly instance stopped and was replaced; what was made before is lost (out of memory, or a defect of quorate)",

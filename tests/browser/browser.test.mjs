@@ -11,6 +11,7 @@ import { consumers } from "../js/etcd.mjs";
 import { Group } from "../js/raft-group.mjs";
 import { scenarioFiles } from "../js/scenario-files.mjs";
 import { sentinels } from "../js/sentinel-net.mjs";
+import { oversized } from "./oversized.mjs";
 
 const tools = createRequire(new URL("../../bindings-js/package.json", import.meta.url));
 const chromium = [process.env.CHROMIUM, "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find((path) => path && existsSync(path));
@@ -102,6 +103,20 @@ test("slots, lone surrogates included, as in Node", { skip }, async () => {
     found,
     texts.map((text) => [keySlot(text), keySlot(text), text === "" ? keySlot(`{}${"x".repeat(400)}`) : keySlot(text)]),
   );
+});
+
+test("a module over Chromium's limit replaces another asynchronously, and restarts after a trap", { skip }, async () => {
+  const module = oversized(readFileSync(createRequire(import.meta.url).resolve("quorate/sim/raft.wasm")));
+  assert.deepEqual(await page.evaluate((base64) => runOversized(base64), module.toString("base64")), {
+    synchronously: "RangeError",
+    oldWorldBeforeSwap: "ok",
+    oldWorldAfterSwap: "InternalError",
+    afterSecondSwap: "ok",
+    trap: "InternalError",
+    worldAfterTrap: "InternalError",
+    beforeInit: "NotInitializedError",
+    afterInit: "ok",
+  });
 });
 
 test("no word on the console", { skip }, () => assert.deepEqual(words, []));

@@ -2,6 +2,7 @@
 import * as codec from "quorate";
 import * as cluster from "quorate/cluster";
 import * as sim from "quorate/sim";
+import { init, prepareReplace, replace } from "quorate/sim/slim";
 import { answers, parse } from "../js/corpus.mjs";
 import { consumers } from "../js/etcd.mjs";
 import { Group } from "../js/raft-group.mjs";
@@ -62,3 +63,39 @@ globalThis.runSentinels = () => sentinels();
 
 /** Runs clients of etcd against a store, and returns what they said and the hash of each one's state. */
 globalThis.runConsumers = () => consumers();
+
+/** Replaces the simulator by a module that is too large to instantiate synchronously, and returns the outcome of each step. */
+globalThis.runOversized = async (base64) => {
+  const outcome = (act) => {
+    try {
+      act();
+      return "ok";
+    } catch (error) {
+      return error.name;
+    }
+  };
+  const elect = () => sim.World.fromScript("raft\nuntil leader != none").run();
+  const module = await WebAssembly.compile(Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0)));
+  const old = new sim.World("raft");
+  const found = { synchronously: outcome(() => replace(module)) };
+  const swap = await prepareReplace(module);
+  found.oldWorldBeforeSwap = outcome(() => old.ask("leader"));
+  swap();
+  found.oldWorldAfterSwap = outcome(() => old.ask("leader"));
+  const world = new sim.World("raft");
+  swap();
+  found.afterSecondSwap = outcome(() => world.ask("leader"));
+
+  // The package treats any foreign exception during a call as a trap.
+  const { encodeInto } = TextEncoder.prototype;
+  TextEncoder.prototype.encodeInto = () => {
+    throw new WebAssembly.RuntimeError("unreachable");
+  };
+  found.trap = outcome(elect);
+  TextEncoder.prototype.encodeInto = encodeInto;
+  found.worldAfterTrap = outcome(() => world.ask("leader"));
+  found.beforeInit = outcome(elect);
+  await init(module);
+  found.afterInit = outcome(elect);
+  return found;
+};

@@ -2,7 +2,7 @@
  * The engine: the npm package's simulator, in WebAssembly. Worlds of Raft come in a small module, so that the page is there fast; the whole
  * takes its place when another kind is asked for, and a build whose rules can be broken when a tour breaks one.
  */
-import { initSync, replace } from "quorate/sim/slim";
+import { init, prepareReplace } from "quorate/sim/slim";
 import raft from "quorate/sim/raft.wasm?url";
 import whole from "quorate/sim.wasm?url";
 import broken from "quorate-lab/sim_bg.wasm?url";
@@ -67,11 +67,14 @@ export function release(holder: Holder): void {
 async function provide(needs: Engine): Promise<void> {
   const wanted = [needs, ...[...holders].map((holder) => holder.needs)].reduce((a, b) => (ORDER.indexOf(a) > ORDER.indexOf(b) ? a : b));
   // The whole can do what the small one does; a build with broken rules is never run for nothing.
-  if (running === wanted || (running === "whole" && wanted === "raft")) return;
+  // `init` does nothing, unless the instance trapped.
+  if (running === wanted || (running === "whole" && wanted === "raft")) return init(engineModule());
   const response = await fetch(MODULES[wanted]);
   if (!response.ok) throw new Error(`${MODULES[wanted]}: ${response.status}`);
   const module = await WebAssembly.compile(await response.arrayBuffer());
+  const replace = await prepareReplace(module);
   compiled = module;
+  // No await from here on: the page must not draw between `save` and `restore`.
   for (const holder of holders) {
     try {
       holder.save();
@@ -80,8 +83,7 @@ async function provide(needs: Engine): Promise<void> {
       holders.delete(holder);
     }
   }
-  if (running === undefined) initSync(module);
-  else replace(module);
+  replace();
   running = wanted;
   for (const holder of holders) holder.restore();
 }

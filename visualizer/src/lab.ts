@@ -291,7 +291,8 @@ export class QuorumLab extends LitElement {
     this.#next = { at: 0 };
     try {
       if (this.view === "resp") {
-        const { RespView } = await import("./resp.js");
+        const { RespView, loadCodec } = await import("./resp.js");
+        await loadCodec();
         const resp = new RespView(this.#page);
         if (this.scenario && !(await resp.open(this.scenario))) throw new Error(this.scenario);
         if (!isLatest()) return resp.close();

@@ -1,5 +1,6 @@
 /** RESP, byte by byte: what the decoder knows after each of them. */
-import { Attributed, Decoder, Pairs, type ProtocolError, Push, type Reply, ReplyError, RequestDecoder, Verbatim, encodePipeline } from "quorate/resp";
+import { Attributed, Decoder, Pairs, type ProtocolError, Push, type Reply, ReplyError, RequestDecoder, Verbatim, encodePipeline, init } from "quorate/slim";
+import codec from "quorate/quorate.wasm?url";
 import { type TemplateResult, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { drawCard } from "./card.js";
@@ -103,7 +104,10 @@ interface Sample extends Bytes {
 const EXAMPLES: { readonly [name in "replies" | "types" | "commands"]: Sample } = {
   replies: { text: "+OK\\r\\n$5\\r\\nhello\\r\\n:42\\r\\n*2\\r\\n$1\\r\\na\\r\\n$-1\\r\\n-ERR unknown command 'foo'\\r\\n", reads: "reply" },
   types: { text: "%3\\r\\n+name\\r\\n$7\\r\\nquorate\\r\\n+scores\\r\\n~2\\r\\n:1\\r\\n,2.5\\r\\n+ready\\r\\n#t\\r\\n", reads: "reply" },
-  commands: { text: escape(encodePipeline([["SET", "user:1000", "ключ"], ["GET", "user:1000"]])), reads: "request" },
+  // A getter, because the codec is not loaded yet.
+  get commands(): Sample {
+    return { text: escape(encodePipeline([["SET", "user:1000", "ключ"], ["GET", "user:1000"]])), reads: "request" };
+  },
 };
 
 /** How many bytes are drawn, and how many values and tokens are listed. */
@@ -127,6 +131,11 @@ function pagesOf(file: string): Page[] {
     const sample: Sample = { text: lines.slice(start + 1, end).join(""), reads: command === "request" ? "request" : "reply", depth: depth ? Number(depth) : undefined };
     return chaptersOf(lines.slice(0, start).map((line) => line.replace(/^# ?/, ""))).map((chapter) => ({ ...chapter, sample }));
   });
+}
+
+/** Loads the codec. Await it before creating a {@link RespView}. */
+export function loadCodec(): Promise<void> {
+  return init(codec);
 }
 
 /** The view: what it shows hangs on the bytes, and on how many of them have come. */

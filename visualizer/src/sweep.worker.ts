@@ -1,5 +1,5 @@
 /** Runs the worlds of a sweep, beside the page. */
-import { initSync } from "quorate/sim/slim";
+import { init } from "quorate/sim/slim";
 import { SWEEPS, type Sweep, type SweepName } from "./sweeps.js";
 
 export interface Order {
@@ -19,8 +19,8 @@ export interface Found {
 /** How often it says how far it is, in milliseconds. */
 const NEWS = 100;
 
-self.onmessage = ({ data: { name, seeds, module } }: MessageEvent<Order>) => {
-  initSync(module);
+self.onmessage = async ({ data: { name, seeds, module } }: MessageEvent<Order>) => {
+  await init(module);
   const sweep: Sweep = SWEEPS[name];
   const [sums, counts] = [sweep.values.map(() => 0), sweep.values.map(() => 0)];
   let said = performance.now();

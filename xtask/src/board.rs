@@ -8,6 +8,7 @@ use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use wait4::Wait4;
 
 use crate::cmd::Cmd;
@@ -19,12 +20,17 @@ const HEARTBEAT: Duration = Duration::from_secs(15);
 /// How long is waited for what an ended command still has to say.
 const LAST_WORDS: Duration = Duration::from_secs(2);
 
+/// How often the progress lines in a terminal are redrawn.
+const REDRAW: Duration = Duration::from_millis(250);
+
 /// Where to say what goes on.
 #[derive(Clone, Copy)]
 pub(crate) enum Progress {
     Stdout,
     /// For commands whose results on stdout are for programs.
     Stderr,
+    /// On stdout, without the commands. A terminal shows one line for each running step, and no log.
+    Brief,
 }
 
 /// What became of a command.
@@ -40,6 +46,8 @@ pub(crate) struct Ran {
 /// What is running now, and all that is printed about it.
 pub(crate) struct Board {
     progress: Progress,
+    /// The progress lines, if they replace the log.
+    terminal: Option<MultiProgress>,
     running: Mutex<BTreeMap<String, Running>>,
     ended: Mutex<bool>,
     wake: Condvar,
@@ -48,12 +56,16 @@ pub(crate) struct Board {
 struct Running {
     start: Instant,
     last_line: String,
+    bar: Option<ProgressBar>,
 }
 
 impl Board {
     pub(crate) fn new(progress: Progress) -> Self {
+        let target = ProgressDrawTarget::stdout();
+        let draws = matches!(progress, Progress::Brief) && !target.is_hidden();
         Self {
             progress,
+            terminal: draws.then(|| MultiProgress::with_draw_target(target)),
             running: Mutex::default(),
             ended: Mutex::default(),
             wake: Condvar::new(),
@@ -64,26 +76,48 @@ impl Board {
         self.print(&format!("[{name}] {text}"));
     }
 
-    pub(crate) fn print(&self, text: &str) {
-        match self.progress {
-            Progress::Stdout => println!("{text}"),
-            Progress::Stderr => eprintln!("{text}"),
+    /// Logs a step's progress, unless progress lines show it.
+    pub(crate) fn status(&self, name: &str, text: &str) {
+        if self.terminal.is_none() {
+            self.say(name, text);
         }
+    }
+
+    /// Logs a command, except in brief mode.
+    pub(crate) fn command(&self, name: &str, text: &str) {
+        if !matches!(self.progress, Progress::Brief) {
+            self.say(name, text);
+        }
+    }
+
+    pub(crate) fn print(&self, text: &str) {
+        match (&self.terminal, self.progress) {
+            (Some(terminal), _) => terminal.suspend(|| println!("{text}")),
+            (None, Progress::Stdout | Progress::Brief) => println!("{text}"),
+            (None, Progress::Stderr) => eprintln!("{text}"),
+        }
+    }
+
+    /// Shows `name` as running until `work` returns.
+    pub(crate) fn track<T>(&self, name: &str, work: impl FnOnce() -> T) -> T {
+        let running = Running {
+            start: Instant::now(),
+            last_line: String::new(),
+            bar: self.terminal.as_ref().map(|terminal| progress_line(name, terminal)),
+        };
+        self.running().insert(name.into(), running);
+        let result = work();
+        let bar = self.running().remove(name).and_then(|running| running.bar);
+        if let (Some(terminal), Some(bar)) = (&self.terminal, bar) {
+            bar.finish_and_clear();
+            terminal.remove(&bar);
+        }
+        result
     }
 
     /// Runs a command. One that is still at it at `deadline` is ended with all that it started, and has not gone well.
     pub(crate) fn exec(&self, name: &str, cmd: &Cmd, deadline: Instant) -> Ran {
-        self.say(name, &format!("$ {cmd}"));
-        self.running().insert(
-            name.into(),
-            Running {
-                start: Instant::now(),
-                last_line: String::new(),
-            },
-        );
-        let result = self.output(name, cmd, deadline);
-        self.running().remove(name);
-        result.unwrap_or_else(|error| Ran {
+        self.output(name, cmd, deadline).unwrap_or_else(|error| Ran {
             output: format!("cannot run {cmd}: {error}\n"),
             ..Ran::default()
         })
@@ -126,6 +160,9 @@ impl Board {
                     output.push_str(&text);
                     if let Some(running) = self.running().get_mut(name) {
                         running.last_line = text.trim().into();
+                        if let Some(bar) = &running.bar {
+                            bar.set_message(progress_message(&running.last_line));
+                        }
                     }
                 }
                 Err(RecvTimeoutError::Disconnected) => return true,
@@ -146,7 +183,7 @@ impl Board {
             for (name, running) in self.running().iter() {
                 let seconds = running.start.elapsed().as_secs();
                 if seconds >= HEARTBEAT.as_secs() {
-                    self.say(name, &format!("... {seconds} s: {}", running.last_line));
+                    self.status(name, &format!("... {seconds} s: {}", running.last_line));
                 }
             }
         }
@@ -161,6 +198,23 @@ impl Board {
     fn running(&self) -> MutexGuard<'_, BTreeMap<String, Running>> {
         self.running.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// Adds a line with a step's name, its time so far and its latest output.
+fn progress_line(name: &str, terminal: &MultiProgress) -> ProgressBar {
+    let style = ProgressStyle::with_template("{spinner} {prefix:24} {elapsed_precise} {wide_msg:.dim}");
+    let style = style.expect("the template is valid");
+    let bar = terminal.add(ProgressBar::hidden().with_style(style).with_prefix(name.to_owned()));
+    bar.enable_steady_tick(REDRAW);
+    bar
+}
+
+/// Returns a line of output as printable ASCII, whose width is known: a line that wraps cannot be erased. JSON is left out.
+fn progress_message(line: &str) -> String {
+    if line.starts_with('{') {
+        return String::new();
+    }
+    line.replace(|c: char| !c.is_ascii_graphic(), " ").trim().into()
 }
 
 /// The lines that come out of a pipe, as they come.
@@ -190,4 +244,15 @@ fn end(child: &mut Child) -> std::io::Result<String> {
     Ok(format!(
         "its time was up, and it was ended with all that it ran: {programs}"
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_progress_message_has_no_wide_or_control_characters() {
+        assert_eq!(progress_message("📦 Built\twheel"), "Built wheel");
+        assert_eq!(progress_message(r#"{"results": {}}"#), "");
+    }
 }

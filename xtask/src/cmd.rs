@@ -62,6 +62,8 @@ impl Cmd {
                 command.env_remove(&name);
             }
         }
+        // Only a step may set this: an inherited value would redirect a release build and skip its size budgets.
+        command.env_remove("QUORATE_DIST");
         command.envs(self.env.iter().map(|(name, value)| (name, value)));
         command
     }

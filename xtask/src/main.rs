@@ -1,7 +1,7 @@
 //! `cargo xtask`: sets up, builds, packs, tests, measures and shows the whole project.
 //!
 //! Each command is a list of steps as data (`steps/`), run by `plan`: every command line is printed before it runs, as a
-//! reader could type it at the project's root.
+//! reader could type it at the project's root. `demo` prints only the commands that fail.
 
 mod args;
 mod board;
@@ -24,9 +24,11 @@ use args::Args;
 
 const USAGE: &str = "usage: cargo xtask COMMAND
 
-  demo [--live] [--no-serve]    build and install the packages, run the same client and the same simulated world in Rust, Python,
-                                Node and C, and draw that world; then serve the visualizer on this machine, until Ctrl-C.
-                                --live talks to a redis-server of its own; --no-serve ends instead
+  demo [--live] [--no-serve] [--verbose]
+                                serve Quorum Lab on this machine until Ctrl-C; meanwhile build the packages, and run the same client
+                                and the same simulated failures in Rust, Python, JavaScript and C.
+                                --live runs the client against a redis-server of its own; --no-serve starts no web server and exits;
+                                --verbose prints every command, a Raft diagram, and tables of results and build times
   test [--only WHAT | --step NAME...]
                                 run everything; only rust, python, js, c or live; or the steps of these names, and what they need
   dist [--only WHAT | --lab | --check]

@@ -20,6 +20,9 @@ const LANES: usize = 3;
 /// How long to install one tool may take.
 const SET_UP: Duration = Duration::from_secs(20 * 60);
 
+/// Starts the reason of a skipped test that only applies to release builds; see `tests/packaging/budgets.mjs`.
+const RELEASE_ONLY: &str = "release only:";
+
 /// What became of one step.
 pub(crate) struct Done {
     pub(crate) name: &'static str,
@@ -155,7 +158,9 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
     thread::scope(|scope| {
         scope.spawn(|| board.beat());
         let missing = env::provide(&tools, |cmd| {
-            let ran = board.exec("set-up", cmd, Instant::now() + SET_UP);
+            // Printed in brief mode too, because it changes the machine.
+            board.say("set-up", &format!("$ {cmd}"));
+            let ran = board.track("set-up", || board.exec("set-up", cmd, Instant::now() + SET_UP));
             if !ran.success {
                 board.print(&ran.output);
             }
@@ -218,7 +223,7 @@ impl State {
         let at = self
             .waiting
             .iter()
-            .position(|step| free(step) && step.after.iter().all(|name| ended(name)))?;
+            .position(|step| free(step) && step.after.iter().chain(&step.not_before).all(|name| ended(name)))?;
         Some(self.waiting.remove(at))
     }
 
@@ -255,7 +260,7 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
             state.running[usize::from(step.in_real_time)] += 1;
             state.busy.extend(step.alone_in);
             drop(state);
-            let done = perform(&step, board);
+            let done = board.track(step.name, || perform(&step, board));
             state = queue.lock();
             state.running[usize::from(step.in_real_time)] -= 1;
             state.busy.retain(|what| Some(*what) != step.alone_in);
@@ -271,19 +276,22 @@ fn is_ci() -> bool {
     std::env::var("CI").is_ok_and(|value| value == "true")
 }
 
-fn strict(tally: Tally) -> Tally {
-    if is_ci() {
-        Tally::new(tally.passed, tally.failed + tally.skipped, 0)
-    } else {
-        tally
-    }
+fn strict(tally: Tally, skips: &[String]) -> Tally {
+    if is_ci() { fail_skips(tally, skips) } else { tally }
+}
+
+/// Counts skipped tests as failed, except those that `skips` marks as [`RELEASE_ONLY`].
+fn fail_skips(tally: Tally, skips: &[String]) -> Tally {
+    let marked = skips.iter().filter(|skip| skip.contains(RELEASE_ONLY)).count();
+    let allowed = tally.skipped.min(marked as u64);
+    Tally::new(tally.passed, tally.failed + tally.skipped - allowed, allowed)
 }
 
 fn skipped(step: &Step, reason: String) -> Done {
     Done {
         name: step.name,
         language: step.language,
-        tally: strict(Tally::SKIPPED),
+        tally: strict(Tally::SKIPPED, &[]),
         good: false,
         skips: vec![reason],
         seconds: 0.0,
@@ -305,7 +313,7 @@ fn perform(step: &Step, board: &Board) -> Done {
         output: String::new(),
     };
     if step.stamp.as_ref().is_some_and(|stamp| stamp.is_fresh()) {
-        board.say(step.name, "up to date");
+        board.status(step.name, "up to date");
         return done;
     }
     let deadline = start + step.limit;
@@ -321,12 +329,13 @@ fn perform(step: &Step, board: &Board) -> Done {
         });
         match started {
             Ok(started) => {
-                board.say(step.name, &format!("$ {} &", started.1.line));
+                board.command(step.name, &format!("$ {} &", started.1.line));
                 server = Some(started);
             }
             Err(error) => return fail(done, board, &error),
         }
     }
+    let mut last_command = String::new();
     for work in &step.work {
         let Ran { output, success, cpu } = match work {
             Work::Run(cmd) => {
@@ -341,10 +350,13 @@ fn perform(step: &Step, board: &Board) -> Done {
                 } else {
                     cmd
                 };
+                last_command = format!("$ {cmd}");
+                board.command(step.name, &last_command);
                 board.exec(step.name, &cmd, deadline)
             }
             Work::Act(what, act) => {
-                board.say(step.name, &format!("# {what}"));
+                last_command = format!("# {what}");
+                board.command(step.name, &last_command);
                 let result = act(&done.output);
                 Ran {
                     success: result.is_ok(),
@@ -375,10 +387,10 @@ fn perform(step: &Step, board: &Board) -> Done {
     }
     let tally = step.count.tally(&done.output, done.good);
     done.skips = step.count.skips(&done.output);
-    done.tally = strict(tally);
+    done.tally = strict(tally, &done.skips);
     done.good &= done.tally.failed == 0;
     done.seconds = start.elapsed().as_secs_f64();
-    close(board, &done);
+    close(board, &done, Some(&last_command));
     if let (true, Some(tells)) = (done.good, step.tells) {
         board.print(&tells(&done.output));
     }
@@ -389,12 +401,12 @@ fn fail(mut done: Done, board: &Board, error: &str) -> Done {
     done.output.push_str(error);
     done.tally = Tally::FAILED;
     done.good = false;
-    close(board, &done);
+    close(board, &done, None);
     done
 }
 
 /// Says how a step ended.
-fn close(board: &Board, done: &Done) {
+fn close(board: &Board, done: &Done, last_command: Option<&str>) {
     let Tally {
         passed,
         failed,
@@ -405,11 +417,13 @@ fn close(board: &Board, done: &Done) {
         text.push_str(&format!(", {passed} passed, {failed} failed, {skipped} skipped"));
     }
     if done.good {
-        board.say(done.name, &format!("ok, {text}"));
+        board.status(done.name, &format!("ok, {text}"));
     } else {
+        let command = last_command.map(|command| format!("[{}] {command}\n", done.name));
         // In one piece, so that the other lane cannot write into it.
         board.print(&format!(
-            "[{name}] FAILED, {text}. It printed:\n{output}\n[{name}] end of what it printed",
+            "{command}[{name}] FAILED, {text}. It printed:\n{output}\n[{name}] end of what it printed",
+            command = command.unwrap_or_default(),
             name = done.name,
             output = done.output.trim_end()
         ));
@@ -523,6 +537,30 @@ mod tests {
             "{output}"
         );
         assert_eq!(outcome.total(), Tally::FAILED);
+    }
+
+    #[test]
+    fn not_before_orders_steps_and_does_not_pass_on_a_failure() {
+        let marker = std::env::temp_dir().join(format!("quorate-not-before-{}", std::process::id()));
+        let marker = marker.display().to_string();
+        let first = cmd("sh -c").arg("sleep 0.2; touch \"$0\"; false").arg(&marker);
+        let steps = vec![
+            Step::build(Language::C, "second")
+                .not_before("first")
+                .run(cmd("rm").arg(&marker)),
+            Step::build(Language::C, "first").run(first),
+        ];
+        assert_eq!(names(&run(steps, Progress::Stderr), |done| done.good), ["second"]);
+    }
+
+    #[test]
+    fn in_ci_only_release_only_skips_stay_skips() {
+        let output = "✔ imports (1ms)\n﹣ bundle sizes (0.1ms) # release only: not optimized\n\
+                      ﹣ corpus (0.1ms) # no Chromium\nℹ pass 1\nℹ fail 0\nℹ skipped 2\n";
+        let (tally, skips) = (Count::Node.tally(output, true), Count::Node.skips(output));
+        assert_eq!(fail_skips(tally, &skips), Tally::new(1, 1, 1));
+        assert_eq!(fail_skips(tally, &[]), Tally::new(1, 2, 0));
+        assert_eq!(fail_skips(Tally::FAILED, &skips), Tally::FAILED);
     }
 
     #[test]

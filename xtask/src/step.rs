@@ -46,6 +46,8 @@ pub(crate) struct Step {
     pub(crate) name: &'static str,
     pub(crate) language: Language,
     pub(crate) after: Vec<&'static str>,
+    /// A step that must end first, whether or not it succeeds.
+    pub(crate) not_before: Option<&'static str>,
     pub(crate) needs: Vec<Tool>,
     /// What it can do without: some of its tests say that they are skipped then.
     pub(crate) uses: Vec<Tool>,
@@ -74,6 +76,7 @@ impl Step {
             name,
             language,
             after: Vec::new(),
+            not_before: None,
             needs: Vec::new(),
             uses: Vec::new(),
             alone_in: None,
@@ -95,6 +98,11 @@ impl Step {
 
     pub(crate) fn after(mut self, steps: &[&'static str]) -> Self {
         self.after.extend(steps);
+        self
+    }
+
+    pub(crate) fn not_before(mut self, step: &'static str) -> Self {
+        self.not_before = Some(step);
         self
     }
 

@@ -1,6 +1,6 @@
 //! The npm package: its WebAssembly modules, and what is made around them.
 
-use super::{BUILD, Purpose, absolute, build_folder};
+use super::{BUILD, DEMO_PAGE, Purpose, absolute, build_folder};
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
 use crate::step::{Language, Step};
@@ -8,6 +8,9 @@ use crate::steps::target;
 
 /// The step that makes the package.
 pub(crate) const NPM_PACKAGE: &str = "npm package";
+
+/// The step that builds `quorate-glue`.
+pub(super) const GLUE_GENERATOR: &str = "glue generator";
 
 /// A WebAssembly module.
 #[derive(Clone, Copy)]
@@ -27,12 +30,15 @@ pub(super) const fn module(name: &'static str) -> Module {
     }
 }
 
+/// The RESP codec.
+pub(super) const CODEC: Module = Module {
+    features: "resp",
+    ..module("quorate")
+};
+
 /// The modules of the package: nobody loads what they do not import.
 const MODULES: [Module; 10] = [
-    Module {
-        features: "resp",
-        ..module("quorate")
-    },
+    CODEC,
     module("client"),
     module("cluster"),
     module("gateway"),
@@ -43,6 +49,9 @@ const MODULES: [Module; 10] = [
     module("sim"),
     SMALL,
 ];
+
+/// Where the package's build script finds the modules and their glue.
+const PKG: &str = "bindings-js/pkg";
 
 /// The feature by which rules of the machines can be broken.
 const BROKEN_RULES: &str = "broken-rules";
@@ -58,15 +67,28 @@ pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
         .needs(&[Tool::Wasm])
         .alone_in(BUILD);
     let package = Step::build(Language::JavaScript, NPM_PACKAGE)
-        .after(&["generator", "wasm", "npm tools"])
+        .after(&[GLUE_GENERATOR, "wasm", "npm tools"])
         .needs(&[Tool::Node]);
-    let package = MODULES
-        .into_iter()
-        .fold(package, |step, module| wrap(step, module, "bindings-js/pkg", purpose));
+    let mut modules = MODULES.to_vec();
+    let package = if purpose == Purpose::Demo {
+        // The demo's page has the codec already, and its simulator stands in for both of the package's.
+        modules.retain(|module| ![CODEC.known_as, SMALL.known_as].contains(&module.known_as));
+        let (lab, small) = (purpose.lab(), format!("{PKG}/{}", SMALL.name));
+        package
+            .after(&[DEMO_PAGE])
+            .run(cmd(format!("mkdir -p {small}")))
+            .run(cmd(format!("cp -r {lab}/. {PKG}")))
+            .run(cmd(format!("cp {lab}/sim_bg.wasm {small}")))
+    } else {
+        package
+    };
+    let package = modules
+        .iter()
+        .fold(package, |step, &module| wrap(step, module, PKG, purpose));
     let dist = absolute(&purpose.dist());
     vec![
-        generator(),
-        MODULES
+        glue_generator(),
+        modules
             .into_iter()
             .fold(wasm, |step, module| compile(step, module, purpose)),
         npm_tools("npm tools", "bindings-js"),
@@ -77,14 +99,21 @@ pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
     ]
 }
 
-/// Builds the generators of the C header and of the JavaScript glue.
+/// Builds the generator of the JavaScript glue.
+pub(crate) fn glue_generator() -> Step {
+    Step::build(Language::JavaScript, GLUE_GENERATOR)
+        .alone_in("target/xtask")
+        .run(cmd("cargo build --package quorate-glue --target-dir").arg(target("xtask")))
+}
+
+/// Builds the generator of the C header.
 pub(crate) fn generator() -> Step {
-    Step::build(Language::JavaScript, "generator")
+    Step::build(Language::C, "generator")
         .alone_in("target/xtask")
         .run(cmd("cargo build --package quorate-generate --target-dir").arg(target("xtask")))
 }
 
-/// A call of the generators.
+/// A call of [`generator`]'s program.
 pub(crate) fn generate(words: &str) -> Cmd {
     cmd(format!("{}/debug/quorate-generate {words}", target("xtask")))
 }
@@ -106,11 +135,7 @@ pub(super) fn compile(step: Step, module: Module, purpose: Purpose) -> Step {
         _ => profile(purpose),
     };
     let shipped = purpose == Purpose::Release;
-    let features = match purpose {
-        // To make it small takes a build of its own.
-        Purpose::Demo if small => SMALL.known_as,
-        _ => module.features,
-    };
+    let features = module.features;
     let rules = match shipped || features.contains(BROKEN_RULES) {
         true => String::new(),
         false => format!(",{BROKEN_RULES}"),
@@ -148,7 +173,8 @@ pub(super) fn wrap(step: Step, module: Module, to: &str, purpose: Purpose) -> St
         true => format!("{to}/{name}"),
         false => to.to_owned(),
     };
-    let step = step.run(generate(&format!("glue {} {to} {known_as}", compiled(module, purpose))));
+    let (glue, input) = (target("xtask/debug/quorate-glue"), compiled(module, purpose));
+    let step = step.run(cmd(format!("{glue} {input} {to} {known_as}")));
     if purpose != Purpose::Release {
         return step;
     }

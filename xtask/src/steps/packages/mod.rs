@@ -11,9 +11,9 @@ use crate::cmd::{Cmd, cmd};
 use crate::step::Step;
 
 pub(crate) use c::{C_LIBRARY, c};
-pub(crate) use javascript::{NPM_PACKAGE, generate, generator, javascript, npm_tools};
+pub(crate) use javascript::{NPM_PACKAGE, generate, generator, glue_generator, javascript, npm_tools};
 pub(crate) use python::{PYTHON, REQUIREMENTS, WHEEL, install, install_wheel, maturin, python_tools, wheel};
-pub(crate) use visualizer::{LAB, VISUALIZER, visualizer};
+pub(crate) use visualizer::{DEMO_PAGE, LAB, VISUALIZER, demo_page, visualizer, visualizer_tools};
 pub(crate) use wheels::wheels;
 
 /// What packages are built for. Only in those that are shipped can no rule of a machine be broken: the others are compiled with the lab and
@@ -52,6 +52,11 @@ impl Purpose {
     /// The site of the visualizer.
     pub(crate) fn site(self) -> String {
         format!("{}/visualizer/site", self.dist())
+    }
+
+    /// The folder of the module whose rules can be broken.
+    fn lab(self) -> String {
+        format!("{}/lab", self.dist())
     }
 
     /// Says where the packages are to a program that looks for them in `dist`.
@@ -114,6 +119,10 @@ pub(crate) fn packages(purpose: Purpose) -> Vec<Step> {
     let mut steps = vec![c(purpose)];
     steps.extend(javascript(purpose));
     steps.extend([python_tools(), wheel(purpose)]);
+    if purpose == Purpose::Trial {
+        // The tests check that the committed C header is current.
+        steps.push(generator());
+    }
     steps
 }
 

@@ -1,6 +1,6 @@
 //! The visualizer, and the lab that it loads when a tour breaks a rule.
 
-use super::javascript::{Module, compile, module, npm_tools, wrap};
+use super::javascript::{CODEC, GLUE_GENERATOR, Module, compile, module, npm_tools, wrap};
 use super::{BUILD, NPM_PACKAGE, Purpose};
 use crate::cmd::cmd;
 use crate::env::Tool;
@@ -10,20 +10,24 @@ use crate::step::{Language, Step};
 pub(crate) const LAB: &str = "lab";
 /// The step that builds the visualizer: its site, and all of it in one file.
 pub(crate) const VISUALIZER: &str = "visualizer";
+/// The step that builds the site which `cargo xtask demo` serves.
+pub(crate) const DEMO_PAGE: &str = "demo page";
+
+const TOOLS: &str = "visualizer tools";
 
 /// The lab stands in the place of the package's own module of worlds, so it is known by that name: by it its imports are found.
+const LAB_MODULE: Module = Module {
+    features: "sim,broken-rules",
+    known_as: "sim",
+    ..module("lab")
+};
+
 fn lab(purpose: Purpose) -> Step {
-    let module = Module {
-        features: "sim,broken-rules",
-        known_as: "sim",
-        ..module("lab")
-    };
     let step = Step::build(Language::JavaScript, LAB)
-        .after(&["generator", "npm tools"])
+        .after(&[GLUE_GENERATOR, "npm tools"])
         .needs(&[Tool::Wasm, Tool::Node])
         .alone_in(BUILD);
-    let folder = format!("{}/lab", purpose.dist());
-    wrap(compile(step, module, purpose), module, &folder, purpose)
+    wrap(compile(step, LAB_MODULE, purpose), LAB_MODULE, &purpose.lab(), purpose)
 }
 
 /// The visualizer knows the npm package as its users have it, the scenarios of the corpus, which are its tours, and the lab.
@@ -31,9 +35,9 @@ pub(crate) fn visualizer(purpose: Purpose) -> Vec<Step> {
     let package = "visualizer/node_modules/quorate";
     vec![
         lab(purpose),
-        npm_tools("visualizer tools", "visualizer"),
+        visualizer_tools(),
         Step::build(Language::JavaScript, VISUALIZER)
-            .after(&[NPM_PACKAGE, LAB, "visualizer tools"])
+            .after(&[NPM_PACKAGE, LAB, TOOLS])
             .run(cmd(format!("rm -rf {package}")))
             .run(cmd(format!("mkdir -p {package}")))
             .run(cmd(format!(
@@ -42,4 +46,26 @@ pub(crate) fn visualizer(purpose: Purpose) -> Vec<Step> {
             )))
             .run(purpose.tell(cmd("npm run build").dir("visualizer"))),
     ]
+}
+
+pub(crate) fn visualizer_tools() -> Step {
+    npm_tools(TOOLS, "visualizer")
+}
+
+/// Returns the steps that build the demo's site. They need `glue_generator` and [`visualizer_tools`] in the plan.
+///
+/// The site does not wait for the npm package: Vite's mode `demo` bundles the package's sources with two modules.
+pub(crate) fn demo_page() -> Vec<Step> {
+    const MODULES: &str = "demo modules";
+    let purpose = Purpose::Demo;
+    let mut modules = Step::build(Language::JavaScript, MODULES)
+        .needs(&[Tool::Wasm])
+        .alone_in(BUILD);
+    let mut page = Step::build(Language::JavaScript, DEMO_PAGE).after(&[MODULES, GLUE_GENERATOR, TOOLS]);
+    for module in [LAB_MODULE, CODEC] {
+        modules = compile(modules, module, purpose);
+        page = wrap(page, module, &purpose.lab(), purpose);
+    }
+    let vite = cmd("node node_modules/vite/bin/vite.js build --mode demo").dir("visualizer");
+    vec![modules, page.run(purpose.tell(vite))]
 }

@@ -1,0 +1,201 @@
+//! `cargo xtask demo`: builds and serves Quorum Lab. Then it builds the packages, installs each as its users would, runs
+//! the programs of `examples/` in four languages, and compares their results.
+
+mod results;
+mod serve;
+mod stories;
+
+use results::{Comparison, Run};
+use serve::{LabServer, SERVE};
+use stories::STORIES;
+
+use super::consumer::{self, C_TOOLS, c_program, node_folder, python_path, run_c};
+use super::packages::{C_LIBRARY, DEMO_PAGE, Purpose, demo_page, glue_generator, packages, visualizer_tools};
+use super::target;
+use crate::args::Args;
+use crate::board::Progress;
+use crate::cmd::{Cmd, cmd};
+use crate::env::Tool;
+use crate::plan;
+use crate::report::Count;
+use crate::step::{Language, Step};
+
+const PURPOSE: Purpose = Purpose::Demo;
+
+/// Replies of a real server, and the commands that it was sent.
+const RECORDINGS: &str = "tests/corpus/recordings";
+
+const RUST_EXAMPLES: &str = "rust examples";
+const NODE_EXAMPLES: &str = "node examples";
+const C_EXAMPLES: &str = "c examples";
+
+/// Where the example client gets its replies.
+#[derive(Clone, Copy)]
+enum Replies {
+    Recorded,
+    Live,
+}
+
+pub(crate) fn demo(mut args: Args) -> Result<bool, String> {
+    let (replies, client) = match args.flag("--live") {
+        true => (Replies::Live, "replies of a live server"),
+        false => (Replies::Recorded, "recorded replies"),
+    };
+    let server = (!args.flag("--no-serve")).then(LabServer::default);
+    let verbose = args.flag("--verbose");
+    args.end()?;
+
+    let mut steps = steps(replies, server.as_ref());
+    if verbose {
+        steps.push(diagram());
+    }
+    println!("Building Quorum Lab. The first build takes a few minutes.");
+    let outcome = plan::run(steps, if verbose { Progress::Stdout } else { Progress::Brief });
+
+    let programs = std::iter::once(client).chain(STORIES.iter().map(|story| story.name));
+    let comparison = Comparison::new(programs.collect(), |language| outcome.output(run_step(language)));
+    if verbose {
+        outcome.print_costs();
+        println!("{}", comparison.tables());
+    }
+    let verdict = comparison.verdict().and_then(|agreement| match outcome.is_whole() {
+        true => Ok(agreement),
+        false => Err("the languages agree, but a step failed or was skipped; see above".into()),
+    });
+    match &verdict {
+        Ok(agreement) => println!("{agreement}"),
+        Err(problems) => eprintln!("THE DEMO FAILED:\n{problems}"),
+    }
+    if let (Some(server), Some(address)) = (&server, outcome.output(SERVE)) {
+        println!("\nQuorum Lab is served at {address} until Ctrl-C.");
+        server.wait()?;
+    }
+    Ok(verdict.is_ok())
+}
+
+/// Returns the steps that build the demo's page and test it in a browser. They need the steps of `packages` and
+/// `visualizer` in the plan.
+pub(crate) fn checks() -> Vec<Step> {
+    let mut steps = demo_page();
+    steps.push(
+        Step::new(Language::JavaScript, "demo page in a browser", Count::Node)
+            .needs(&[Tool::Node, Tool::Chromium])
+            .in_real_time()
+            .after(&[DEMO_PAGE])
+            .run(PURPOSE.tell(cmd("node --test --test-reporter=spec tests/visualizer/demo.test.mjs"))),
+    );
+    steps
+}
+
+/// Returns all steps of the demo. Until the page is built, only the steps that it needs run.
+fn steps(replies: Replies, server: Option<&LabServer>) -> Vec<Step> {
+    let mut steps = demo_page();
+    steps.extend([glue_generator(), visualizer_tools()]);
+    steps.extend(server.map(LabServer::step));
+
+    // Rust comes first, because its results tell the stories.
+    let mut rest = examples();
+    rest.extend(Language::ALL.map(|language| run(language, replies)));
+    rest.extend(packages(PURPOSE));
+    rest.extend([consumer::python(PURPOSE), consumer::node(PURPOSE)]);
+    rest.retain(|step| steps.iter().all(|earlier| earlier.name != step.name));
+    steps.extend(rest.into_iter().map(|step| step.not_before(DEMO_PAGE)));
+    steps
+}
+
+/// Returns the steps that compile or copy the example programs.
+fn examples() -> Vec<Step> {
+    let compile = |name| c_program(&format!("examples/{name}.c"), &c_example(name), PURPOSE);
+    vec![
+        Step::build(Language::Rust, RUST_EXAMPLES)
+            .alone_in(PURPOSE.alone())
+            .run(PURPOSE.cargo("build --package quorate-example --bins")),
+        Step::build(Language::JavaScript, NODE_EXAMPLES)
+            .after(&[consumer::NODE])
+            .run(cmd("cp examples/client.mjs examples/world.mjs").arg(node_folder())),
+        Step::build(Language::C, C_EXAMPLES)
+            .needs(&C_TOOLS)
+            .after(&[C_LIBRARY])
+            .run(cmd("mkdir -p").arg(target("consumer")))
+            .run(compile("client"))
+            .run(compile("world")),
+    ]
+}
+
+/// Returns the step that runs the client and then each story in one language.
+fn run(language: Language, replies: Replies) -> Step {
+    // One at a time, because the programs measure time.
+    let step = Step::build(language, run_step(language)).alone_in("examples");
+    let step = match language {
+        Language::Rust => step.after(&[RUST_EXAMPLES]).tells(tell_stories),
+        Language::Python => step.after(&[consumer::PYTHON]),
+        Language::JavaScript => step.after(&[NODE_EXAMPLES]),
+        Language::C => step.after(&[C_EXAMPLES]),
+    };
+    let client = example(language, "client").arg(RECORDINGS);
+    let step = match replies {
+        Replies::Recorded => step.run(client),
+        // The port is known only when the step runs.
+        Replies::Live => step
+            .live()
+            .run(cmd("sh -c").arg(format!("{client} $QUORATE_REDIS_PORT"))),
+    };
+    STORIES.iter().fold(step, |step, story| {
+        let world = example(language, "world").arg(story.script);
+        step.run(story.questions().fold(world, Cmd::arg))
+    })
+}
+
+fn run_step(language: Language) -> &'static str {
+    match language {
+        Language::Rust => "run in Rust",
+        Language::Python => "run in Python",
+        Language::JavaScript => "run in JavaScript",
+        Language::C => "run in C",
+    }
+}
+
+/// Returns the command that starts an example program.
+fn example(language: Language, name: &str) -> Cmd {
+    match language {
+        Language::Rust => cmd(format!("{}/{name}", PURPOSE.built())),
+        Language::Python => cmd(format!("{} examples/{name}.py", python_path())),
+        Language::JavaScript => cmd(format!("node {}/{name}.mjs", node_folder())),
+        Language::C => run_c(&c_example(name), PURPOSE),
+    }
+}
+
+fn c_example(name: &str) -> String {
+    target(&format!("consumer/{name}"))
+}
+
+/// Tells the stories from the output of [`run`], whose first result is the client's.
+fn tell_stories(output: &str) -> String {
+    Run::parse_all(output, 1 + STORIES.len()).map_or_else(|error| error, |runs| stories::tell(&runs[1..]))
+}
+
+/// Returns the step that prints the first story as a space-time diagram.
+fn diagram() -> Step {
+    Step::build(Language::Rust, "diagram")
+        .after(&[RUST_EXAMPLES])
+        .run(example(Language::Rust, "world").arg(STORIES[0].script).arg("--diagram"))
+        .tells(|diagram| format!("\n{diagram}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_step_that_the_page_does_not_need_waits_for_it() {
+        let all = || steps(Replies::Recorded, Some(&LabServer::default()));
+        let names = |steps: Vec<Step>| steps.iter().map(|step| step.name).collect::<Vec<_>>();
+        let needed = names(plan::select(all(), |step| step.name == SERVE));
+        let early = all().into_iter().filter(|step| step.not_before.is_none());
+        assert_eq!(names(early.collect()), needed);
+        assert_eq!(
+            needed,
+            ["demo modules", DEMO_PAGE, "glue generator", "visualizer tools", SERVE]
+        );
+    }
+}
