@@ -7,6 +7,8 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { constants, deflateRawSync, gzipSync } from "node:zlib";
+import { SYNC_LIMIT } from "../browser/oversized.mjs";
+import { RELEASE_ONLY, checkBudgets } from "./budgets.mjs";
 
 const tests = fileURLToPath(new URL("..", import.meta.url));
 const installed = join(tests, "node_modules/quorate");
@@ -249,35 +251,37 @@ test("a bundle in each format, with nothing dropped and nothing fetched", async 
   }
 });
 
-// What is built for tests alone is not made small: there is no such test of it.
-const shipped = process.env.QUORATE_DIST ? () => {} : test;
-shipped("an application pays no more than the README says, compressed", async () => {
-  const budgets = { quorate: 64, "quorate/resp": 64, "quorate/client": 235, "quorate/cluster": 375, "quorate/cluster/node": 195, "quorate/raft": 120, "quorate/revision": 320, "quorate/sentinel": 375, "quorate/replication": 375, "quorate/sim": 1160 };
-  for (const [name, budget] of Object.entries(budgets)) {
-    const entry = join(scratch, "size.mjs");
-    writeFileSync(entry, `export * from "${name}";`);
-    const { outputFiles } = await esbuild.build({ entryPoints: [entry], bundle: true, minify: true, format: "esm", write: false });
-    const size = gzipSync(outputFiles[0].contents, { level: 9 }).length;
-    console.log(`${name}: ${outputFiles[0].contents.length} bytes, ${size} compressed`);
-    assert.ok(size < budget * 1024, `${name}: ${size} bytes`);
-  }
-  const slim = join(scratch, "slim-size.mjs");
-  writeFileSync(slim, 'export * from "quorate/slim";');
-  const [{ contents }] = (await esbuild.build({ entryPoints: [slim], bundle: true, minify: true, format: "esm", write: false })).outputFiles;
-  assert.ok(gzipSync(contents, { level: 9 }).length < 15 * 1024, "slim carries no WebAssembly");
+/** Measures a minified, compressed bundle of everything that an entry exports. */
+async function bundleSize(name, kib) {
+  const entry = join(scratch, "size.mjs");
+  writeFileSync(entry, `export * from "${name}";`);
+  const { outputFiles } = await esbuild.build({ entryPoints: [entry], bundle: true, minify: true, format: "esm", write: false });
+  return { name: `${name}, compressed`, bytes: gzipSync(outputFiles[0].contents, { level: 9 }).length, budget: kib * 1024 };
+}
+
+test("each entry's bundle is within its size budget", RELEASE_ONLY, async () => {
+  const sizes = [];
+  for (const [name, kib] of Object.entries(tools("./scripts/budgets-kib.json"))) sizes.push(await bundleSize(name, kib));
+  checkBudgets(sizes);
 });
 
-test("slots need no WebAssembly, nor much else", async () => {
+test("entries without WebAssembly are within their size budgets in every build", async () => {
+  checkBudgets([await bundleSize("quorate/slim", 15), await bundleSize("quorate/slots", 2)]);
+});
+
+// Importing an entry instantiates its module synchronously. Test builds are larger than release builds, so they are checked too.
+test("every module is small enough for a synchronous import in Chromium", () => {
+  const modules = readdirSync(join(installed, "dist")).filter((file) => file.endsWith(".wasm"));
+  checkBudgets(modules.map((name) => ({ name, bytes: statSync(join(installed, "dist", name)).size, budget: SYNC_LIMIT })));
+});
+
+test("slots need no WebAssembly", () => {
   const long = "x".repeat(300);
   const use = `globalThis.result = [typeof WebAssembly, keySlot("{user1000}.following"), keySlot(${JSON.stringify(long)}), tagForSlot(15495), keySlots(["foo", ${JSON.stringify(long)}])[0]].join();`;
   const found = `undefined,3443,${naive(long)},a,12182`;
   // Without WebAssembly, as where a policy forbids it.
   assert.equal(run("slots.mjs", `import { keySlot, tagForSlot } from "quorate/slots"; import { keySlots } from "quorate/cluster"; ${use}`, "--jitless"), found);
   assert.equal(run("slots-all.mjs", `import { keySlot, keySlots, tagForSlot } from "quorate"; ${use}`, "--jitless"), found);
-  const entry = join(scratch, "slots-size.mjs");
-  writeFileSync(entry, 'export * from "quorate/slots";');
-  const { outputFiles } = await esbuild.build({ entryPoints: [entry], bundle: true, minify: true, format: "esm", write: false });
-  assert.ok(gzipSync(outputFiles[0].contents, { level: 9 }).length < 2048);
 });
 
 test("where nothing may be compiled while a program runs, the modules come as files", async () => {

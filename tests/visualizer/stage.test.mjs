@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 import { deflateRawSync } from "node:zlib";
+import { RELEASE_ONLY, checkBudgets } from "../packaging/budgets.mjs";
 import { Browser } from "./browser.mjs";
 
 let browser;
@@ -19,10 +20,6 @@ test("it opens on an election, and one button leads through two more to the loss
   await says(page, "leads. It needs 3 of 5");
   // The page begins at 120 ms, and plays 90 ms of silence in a second.
   assert.ok((await lab(page, ({ run }) => run.events.find(({ role }) => role === "candidate").at)) < 160_000);
-  const bytes = browser.fetched.reduce((sum, file) => sum + file.bytes, 0);
-  console.log(`the first load is ${bytes} bytes compressed`);
-  // What is built for these tests alone is not made small.
-  assert.ok(bytes <= 250_000 || process.env.QUORATE_DIST);
   assert.ok(browser.fetched.some(({ path }) => path === "/quorum-lab.js"));
   for (const next of ["leads.", "leads.", "No majority"]) {
     await press(page, "Crash the leader");
@@ -31,6 +28,14 @@ test("it opens on an election, and one button leads through two more to the loss
   await page.keyboard.press(" ");
   assert.equal(await page.locator("button.play").getAttribute("title"), "Play");
   assert.equal(await page.locator(".figure.down").count(), 3);
+});
+
+test("the first load is within its size budget", RELEASE_ONLY, async () => {
+  const earlier = browser.fetched.length;
+  await says(await browser.open({ hash: "" }), "leads. It needs 3 of 5");
+  const files = browser.fetched.slice(earlier);
+  assert.ok(files.some(({ path }) => path.endsWith(".wasm")));
+  checkBudgets([{ name: "first load of the Lab, compressed", bytes: files.reduce((sum, file) => sum + file.bytes, 0), budget: 250_000 }]);
 });
 
 test("one button makes a split brain, and success is announced at the stage", async () => {

@@ -11,7 +11,7 @@ use super::packages::{
 use super::{manual, test};
 use crate::args::Args;
 use crate::board::Progress;
-use crate::plan;
+use crate::plan::{self, Outcome};
 
 pub(crate) fn dist(mut args: Args) -> Result<bool, String> {
     let only = args.choice("--only", &["python", "js", "c", "visualizer", "reference", "wheels"])?;
@@ -47,7 +47,10 @@ pub(crate) fn dist(mut args: Args) -> Result<bool, String> {
 
     let outcome = plan::run(steps, Progress::Stdout);
     match check {
-        true => outcome.print(),
+        true => {
+            print_sizes(&outcome);
+            outcome.print();
+        }
         false => outcome.print_costs(),
     }
     if outcome.is_whole() {
@@ -55,6 +58,15 @@ pub(crate) fn dist(mut args: Args) -> Result<bool, String> {
         list("dist")?;
     }
     Ok(outcome.is_whole())
+}
+
+/// Prints the sizes that the budget tests measured; see `tests/packaging/budgets.mjs`.
+fn print_sizes(outcome: &Outcome) {
+    println!();
+    let lines = outcome.done.iter().flat_map(|done| done.output.lines());
+    for size in lines.filter_map(|line| line.strip_prefix("SIZE ")) {
+        println!("  {size}");
+    }
 }
 
 /// Prints the files below a folder, with their sizes.
