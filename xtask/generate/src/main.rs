@@ -1,7 +1,5 @@
-//! The two generators, as libraries of the versions in `Cargo.lock`:
-//!
-//! - `generate header CRATE FOLDER`: the C header of a crate, by cbindgen and the crate's `cbindgen.toml`, as pages in a folder.
-//! - `generate glue WASM FOLDER NAME`: the JavaScript and type declarations around a WebAssembly module, by wasm-bindgen.
+//! `generate header CRATE FOLDER`: writes the C header of a crate as pages in a folder, by cbindgen and the crate's
+//! `cbindgen.toml`.
 
 mod pages;
 
@@ -14,8 +12,7 @@ fn main() -> ExitCode {
     let words: Vec<&str> = args.iter().map(String::as_str).collect();
     let result = match words[..] {
         ["header", source, folder] => header(Path::new(source), Path::new(folder)),
-        ["glue", wasm, folder, name] => glue(wasm, folder, name),
-        _ => Err("usage: generate header CRATE FOLDER | generate glue WASM FOLDER NAME".into()),
+        _ => Err("usage: generate header CRATE FOLDER".into()),
     };
     if let Err(error) = result {
         eprintln!("generate: {error}");
@@ -48,21 +45,5 @@ fn header(source: &Path, folder: &Path) -> Result<(), Box<dyn Error>> {
         std::fs::create_dir_all(path.parent().unwrap_or(folder))?;
         std::fs::write(path, text)?;
     }
-    Ok(())
-}
-
-fn glue(wasm: &str, folder: &str, name: &str) -> Result<(), Box<dyn Error>> {
-    // One target for browsers and Node alike. The package's own entries decide how the module is loaded, so no path to
-    // it is wanted; and they start it anew after a trap.
-    wasm_bindgen_cli_support::Bindgen::new()
-        .input_path(wasm)
-        .web(true)?
-        .omit_default_module_path(true)
-        .remove_name_section(true)
-        .remove_producers_section(true)
-        .reset_state_function(true)
-        .typescript(true)
-        .out_name(name)
-        .generate(folder)?;
     Ok(())
 }

@@ -7,7 +7,7 @@ use super::packages::{
     BUILD, C_LIBRARY, LAB, NPM_PACKAGE, PYTHON, Purpose, REQUIREMENTS, VISUALIZER, WHEEL, absolute, build_folder,
     install, install_wheel, packages, visualizer,
 };
-use super::{VERSION, r#gen, lint, manual, target};
+use super::{VERSION, demo, r#gen, lint, manual, target};
 use crate::args::Args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
@@ -57,6 +57,7 @@ fn steps() -> Vec<Step> {
     let purpose = Purpose::Trial;
     let mut steps = packages(purpose);
     steps.extend(visualizer(purpose));
+    steps.extend(demo::checks());
     steps.extend(rust());
     steps.extend(of_packages(purpose));
     steps.extend(r#gen::checks());
