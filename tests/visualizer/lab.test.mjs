@@ -395,6 +395,21 @@ test("a run travels in a link", async () => {
   await other.context().close();
 });
 
+test("a link to a run that has changed opens, and says so", async () => {
+  const page = await browser.open();
+  const saved = await page.evaluate(() => document.querySelector("quorum-lab").exportTrace());
+  assert.equal(await page.getByRole("note").count(), 0);
+  const old = saved.replace(/;rules=\d+;hash=\w+/, ";rules=1;hash=0000000000000abc");
+  for (const [locale, notice] of [["en", /has changed .* 0000000000000abc under version 1/], ["zh-CN", /与保存时不同.*0000000000000abc/]]) {
+    const other = await browser.open({ locale, hash: `#run=${deflateRawSync(old).toString("base64url")}` });
+    await other.getByRole("note").filter({ hasText: notice }).waitFor();
+    await other.evaluate(() => document.querySelector("quorum-lab").load("raft\nrun 1s\nhash 0000000000000def"));
+    await other.getByRole("note").filter({ hasText: locale === "en" ? /def, found .*: this run has changed/ : /def.*这次运行变了/ }).waitFor();
+    await other.context().close();
+  }
+  await page.context().close();
+});
+
 test("bytes of one's own travel in a link, too", async () => {
   const page = await browser.open({ hash: `#${new URLSearchParams({ reply: "*2\\r\\n$1\\r\\na\\r\\n:1+\\r\\n", at: 11 })}`, ready: false });
   await page.getByText("11 of 16 bytes have come").waitFor();

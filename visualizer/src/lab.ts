@@ -482,6 +482,7 @@ export class QuorumLab extends LitElement {
     return html`
       ${this.#isBare ? nothing : this.#guideBar(w, session)}
       ${isBroken() ? html`<p class="broken" role="note">${w.broken}</p>` : nothing}
+      ${session.tour.changed ? html`<p class="broken" role="note">${inWords(session.tour.changed, "sentence", scene.language, scene.refresh)}</p>` : nothing}
       <main class="world${session.chapter ? " told" : ""}">
         ${this.#card(w, session)}
         <section class="panel scene" aria-label=${w.stage}>

@@ -32,6 +32,8 @@ export interface Tour {
   readonly report: string;
   readonly ok: boolean;
   readonly hash: string;
+  /** The engine's notice, if the run differs from the one that was saved. */
+  readonly changed: string | undefined;
 }
 
 /** The tours, as `raft/r07-old-term-commit`, and what loads each: scenarios of worlds, and cases of RESP. */
@@ -165,7 +167,8 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
   }
   run.switchTo(ids[0]!);
   run.seekMoment(beginning);
-  return { run, title: told(lines, "title"), chapters, ok: report.ok, report: report.text, hash: report.hash };
+  const changed = report.failures.find(({ text }) => text.includes("this run has changed"))?.text;
+  return { run, title: told(lines, "title"), chapters, changed, ok: report.ok, report: report.text, hash: report.hash };
 }
 
 /** Whether another text begins at `line`, rather than the same in another language or what belongs to a question. */
