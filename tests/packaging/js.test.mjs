@@ -191,7 +191,7 @@ test("nobody loads what they do not import", async () => {
 test("the examples of the README, as they stand there", () => {
   const readme = readFileSync(join(installed, "README.md"), "utf8");
   const examples = [...readme.matchAll(/^```js\n(.*?)^```$/gms)].map(([, code]) => code);
-
+  assert.ok(examples.length >= 4, `${examples.length}`);
   let checks = 0;
   examples.forEach((code, number) => {
     // A comment behind a line that is an expression too says what the line is worth.
@@ -206,7 +206,7 @@ test("the examples of the README, as they stand there", () => {
     });
     run(`readme-${number}.mjs`, `import { deepEqual } from "node:assert/strict";\n${checked}`);
   });
-  assert.ok(checks >= 2, `${checks}`);
+  assert.ok(checks >= 8, `${checks}`);
 });
 
 test("require, in CommonJS", () => {
