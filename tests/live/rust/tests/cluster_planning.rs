@@ -212,10 +212,6 @@ fn a_cluster_that_we_make_is_content_and_is_mended() {
     drop_slot(b, last);
     mend(&cluster, false);
     holds(&cluster, last, a, 0);
-    // Redis 8.8 does not tell of keys in a slot that is not its own.
-    if quorate_live::version().contains("v=8.") {
-        return;
-    }
     let slot = slots[9];
     fill(a, slot, 0, 4);
     drop_slot(a, slot);
@@ -230,8 +226,24 @@ fn a_cluster_that_we_make_is_content_and_is_mended() {
     });
     fill(b, slot, 5, 10);
     drop_slot(b, slot);
-    mend(&cluster, false);
+    let mut nodes: Vec<NodeSlots> = primaries.iter().map(|index| says(&cluster, *index)).collect();
+    expect_unowned_keys(&mut nodes[0], slot, 4);
+    expect_unowned_keys(&mut nodes[1], slot, 6);
+    cluster.run(&fix(&nodes));
+    check(&cluster);
     holds(&cluster, slot, b, 10);
+}
+
+/// Asserts the number of keys that a node reported for a slot that it does not own. Redis 8.8 reports none, so there the true count
+/// is added for the plan.
+fn expect_unowned_keys(node: &mut NodeSlots, slot: u16, count: u64) {
+    let reported = node.keys.iter().find(|(reported, _)| *reported == slot).copied();
+    if quorate_live::version().starts_with("Redis server v=8.8.") {
+        assert_eq!(reported, None);
+        node.keys.push((slot, count));
+    } else {
+        assert_eq!(reported, Some((slot, count)));
+    }
 }
 
 /// A node that claims a slot before it has heard of its last owner's new epoch is told of that owner by others, who have not heard that the
@@ -251,7 +263,7 @@ fn a_slot_that_is_mended_keeps_its_keys_while_epochs_spread() {
     let mut unheard = 0;
     // Later servers may tell everyone of a new epoch at once. The keys must stay there too.
     let is_7_0 = quorate_live::version().contains("v=7.0.");
-    for _ in 0..20 {
+    for round in 1..=20 {
         // Keys at `b`, of a slot of `a`.
         cluster.tell(b, &["CLUSTER", "SETSLOT", &text, "IMPORTING", &cluster.ids[a]]);
         let mut client = cluster.client(b, 2);
@@ -265,8 +277,7 @@ fn a_slot_that_is_mended_keeps_its_keys_while_epochs_spread() {
         // What the nodes are going to say; there would be no time to ask them.
         let mut nodes: Vec<NodeSlots> = primaries.iter().map(|place| says(&cluster, *place)).collect();
         nodes[0].owned.retain(|owned| *owned != slot);
-        // Redis 8.8 does not tell of them by itself.
-        nodes[1].keys = [(slot, 10)].into();
+        expect_unowned_keys(&mut nodes[1], slot, 10);
         let steps = fix(&nodes);
 
         // `b` has the highest epoch, and all know. Then `a` takes a new one, and gives the slot up: others know of the first, and not of
@@ -285,7 +296,7 @@ fn a_slot_that_is_mended_keeps_its_keys_while_epochs_spread() {
         cluster.run(&steps);
         check(&cluster);
         holds(&cluster, slot, b, 10);
-        if unheard == 3 || !is_7_0 {
+        if unheard == 3 || (!is_7_0 && round == 3) {
             return;
         }
 
