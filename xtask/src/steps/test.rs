@@ -151,7 +151,7 @@ fn rules(purpose: Purpose) -> Vec<Step> {
 }
 
 /// Those with tests that need nothing but a compiler.
-const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-live -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio";
+const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio";
 
 /// The tests within the libraries. Each library is compiled once more for them, so without being optimised.
 fn unit_tests() -> Step {
