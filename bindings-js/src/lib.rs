@@ -45,7 +45,13 @@ pub mod replication;
 pub mod resp;
 #[cfg(feature = "revision")]
 pub mod revision;
-#[cfg(any(feature = "revision", feature = "sentinel", feature = "cluster", feature = "node"))]
+#[cfg(any(
+    feature = "revision",
+    feature = "sentinel",
+    feature = "cluster",
+    feature = "node",
+    feature = "gateway"
+))]
 mod saved;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;
