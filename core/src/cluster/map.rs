@@ -9,7 +9,7 @@ use core::ops::RangeInclusive;
 
 use super::address::Address;
 use super::{SLOTS, key_slot};
-use crate::hash::{Pinned, Text, pinned, serde_names};
+use crate::hash::{Pinned, Text, pinned};
 
 /// What a node is for its shard.
 #[pinned]
@@ -399,7 +399,7 @@ impl SlotMap {
 
 /// A map as serde writes it: ranges in place of the table.
 #[cfg(feature = "serde")]
-#[serde_names("Saved nodes shards ranges open")]
+#[crate::hash::serde_names("Saved nodes shards ranges open")]
 #[derive(serde::Serialize, serde::Deserialize)]
 struct Saved {
     nodes: Vec<ClusterNode>,

@@ -3,13 +3,13 @@
 use alloc::vec::Vec;
 
 use super::read::ReadRouter;
+#[cfg(feature = "serde")]
 use crate::cluster::command::by_name;
 use crate::cluster::command::{
     CommandInfo, CommandName, FindKeys, KeyPosition, KeysError, RequestPolicy, ResponsePolicy, known_keys,
 };
 use crate::cluster::map::SlotMap;
 use crate::cluster::slots::{SlotGroups, key_slot, key_slots};
-#[cfg(feature = "serde")]
 use crate::hash::pinned;
 
 /// Why a command cannot be sent.
