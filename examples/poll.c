@@ -34,6 +34,7 @@ typedef struct link {
     uint64_t number;
     int socket;
     bool is_up;
+    struct addrinfo *addresses, *untried;
     struct ssl_st *tls;
     char *out; /* What is to be written. */
     size_t length, room;
@@ -51,36 +52,36 @@ static uint64_t now_ms(void) {
     return (uint64_t)time.tv_sec * 1000 + (uint64_t)time.tv_nsec / 1000000;
 }
 
-/* A socket that is connecting, or -1. Only looking up a name takes time. */
-static int connecting(const quorate_cluster_address *address) {
-    struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *found = NULL;
-    char port[6];
-    int on = 1, fd = -1;
-    snprintf(port, sizeof port, "%u", address->port);
-    if (getaddrinfo(address->host, port, &hints, &found) != 0) {
-        return -1;
-    }
-    for (struct addrinfo *at = found; at != NULL && fd < 0; at = at->ai_next) {
-        fd = socket(at->ai_family, at->ai_socktype, 0);
-        if (fd >= 0) {
-            fcntl(fd, F_SETFL, O_NONBLOCK);
-            setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-            setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_usec = TICK_MS * 1000}, sizeof(struct timeval));
-            if (connect(fd, at->ai_addr, at->ai_addrlen) != 0 && errno != EINPROGRESS) {
-                close(fd);
-                fd = -1;
+/* Starts to connect to the next address, on a new socket. Returns false if none is left. */
+static bool connect_next(link_t *link) {
+    int on = 1;
+    while (link->untried != NULL) {
+        const struct addrinfo *at = link->untried;
+        link->untried = at->ai_next;
+        if (link->socket >= 0) {
+            close(link->socket);
+        }
+        link->socket = socket(at->ai_family, at->ai_socktype, 0);
+        if (link->socket >= 0) {
+            fcntl(link->socket, F_SETFL, O_NONBLOCK);
+            setsockopt(link->socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+            setsockopt(link->socket, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_usec = TICK_MS * 1000}, sizeof(struct timeval));
+            if (connect(link->socket, at->ai_addr, at->ai_addrlen) == 0 || errno == EINPROGRESS) {
+                return true;
             }
         }
     }
-    freeaddrinfo(found);
-    return fd;
+    return false;
 }
 
 static void drop_link(driver *it, link_t *link) {
 #ifdef WITH_TLS
     SSL_free(link->tls);
 #endif
-    close(link->socket);
+    if (link->socket >= 0) {
+        close(link->socket);
+    }
+    freeaddrinfo(link->addresses);
     free(link->out);
     *link = it->links[--it->count];
 }
@@ -137,19 +138,22 @@ static void open_link(driver *it, const quorate_client_connect *wanted) {
         exit(2);
     }
 #endif
-    int fd = it->count == LINKS ? -1 : connecting(&wanted->address);
-    if (fd < 0) {
+    struct addrinfo hints = {.ai_socktype = SOCK_STREAM}, *found = NULL;
+    char port[6];
+    snprintf(port, sizeof port, "%u", wanted->address.port);
+    /* Looking up a name blocks. Connecting does not. */
+    if (it->count == LINKS || getaddrinfo(wanted->address.host, port, &hints, &found) != 0) {
         quorate_client_closed(it->client, wanted->link, now_ms());
         return;
     }
     link_t *link = &it->links[it->count++];
-    *link = (link_t){.number = wanted->link, .socket = fd};
+    *link = (link_t){.number = wanted->link, .socket = -1, .addresses = found, .untried = found};
 #ifdef WITH_TLS
     if (wanted->tls && (link->tls = tls_open(wanted->address.host)) != NULL) {
         say(link, NULL);
     }
 #endif
-    if (wanted->tls && link->tls == NULL) {
+    if ((wanted->tls && link->tls == NULL) || !connect_next(link)) {
         lose_link(it, link);
     }
 }
@@ -161,9 +165,12 @@ static bool move_bytes(driver *it, link_t *link, bool waits) {
     socklen_t size = sizeof error;
     if (!link->is_up) {
         getsockopt(link->socket, SOL_SOCKET, SO_ERROR, &error, &size);
-        link->is_up = error == 0;
+        if (error != 0) {
+            return connect_next(link);
+        }
+        link->is_up = true;
         fcntl(link->socket, F_SETFL, 0);
-        return link->is_up && (link->tls != NULL || quorate_client_connected(it->client, link->number, now_ms()) == QUORATE_OK);
+        return link->tls != NULL || quorate_client_connected(it->client, link->number, now_ms()) == QUORATE_OK;
     }
     while (link->length > 0) {
         ssize_t sent = send(link->socket, link->out, link->length, MSG_NOSIGNAL | MSG_DONTWAIT);

@@ -23,7 +23,8 @@ typedef struct link {
     uv_getaddrinfo_t lookup;
     uv_connect_t connect;
     uv_tcp_t socket;
-    bool looks_up;
+    struct addrinfo *addresses, *untried;
+    bool is_busy; /* A lookup or a change of socket is under way. Its callback closes a link that is gone. */
     bool is_gone; /* The client knows, or wanted it so. */
 } link_t;
 
@@ -40,13 +41,16 @@ typedef struct write {
 } write_t;
 
 static void go_on(driver *it);
+static void connect_next(link_t *link);
 
 static uint64_t now_ms(const driver *it) {
     return uv_now(it->timer.loop);
 }
 
 static void freed(uv_handle_t *socket) {
-    free(socket->data);
+    link_t *link = socket->data;
+    uv_freeaddrinfo(link->addresses);
+    free(link);
 }
 
 /* A connection that failed or ended, or that the client wants closed. */
@@ -63,7 +67,7 @@ static void drop_link(link_t *link, bool is_news) {
     if (is_news) {
         quorate_client_closed(link->driver->client, link->number, now_ms(link->driver));
     }
-    if (!link->looks_up) {
+    if (!link->is_busy) {
         uv_close((uv_handle_t *)&link->socket, freed);
     }
 }
@@ -94,6 +98,28 @@ static void came(uv_stream_t *socket, ssize_t length, const uv_buf_t *buffer) {
     go_on(it);
 }
 
+static void open_socket(link_t *link) {
+    uv_tcp_init(link->driver->timer.loop, &link->socket);
+    uv_tcp_nodelay(&link->socket, 1);
+    link->socket.data = link;
+}
+
+static void reopen(uv_handle_t *socket) {
+    link_t *link = socket->data;
+    open_socket(link);
+    connect_next(link);
+}
+
+/* A socket that failed to connect cannot be used again, so the next address gets a new one. */
+static void connect_failed(link_t *link) {
+    if (link->untried != NULL) {
+        link->is_busy = true;
+        uv_close((uv_handle_t *)&link->socket, reopen);
+    } else {
+        drop_link(link, true);
+    }
+}
+
 static void connected(uv_connect_t *request, int status) {
     link_t *link = request->handle->data;
     driver *it = link->driver;
@@ -103,22 +129,27 @@ static void connected(uv_connect_t *request, int status) {
     if (status == 0 && uv_read_start((uv_stream_t *)&link->socket, room, came) == 0) {
         quorate_client_connected(it->client, link->number, now_ms(it));
     } else {
-        drop_link(link, true);
+        connect_failed(link);
     }
     go_on(it);
 }
 
-static void looked_up(uv_getaddrinfo_t *request, int status, struct addrinfo *found) {
-    link_t *link = request->data;
-    driver *it = link->driver;
-    link->looks_up = false;
+static void connect_next(link_t *link) {
+    const struct addrinfo *at = link->untried;
+    link->untried = at == NULL ? NULL : at->ai_next;
+    link->is_busy = false;
     if (link->is_gone) {
         uv_close((uv_handle_t *)&link->socket, freed);
-    } else if (status != 0 || uv_tcp_connect(&link->connect, &link->socket, found->ai_addr, connected) != 0) {
-        drop_link(link, true);
-        go_on(it);
+    } else if (at == NULL || uv_tcp_connect(&link->connect, &link->socket, at->ai_addr, connected) != 0) {
+        connect_failed(link);
+        go_on(link->driver);
     }
-    uv_freeaddrinfo(found);
+}
+
+static void looked_up(uv_getaddrinfo_t *request, int status, struct addrinfo *found) {
+    link_t *link = request->data;
+    link->addresses = link->untried = status == 0 ? found : NULL;
+    connect_next(link);
 }
 
 static void open_link(driver *it, const quorate_client_connect *wanted) {
@@ -136,13 +167,12 @@ static void open_link(driver *it, const quorate_client_connect *wanted) {
     link->driver = it;
     link->next = it->links;
     it->links = link;
-    link->socket.data = link->lookup.data = link;
-    uv_tcp_init(it->timer.loop, &link->socket);
-    uv_tcp_nodelay(&link->socket, 1);
+    link->lookup.data = link;
+    open_socket(link);
     snprintf(link->port, sizeof link->port, "%u", wanted->address.port);
-    link->looks_up =
+    link->is_busy =
         uv_getaddrinfo(it->timer.loop, &link->lookup, looked_up, wanted->address.host, link->port, &hints) == 0;
-    if (!link->looks_up) {
+    if (!link->is_busy) {
         drop_link(link, true);
     }
 }

@@ -30,6 +30,25 @@ CALLS = {
     "page.c": ("c", 'call((const char *[]){"PING", NULL});', lambda words: f"call((const char *[]){{{words}, NULL}});"),
 }
 
+# Preloaded, it resolves every name to the addresses in ADDRESSES, in order.
+RESOLVER = """
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <netdb.h>
+#include <stdlib.h>
+#include <string.h>
+
+int getaddrinfo(const char *name, const char *port, const struct addrinfo *hints, struct addrinfo **found) {
+    __typeof__(getaddrinfo) *resolve = dlsym(RTLD_NEXT, "getaddrinfo");
+    char *rest = strdupa(getenv("ADDRESSES"));
+    for (char *address; (address = strsep(&rest, " ")) != NULL;) {
+        if (resolve(address, port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, found) != 0) abort();
+        found = &(*found)->ai_next;
+    }
+    return 0;
+}
+"""
+
 
 def require(is_there, what):
     if not is_there:
@@ -115,7 +134,7 @@ def run(tmp_path_factory):
         env = {**os.environ, "PKG_CONFIG_PATH": f"{DIST}/c/lib/pkgconfig"}
         subprocess.run(["sh", "-c", f"{flags}; {line}"], cwd=folder, env=env, check=True)
 
-    def run(driver, url, *commands, trust=None):
+    def run(driver, url, *commands, trust=None, resolver=None):
         if driver in CALLS:
             language, first, call = CALLS[driver]
             code = re.search(rf"(?s)```{language}\n(.*?)```", PAGE)[1]
@@ -130,6 +149,7 @@ def run(tmp_path_factory):
             build(next(line for line in builds if f" -o {driver} " in line))
         program = {".py": [sys.executable, driver], ".mjs": ["node", driver], ".c": ["./page"], "": [f"./{driver}"]}
         env = {**os.environ, **dict.fromkeys(("SSL_CERT_FILE", "NODE_EXTRA_CA_CERTS") if trust else (), trust)}
+        env.update(resolver or {})
         stdout = ""
         for arguments in [[]] if driver in CALLS else [[url, *command] for command in commands]:
             line = program[Path(driver).suffix] + arguments
@@ -140,6 +160,26 @@ def run(tmp_path_factory):
         return SimpleNamespace(status=done.returncode, stdout=stdout, stderr=done.stderr)
 
     return run
+
+
+@pytest.fixture(scope="module")
+def resolver(tmp_path_factory, server):
+    """Gives the environment in which a name has loopback addresses that refuse connections, and then the given ones."""
+    if sys.platform != "linux":
+        pytest.skip("the mock resolver needs LD_PRELOAD")
+    library = tmp_path_factory.mktemp("resolver") / "resolver.so"
+    subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", library, "-ldl"], input=RESOLVER, text=True, check=True)
+    with contextlib.ExitStack() as sockets:
+
+        def reserve(family, host):
+            for port in (server.port, server.tls_port):
+                sockets.enter_context(socket.socket(family)).bind((host, port))
+            return host
+
+        refusing = [reserve(socket.AF_INET, "127.0.0.2")]
+        with contextlib.suppress(OSError):  # Some machines have no IPv6.
+            refusing.insert(0, reserve(socket.AF_INET6, "::1"))
+        yield lambda *last: {"LD_PRELOAD": str(library), "ADDRESSES": " ".join([*refusing, *last])}
 
 
 def url(scheme, port, host="127.0.0.1"):
@@ -168,6 +208,24 @@ def test_replies_are_whole_and_an_error_reply_fails(driver, run, server):
     assert (done.status, done.stdout.count("z")) == (1, 200_000), done.stderr
     assert re.search("field.*value", done.stdout)
     assert "WRONGTYPE" in done.stderr
+
+
+@pytest.mark.parametrize("driver", WITH_TLS + WITHOUT_TLS)
+def test_each_address_of_a_name_is_tried(driver, run, server, resolver):
+    done = run(driver, url("redis", server.port, "localhost"), ["PING"], resolver=resolver("127.0.0.1"))
+    assert (done.status, "PONG" in done.stdout) == (0, True), done.stderr
+
+
+def test_tls_starts_on_the_address_that_accepts(run, server, resolver):
+    done = run("poll-tls", url("rediss", server.tls_port), ["PING"], trust=server.certificate, resolver=resolver("127.0.0.1"))
+    assert (done.status, done.stdout) == (0, '"PONG"\n'), done.stderr
+
+
+@pytest.mark.parametrize("driver", ["poll", "uv"])
+def test_a_name_fails_when_every_address_refuses(driver, run, server, resolver):
+    done = run(driver, url("redis", server.port, "localhost"), ["PING"], resolver=resolver())
+    assert (done.status, done.stdout) == (1, "")
+    assert "localhost" in done.stderr
 
 
 @pytest.mark.parametrize("driver", WITH_TLS)
