@@ -15,7 +15,9 @@ import { RequestDecoder, encode } from "quorate/resp";
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 const TOOLS = path("../../bindings-js/node_modules");
-const RECIPES = [...readFileSync(path("../../docs/replace-a-parser.md"), "utf8").matchAll(/^\$ npx (esbuild .*?)(?: +#.*)?$/gm)].map(([, line]) => line);
+const PAGE = readFileSync(path("../../docs/replace-a-parser.md"), "utf8");
+const [, EXAMPLE, OUTPUT] = PAGE.match(/```js\n(.*?)```\s+```text\n(.*?)```/s);
+const RECIPES = [...PAGE.matchAll(/^\$ npx (esbuild .*?)(?: +#.*)?$/gm)].map(([, line]) => line);
 
 // Its reply to GET shows which parser reads, whatever `isActive` says: only Quorate refuses this integer.
 const server = createServer((socket) => {
@@ -81,6 +83,14 @@ function run(command, cwd, env = {}) {
   return promisify(exec)(command, { cwd, env: { PATH, ...env }, timeout: 60_000 });
 }
 
+/** Bundles `app.mjs` with a recipe of the manual, and runs the bundle. */
+async function runBundled(recipe, folder) {
+  await run(recipe, folder, { NODE_PATH: TOOLS });
+  // With an alias, the bundle needs no packages.
+  if (recipe.includes("--alias")) rmSync(join(folder, "node_modules"), { recursive: true });
+  return run(`node ${recipe.match(/--outfile=(\S+)/)[1]}`, folder);
+}
+
 async function assertActive(running) {
   const { stdout, stderr } = await running;
   assert.deepEqual({ ...JSON.parse(stdout), stderr }, { says: true, refuses: true, hasClass: true, stderr: "" });
@@ -130,18 +140,22 @@ for (const [name, target, entry] of CLIENTS) {
 
     for (const recipe of RECIPES.filter((line) => usesRedisParser || !line.includes("--alias"))) {
       test(`is in use after ${recipe}`, async () => {
-        const folder = start();
-        await run(recipe, folder, { NODE_PATH: TOOLS });
-        // With an alias, the bundle needs no packages.
-        if (recipe.includes("--alias")) rmSync(join(folder, "node_modules"), { recursive: true });
-        await assertActive(run("node app.cjs", folder));
+        await assertActive(runBundled(recipe, start()));
+      });
+
+      if (entry !== "ioredis") continue;
+      test(`the manual's example runs after ${recipe}`, async () => {
+        const example = EXAMPLE.replace("localhost:6379", `127.0.0.1:${server.address().port}`).replace('from "ioredis"', `from "${name}"`);
+        const { stdout, stderr } = await runBundled(recipe, start({ "app.mjs": example }));
+        assert.deepEqual({ stdout, stderr }, { stdout: OUTPUT, stderr: "" });
       });
     }
   });
 }
 
-test("the manual has both recipes for bundlers", () => {
-  assert.deepEqual(RECIPES.map((line) => line.includes("--alias")), [false, true]);
+test("the manual has both recipes for bundlers, in both formats", () => {
+  const kinds = RECIPES.map((line) => `${line.match(/--(external|alias)/)[1]} ${line.match(/--format=(\w+)/)?.[1]}`);
+  assert.deepEqual(kinds, ["external esm", "external cjs", "alias esm", "alias cjs"]);
 });
 
 test("a dependency's own copy of a client is covered, beside other clients", async () => {
