@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import doctest
 import inspect
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from types import ModuleType
@@ -81,6 +82,18 @@ EXAMPLES = {
     if isinstance(thing, type | ModuleType) or callable(thing) or inspect.isgetsetdescriptor(thing)
     if ">>>" in (doc := inspect.getdoc(thing) or "")
 }
+
+
+@pytest.fixture(autouse=True)
+def original_parsers() -> Iterator[None]:
+    """Undoes an example's `hiredis.install()`. Otherwise later tests would compare the drop-in with itself."""
+    before = {name: sys.modules.get(name) for name in ("hiredis", "libvalkey")}
+    yield
+    for name, module in before.items():
+        if module is None:
+            sys.modules.pop(name, None)
+        else:
+            sys.modules[name] = module
 
 
 @pytest.mark.parametrize("name", EXAMPLES)
