@@ -4037,8 +4037,7 @@ enum quorate_status quorate_cluster_fix(const struct quorate_cluster_node_slots 
                                         struct quorate_cluster_steps **steps);
 
 /**
- * As quorate_cluster_fix, for a cluster with that many databases; see quorate_cluster_steps_with_databases. With 1, owners are chosen exactly as
- * redis-cli chooses them. Otherwise a migration that both sides know of is always completed.
+ * As quorate_cluster_fix, for a cluster with that many databases; see quorate_cluster_steps_with_databases.
  */
 enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_cluster_node_slots *nodes,
                                                        size_t count,

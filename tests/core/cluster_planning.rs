@@ -368,6 +368,10 @@ fn with_unknown_databases_a_slot_that_was_given_up_goes_to_its_importer() {
     nodes[1].importing.push((0, "A".into()));
     let last_command = fix(&nodes).iter().rev().nth(1).map(words);
     assert_eq!(last_command.as_deref(), Some("a: CLUSTER SETSLOT 0 NODE B"));
+    assert!(
+        !fix(&nodes).iter().any(|step| words(step).ends_with("STABLE")),
+        "the import stays open until the claim"
+    );
 }
 
 #[test]
@@ -407,20 +411,24 @@ fn an_open_slot_goes_to_whoever_holds_most_of_its_keys() {
         fixed(&nodes)
     };
     let back = [
-        "a: CLUSTER SETSLOT 7 STABLE",
         "keys of 7: b -> a",
         "a: CLUSTER SETSLOT 7 NODE A",
         "b: CLUSTER SETSLOT 7 STABLE",
         "b: CLUSTER SETSLOT 7 NODE A",
     ];
-    assert_eq!(open(3, 2, true), back);
-    assert_eq!(open(2, 2, true), back, "of equals the owner");
+    assert_eq!(open(3, 2, false), back);
+    assert_eq!(open(2, 2, false), back, "of equals the owner");
     let on = [
         "keys of 7: a -> b",
         "b: CLUSTER SETSLOT 7 NODE B",
         "a: CLUSTER SETSLOT 7 NODE B",
     ];
     assert_eq!(open(2, 3, true), on);
+    assert_eq!(
+        open(3, 2, true),
+        on,
+        "a migration that both sides know of is never reversed"
+    );
     // An owner that did not open the slot opens it first.
     let opened = open(2, 3, false);
     assert_eq!(opened[0], "a: CLUSTER SETSLOT 7 MIGRATING B");

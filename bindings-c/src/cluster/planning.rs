@@ -402,11 +402,10 @@ pub unsafe extern "C" fn quorate_cluster_fix(
     steps: *mut *mut quorate_cluster_steps,
 ) -> quorate_status {
     // SAFETY: both functions have the same contract for these pointers.
-    unsafe { quorate_cluster_fix_with_databases(nodes, count, 0, steps) }
+    boundary::status(|| Ok(unsafe { quorate_cluster_fix_with_databases(nodes, count, 0, steps) }))
 }
 
-/// As quorate_cluster_fix, for a cluster with that many databases; see quorate_cluster_steps_with_databases. With 1, owners are chosen exactly as
-/// redis-cli chooses them. Otherwise a migration that both sides know of is always completed.
+/// As quorate_cluster_fix, for a cluster with that many databases; see quorate_cluster_steps_with_databases.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
     nodes: *const quorate_cluster_node_slots,

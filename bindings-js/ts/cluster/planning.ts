@@ -195,9 +195,9 @@ export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
 
 /**
  * Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them, from what
- * each primary says of itself, as `redis-cli --cluster fix` does. No step loses a key.
+ * each primary says of itself, as `redis-cli --cluster fix` does. No step loses a key. A migration that both sides know of is always completed.
  *
- * @param databases As in {@link moveSlot}. Unless it is 1, a migration that both sides know of is always completed.
+ * @param databases As in {@link moveSlot}.
  */
 export function fix(nodes: Iterable<NodeSlots>, databases: number): StepInDatabases[];
 export function fix(nodes: Iterable<NodeSlots>): Step[];

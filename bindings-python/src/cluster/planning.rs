@@ -237,7 +237,7 @@ read_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
 
 /// Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
 /// from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others. `databases` is as in
-/// `move_slot`. Unless it is 1, a migration that both sides know of is always completed.
+/// `move_slot`. A migration that both sides know of is always completed.
 #[pyfunction]
 #[pyo3(signature = (nodes, databases=0))]
 pub(crate) fn fix(py: Python<'_>, nodes: Vec<NodeSlots>, databases: u32) -> PyResult<Steps<'_>> {

@@ -56,6 +56,30 @@ def test_fix_completes_a_move_that_stopped_after_the_source_gave_up_the_slot(gro
     assert_moved(group, target)
 
 
+def test_fix_can_be_interrupted_after_any_step(group):
+    """Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so a plan must never leave them in one."""
+    source, target = group.owner(SLOT), group.owner(12_000)
+    for count in range(1, 6):
+        group.run(group.steps_of(SLOT, target)[:4])
+        group.run(planning.fix(group.survey(SLOT))[:count])
+        group.run(planning.fix(group.survey(SLOT)))
+        eventually("all know the owner", group.is_well)
+        assert_moved(group, target)
+        source, target = target, source
+
+
+@pytest.mark.parametrize("databases", [0, 1])
+def test_clients_find_every_key_while_fix_closes_a_half_moved_slot(group, databases):
+    source, target = group.owner(SLOT), group.owner(12_000)
+    group.run(group.steps_of(SLOT, target)[:2])
+    assert group.migrate_some(SLOT, source.address, target.address, 10) == 10
+    for step in planning.fix(group.survey(SLOT), databases):
+        group.run([step])
+        # The old owner has the key or redirects. It never answers that the key is missing.
+        assert None not in [source.call("GET", key) for key in KEYS], step
+    assert_moved(group, target)
+
+
 def test_a_primary_gives_away_its_last_slot(group):
     source, target = group.owner(SLOT), group.owner(12_000)
     other = next(member for member in group.members if member not in (source, target))

@@ -54,22 +54,22 @@ impl NodeSlots {
 ///
 /// Whose it is to be, is as `redis-cli --cluster fix` has it. A slot of which several nodes hold keys, or which several have, goes to
 /// the one that holds most; of equals, to an owner, then to the first. One that nobody has and of which there are no keys goes to
-/// whoever has the fewest slots (the tool draws lots). A migration of which all keys are on one side goes on to its end if both sides
-/// know of it, and else the slot stays where it is.
+/// whoever has the fewest slots (the tool draws lots). Unlike the tool, this always completes a migration that both sides know of:
+/// clients would miss the moved keys while it is reversed.
 ///
 /// No key moves before all slots have an owner: a node that knows none of a slot takes the cluster to be down, and serves no `MIGRATE`.
 /// And no node claims a slot before it has heard of all epochs ([`Step::AwaitEpochs`]); the tool does not wait for them. They are waited
 /// for behind the last `BUMPEPOCH`, too: it tells nobody, while who closes an import tells all.
 ///
 /// The plan moves the keys of database 0. Other databases may hold keys too, and only the owner of a slot can be made to check that. So a
-/// migration that both sides know of is always completed, a slot passes from its one owner only to a node that imports it, and the old owner
+/// slot passes from its one owner only to a node that imports it, and the old owner
 /// is told first: it refuses while it has keys. Keys in other databases stay where they are if their node is not the slot's only owner.
 /// [`fix_with_databases`] moves those as well.
 pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
     fix_with_databases(nodes, 0)
 }
 
-/// As [`fix`], for a cluster with that many databases; see [`with_databases`]. With 1, owners are chosen exactly as `redis-cli` chooses them.
+/// As [`fix`], for a cluster with that many databases; see [`with_databases`].
 pub fn fix_with_databases(nodes: &[NodeSlots], databases: u32) -> Vec<Step> {
     let known = if databases == 1 { Databases::One } else { Databases::Any };
     with_databases(plan(nodes, known), databases)
@@ -93,10 +93,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases) -> Vec<Step> {
         let target = match owners[..] {
             [_] if !open => continue,
             [owner] => {
-                let target = match databases {
-                    Databases::One => choose(slot, owner, nodes),
-                    Databases::Any => choose_without_hiding_keys(slot, owner, nodes),
-                };
+                let target = choose_without_hiding_keys(slot, owner, nodes, databases);
                 if target == owner || nodes[target].imports(slot) {
                     let mut steps = close(slot, owner, target, nodes, databases);
                     let moving = steps.iter().any(|step| matches!(step, Step::MigrateKeys { .. }));
@@ -111,7 +108,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases) -> Vec<Step> {
                     let fewest = if owners.is_empty() { counts[*place] } else { 0 };
                     let keys = nodes[*place].keys_in(slot);
                     // A move that stopped after the old owner gave up the slot left all keys with the importer.
-                    let imports = databases == Databases::Any && nodes[*place].imports(slot);
+                    let imports = nodes[*place].imports(slot);
                     (keys, owners.contains(place), imports, Reverse(fewest), Reverse(*place))
                 })
             }
@@ -166,15 +163,18 @@ fn choose(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
     }
 }
 
-/// As [`choose`], but every node that serves keys of the slot either gets it or is its owner, which refuses to leave keys behind.
-fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
+/// As [`choose`], but a migration that both sides know of is completed. Reversing it would hide the moved keys from clients meanwhile.
+///
+/// With several databases, the slot also passes only to a node that imports it, so that the owner can refuse to leave keys behind.
+fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots], databases: Databases) -> usize {
     let migrates_to = |node: &NodeSlots| {
         let mut migrating = nodes[owner].migrating.iter();
         migrating.any(|(open, to)| *open == slot && *to == node.name)
     };
     let destination = nodes.iter().position(|node| node.imports(slot) && migrates_to(node));
-    let importer = || Some(choose(slot, owner, nodes)).filter(|chosen| nodes[*chosen].imports(slot));
-    destination.or_else(importer).unwrap_or(owner)
+    let is_safe = |chosen: &usize| databases == Databases::One || nodes[*chosen].imports(slot);
+    let chosen = || Some(choose(slot, owner, nodes)).filter(is_safe);
+    destination.or_else(chosen).unwrap_or(owner)
 }
 
 /// An open slot of one owner becomes that of a node that has opened it, or stays the owner's. On its way to another it stays open while
@@ -243,7 +243,10 @@ fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots]) -> Vec
         let argv: Vec<&str> = ["CLUSTER"].iter().chain(words).copied().collect();
         steps.push(Step::command(&nodes[place].address, &argv));
     };
-    for place in (0..nodes.len()).filter(|place| nodes[*place].opens(slot)) {
+    // The target's import ends with its `SETSLOT NODE`. If it ended earlier and the plan stopped there, Redis 8.8 would report none of its
+    // keys, and the next plan would give the slot to another node.
+    let needs_closing = |place: &usize| nodes[*place].opens(slot) && !(*place == target && nodes[target].imports(slot));
+    for place in (0..nodes.len()).filter(needs_closing) {
         tell(place, &["SETSLOT", &text, "STABLE"]);
     }
     // An owner that still holds keys would refuse to hear of another one, or drop the keys when it hears of it.

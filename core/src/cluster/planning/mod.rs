@@ -32,7 +32,7 @@ pub enum Step {
         argv: Vec<Vec<u8>>,
     },
     /// Move all keys of a slot, in database 0: ask `from` for `CLUSTER GETKEYSINSLOT slot 10`, send it `MIGRATE` with them, until it has none
-    /// left.
+    /// left. If an earlier `MIGRATE` timed out, this one may answer `BUSYKEY`: repeat it with `REPLACE` if `from` owns the slot.
     MigrateKeys {
         /// Which slot.
         slot: u16,

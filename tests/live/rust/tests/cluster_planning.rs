@@ -167,7 +167,7 @@ fn a_cluster_that_we_make_is_content_and_is_mended() {
         })
     };
 
-    // ---- a migration that was interrupted: whoever holds most keys gets the rest, and the tool has it so, too
+    // ---- a migration that was interrupted: our plan completes it; the tool reverses it if the source holds most keys
     for (slot, moved, by_tool) in [
         (slots[0], 12, false),
         (slots[1], 12, true),
@@ -180,7 +180,7 @@ fn a_cluster_that_we_make_is_content_and_is_mended() {
         cluster.run(&steps(slot, a, b)[..2]);
         migrate_some(slot, &cluster.addresses[a], &cluster.addresses[b], moved);
         mend(&cluster, by_tool);
-        holds(&cluster, slot, if moved == 12 { a } else { b }, 30);
+        holds(&cluster, slot, if moved == 12 && by_tool { a } else { b }, 30);
     }
 
     // ---- the new owner knows, and nobody else does
