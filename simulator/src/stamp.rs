@@ -34,13 +34,15 @@ impl Stamp {
 
     /// Parses the text after the first `;`.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
+        // A checksum that was cut short must not pass for an edited script.
+        let hex = |digits: &str| u64::from_str_radix(digits, 16).ok().filter(|_| digits.len() == 16);
         let parse = || {
             let (rules, rest) = text.strip_prefix("rules=")?.split_once(";hash=")?;
             let (state_hash, checksum) = rest.split_once(";script=")?;
             Some(Self {
                 rules: rules.parse().ok()?,
-                state_hash: u64::from_str_radix(state_hash, 16).ok()?,
-                checksum: u64::from_str_radix(checksum, 16).ok()?,
+                state_hash: hex(state_hash)?,
+                checksum: hex(checksum)?,
             })
         };
         parse().ok_or_else(|| format!("expected a stamp as rules=N;hash=HEX;script=HEX, found {text:?}"))

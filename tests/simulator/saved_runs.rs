@@ -98,7 +98,13 @@ fn a_wrong_hash_line_explains_itself() {
 
 #[test]
 fn a_damaged_stamp_is_refused_with_its_line() {
-    for stamp in ["", "rules=2", "rules=x;hash=0;script=0", "rules=2;hash=0;script="] {
+    for stamp in [
+        "",
+        "rules=2",
+        "rules=x;hash=0;script=0",
+        "rules=2;hash=0;script=",
+        "rules=2;hash=0123456789abcdef;script=0123",
+    ] {
         let error = World::from_script(&format!("raft\nat 1s;{stamp}"))
             .err()
             .expect("an error");
