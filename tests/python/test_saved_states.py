@@ -1,9 +1,9 @@
 """The states of `tests/core/saved`, which all four languages open and save again."""
 
+import pickle
 from pathlib import Path
 
 import pytest
-
 import quorate
 from quorate import cluster, raft, replication, revision, sentinel
 from quorate.cluster import node
@@ -40,6 +40,7 @@ def test_every_sample_has_a_class():
 def test_a_state_is_saved_as_it_was_read(kind):
     state = sample(f"checksummed/{kind}")
     assert KINDS[kind].from_state(state).state() == state
+    assert pickle.loads(pickle.dumps(KINDS[kind].from_state(state))).state() == state
     with pytest.raises(quorate.Error) as refused:
         KINDS[kind].from_state(state[:-1] + bytes([state[-1] ^ 1]))
     assert refused.value.code == "invalid_state"

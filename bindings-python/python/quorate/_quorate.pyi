@@ -37,6 +37,7 @@ class Auth:
     ``user_exists``, ``user_not_found``, ``role_exists``, ``role_not_found``, ``role_not_granted``, ``permission_not_granted``, ``invalid_auth_mgmt``.
     """
     def __new__(cls, /) -> Auth: ...
+    def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def add_role(self, /, role: str) -> None:
         """
         Adds a role that may do nothing.
@@ -3484,7 +3485,7 @@ def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0) ->
     """
     Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
     from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others. `databases` is as in
-    `move_slot`. Unless it is 1, a migration that both sides know of is always completed.
+    `move_slot`. A migration that both sides know of is always completed.
     """
 
 def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:

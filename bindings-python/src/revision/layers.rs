@@ -132,6 +132,10 @@ impl Auth {
     fn from_state(state: Bytes<'_>) -> PyResult<Self> {
         Ok(Self(Lock::new(state::read_revision(&state)?)))
     }
+
+    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
+        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
+    }
 }
 
 fn refused(failed: AuthError) -> PyErr {

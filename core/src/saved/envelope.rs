@@ -15,22 +15,23 @@ const VERSIONS: [&str; 3] = ["quorate 0.1.0", "quorate-state 2", VERSION];
 
 /// Returns `body` after its first line.
 ///
-/// The state hash comes last, where releases that know no checksum look for it. So they can open these states too.
+/// The state hash comes last, where releases without checksums look for it, so that most states survive a downgrade.
 pub(super) fn seal(kind: &str, hash: u64, body: &[u8]) -> Vec<u8> {
     let checksum = checksum(kind, hash, body);
     let line = format!("{VERSION} {kind} sum={checksum:016x} {hash:016x}\n");
     [line.as_bytes(), body].concat()
 }
 
-/// A state whose first line has been checked.
+/// A state whose first line has been read.
 pub(super) struct Envelope<'a> {
     pub(super) body: Reader<'a>,
-    /// The state hash, if the state has no checksum.
-    unverified_hash: Option<u64>,
+    state_hash: u64,
+    /// `None` for a state without a checksum.
+    checksum_matches: Option<bool>,
 }
 
 impl<'a> Envelope<'a> {
-    /// Checks the version, the kind and the checksum.
+    /// Checks the version and the kind.
     pub(super) fn open(kind: &str, bytes: &'a [u8]) -> Result<Self, InvalidState> {
         let after_prefix =
             |(version, prefix)| Some((version, bytes.strip_prefix(format!("{prefix} {kind} ").as_bytes())?));
@@ -43,19 +44,17 @@ impl<'a> Envelope<'a> {
             None => (None, rest),
         };
         let (hash, body) = hex_word(rest, b'\n')?;
-        if stored_checksum.is_some_and(|stored| stored != checksum(kind, hash, body) || version < 3) {
-            return Err(damaged());
-        }
         Ok(Self {
             body: Reader::of_version(version, body),
-            unverified_hash: stored_checksum.is_none().then_some(hash),
+            state_hash: hash,
+            checksum_matches: stored_checksum.map(|stored| version >= 3 && stored == checksum(kind, hash, body)),
         })
     }
 
-    /// Checks that the whole body was read, and verifies a state without a checksum by its state hash.
+    /// Checks that the whole body was read, and verifies it by its checksum, or by its state hash if it has none.
     pub(super) fn finish(self, hash_matches: impl FnOnce(u64) -> bool) -> Result<(), InvalidState> {
         expect_end(&self.body)?;
-        match self.unverified_hash.is_none_or(hash_matches) {
+        match self.checksum_matches.unwrap_or_else(|| hash_matches(self.state_hash)) {
             true => Ok(()),
             false => Err(damaged()),
         }
@@ -82,5 +81,5 @@ fn hex_word(bytes: &[u8], separator: u8) -> Result<(u64, &[u8]), InvalidState> {
 }
 
 fn damaged() -> InvalidState {
-    InvalidState::new("a whole state, found a checksum mismatch: the bytes were cut or changed")
+    InvalidState::new("an undamaged state, found a checksum mismatch")
 }
