@@ -35,12 +35,12 @@ fn every_form_of_every_node_is_one_map() {
     }
     let cluster = Cluster::of_six(5_000);
     for place in 0..6 {
-        // Offsets of replication go on; the rest stands still.
-        until("an answer twice the same", || {
+        // Replication offsets advance, and a bus link of a new cluster may still be connecting.
+        let maps = until("the same answer twice, with all links connected", || {
             let maps = six_ways(&cluster, place);
-            (0..3).all(|form| maps[form] == maps[form + 3]).then_some(())
+            let linked = maps[2].nodes().iter().all(|node| node.linked == Some(true));
+            (linked && (0..3).all(|form| maps[form] == maps[form + 3])).then_some(maps)
         });
-        let maps = six_ways(&cluster, place);
         for map in &maps {
             assert_eq!(owners(map), owners(&maps[0]));
             assert!(map.coverage().is_full());
@@ -59,12 +59,7 @@ fn every_form_of_every_node_is_one_map() {
             .map(|node| &node.id)
             .collect();
         assert_eq!(myself, [&cluster.ids[place]]);
-        assert!(
-            nodes
-                .nodes()
-                .iter()
-                .all(|node| node.linked == Some(true) && node.config_epoch.is_some())
-        );
+        assert!(nodes.nodes().iter().all(|node| node.config_epoch.is_some()));
     }
     let views = views(&cluster);
     let merged = SlotMap::merge(&views);
