@@ -187,7 +187,9 @@ fn rust() -> Vec<Step> {
             .run(check(
                 "clippy",
                 "--workspace --all-targets --all-features -- -D warnings",
-            )),
+            ))
+            // `--all-targets` leaves out a target with `test = false`.
+            .run(check("clippy", "--workspace --test live --all-features -- -D warnings")),
         features(),
         Step::new(Language::Rust, "rustdoc", Count::One)
             .alone_in("target/check")
