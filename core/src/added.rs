@@ -6,7 +6,7 @@ use core::ops::{Deref, DerefMut};
 use crate::hash::{Pinned, Text};
 
 /// A field that was added to a machine since states of it were stored. While it has its default value the machine hashes as before, and states
-/// without it open. It is not to be the first field of its struct. `SINCE` is the first version of states that has it.
+/// without it open. `SINCE` is the first version of states that has it.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Added<T, const SINCE: usize = 2>(pub(crate) T);
 

@@ -8,8 +8,8 @@ use super::envelope::Envelope;
 use super::{InvalidState, Saved, read, to_bytes};
 use crate::hash::{Unicode, of_text_in};
 
-/// Returns whether an earlier release computed `stored` for this machine, whichever compiler built it.
-fn matches_any_compiler(stored: u64, hash: &dyn Fn(Unicode) -> u64) -> bool {
+/// Returns whether an earlier release computed `stored` for this machine, with the tables of Unicode 17 or 16.
+fn matches_earlier_hash(stored: u64, hash: &dyn Fn(Unicode) -> u64) -> bool {
     stored == hash(Unicode::V17) || stored == hash(Unicode::V16)
 }
 
@@ -24,7 +24,7 @@ macro_rules! saved {
             fn from_state(bytes: &[u8]) -> Result<Self, InvalidState> {
                 let mut envelope = Envelope::open($kind, bytes)?;
                 let machine: Self = read(&mut envelope.body)?;
-                envelope.finish(|stored| matches_any_compiler(stored, &|unicode| $hash(&machine, unicode)))?;
+                envelope.finish(|stored| matches_earlier_hash(stored, &|unicode| $hash(&machine, unicode)))?;
                 Ok(machine)
             }
         }
@@ -78,7 +78,7 @@ mod with_links {
                     let mut envelope = Envelope::open($kind, bytes)?;
                     let machine: $machine = read(&mut envelope.body)?;
                     let links = read_links(&mut envelope.body)?;
-                    envelope.finish(|stored| matches_any_compiler(stored, &|unicode| of_text_in(&machine, unicode)))?;
+                    envelope.finish(|stored| matches_earlier_hash(stored, &|unicode| of_text_in(&machine, unicode)))?;
                     Ok(Self { machine, links })
                 }
             }
