@@ -41,7 +41,7 @@ impl<T, const SINCE: usize> DerefMut for Added<T, SINCE> {
 }
 
 #[cfg(feature = "serde")]
-pub(crate) use as_serde::NAMES;
+pub(crate) use as_serde::{NAMES, UNUSED_4};
 
 #[cfg(feature = "serde")]
 mod as_serde {
@@ -54,11 +54,15 @@ mod as_serde {
     use super::Added;
 
     /// By which a reader of earlier states knows that there is nothing to be read: the names of fields since version 2, 3 and so on.
-    pub(crate) const NAMES: [&str; 2] = ["Added", "Added3"];
+    pub(crate) const NAMES: [&str; 3] = ["Added", "Added3", "Added4"];
 
-    impl<T: Serialize, const SINCE: usize> Serialize for Added<T, SINCE> {
+    /// The name under which a field of version 4 is written while it has its default value. Version 3 can hold such a state.
+    pub(crate) const UNUSED_4: &str = "Unused4";
+
+    impl<T: Serialize + Default + PartialEq, const SINCE: usize> Serialize for Added<T, SINCE> {
         fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-            serializer.serialize_newtype_struct(NAMES[SINCE - 2], &self.0)
+            let is_unused = SINCE == 4 && self.0 == T::default();
+            serializer.serialize_newtype_struct(if is_unused { UNUSED_4 } else { NAMES[SINCE - 2] }, &self.0)
         }
     }
 

@@ -55,21 +55,44 @@ impl de::Error for Malformed {
 type Result<T> = core::result::Result<T, Malformed>;
 
 /// What is written. Lists and maps must say their length.
-pub(super) struct Writer<'a>(pub(super) &'a mut Vec<u8>);
+pub(super) struct Writer<'a> {
+    bytes: &'a mut Vec<u8>,
+    /// Whether to leave out the fields of version 4 that have their default value.
+    omits_unused: bool,
+    /// Whether a field of version 4 had another value.
+    pub(super) needs_version_4: bool,
+}
 
-impl Writer<'_> {
+impl<'a> Writer<'a> {
+    /// Writes every field.
+    pub(super) fn new(bytes: &'a mut Vec<u8>) -> Self {
+        Self {
+            bytes,
+            omits_unused: false,
+            needs_version_4: false,
+        }
+    }
+
+    /// Writes version 3. The bytes are valid unless `needs_version_4` is set afterwards.
+    pub(super) fn of_version_3(bytes: &'a mut Vec<u8>) -> Self {
+        Self {
+            omits_unused: true,
+            ..Self::new(bytes)
+        }
+    }
+
     fn number(&mut self, mut value: u64) -> Result<()> {
         while value >= 0x80 {
-            self.0.push(value as u8 | 0x80);
+            self.bytes.push(value as u8 | 0x80);
             value >>= 7;
         }
-        self.0.push(value as u8);
+        self.bytes.push(value as u8);
         Ok(())
     }
 
     fn bytes(&mut self, bytes: &[u8]) -> Result<()> {
         self.number(bytes.len() as u64)?;
-        self.0.extend_from_slice(bytes);
+        self.bytes.extend_from_slice(bytes);
         Ok(())
     }
 }
@@ -146,7 +169,11 @@ impl<'a, 'b> Serializer for &'b mut Writer<'a> {
         self.number(variant.into())
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &'static str, value: &T) -> Result<()> {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Result<()> {
+        if self.omits_unused && name == added::UNUSED_4 {
+            return Ok(());
+        }
+        self.needs_version_4 |= name == added::NAMES[2];
         value.serialize(self)
     }
 

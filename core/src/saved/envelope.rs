@@ -3,23 +3,30 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::compact::Reader;
-use super::{InvalidState, expect_end};
+use serde::Serialize;
+
+use super::compact::{Reader, Writer};
+use super::{InvalidState, encode, expect_end};
 use crate::hash::StateHasher;
 
-/// The version that is written. It numbers the layout of the fields, so it rises when one is
-/// [`Added`](crate::added::Added).
-const VERSION: &str = "quorate-state 3";
-/// The prefix of each version, from 1 on.
-const VERSIONS: [&str; 3] = ["quorate 0.1.0", "quorate-state 2", VERSION];
+/// The prefix of each version, from 1 on. A version numbers the layout of the fields: see [`Added`](crate::added::Added).
+const VERSIONS: [&str; 4] = ["quorate 0.1.0", "quorate-state 2", "quorate-state 3", "quorate-state 4"];
 
-/// Returns `body` after its first line.
+/// Returns a machine's fields after their first line, in version 3 if that can hold them.
 ///
 /// The state hash comes last, where releases without checksums look for it, so that most states survive a downgrade.
-pub(super) fn seal(kind: &str, hash: u64, body: &[u8]) -> Vec<u8> {
-    let checksum = checksum(kind, hash, body);
-    let line = format!("{VERSION} {kind} sum={checksum:016x} {hash:016x}\n");
-    [line.as_bytes(), body].concat()
+pub(super) fn seal(kind: &str, hash: u64, machine: &impl Serialize) -> Vec<u8> {
+    let mut body = Vec::new();
+    let mut writer = Writer::of_version_3(&mut body);
+    // What serde derives for plain data does not fail.
+    let _ = machine.serialize(&mut writer);
+    let (version, body) = match writer.needs_version_4 {
+        false => (VERSIONS[2], body),
+        true => (VERSIONS[3], encode(machine)),
+    };
+    let checksum = checksum(kind, hash, &body);
+    let line = format!("{version} {kind} sum={checksum:016x} {hash:016x}\n");
+    [line.as_bytes(), &body].concat()
 }
 
 /// A state whose first line has been read.

@@ -14,8 +14,21 @@ fn matches_earlier_hash(stored: u64, hash: &dyn Fn(Unicode) -> u64) -> bool {
 }
 
 macro_rules! saved {
-    ($($(#[$feature:meta])? $machine:ty = $kind:literal, $hash:expr;)+) => {$(
-        $(#[$feature])?
+    ($($(#[$feature:meta])? $machine:ty = $kind:literal, $hash:expr;)+) => {
+        /// Returns whether [`Saved::from_state`] accepts the bytes. It knows hashes of earlier releases that `state_hash` does not give.
+        #[allow(unused_variables, reason = "each machine is a feature")]
+        pub(super) fn is_valid(kind: &str, bytes: &[u8]) -> bool {
+            match kind {
+                $($(#[$feature])? $kind => <$machine>::from_state(bytes).is_ok(),)+
+                #[cfg(feature = "sentinel")]
+                "sentinel" => crate::sentinel::Sentinel::from_state(bytes).is_ok(),
+                #[cfg(feature = "sentinel")]
+                "discovery" => crate::sentinel::discovery::Discovery::from_state(bytes).is_ok(),
+                _ => false,
+            }
+        }
+
+        $($(#[$feature])?
         impl Saved for $machine {
             fn state(&self) -> Vec<u8> {
                 to_bytes($kind, $hash(self, Unicode::V17), self)
@@ -27,8 +40,8 @@ macro_rules! saved {
                 envelope.finish(|stored| matches_earlier_hash(stored, &|unicode| $hash(&machine, unicode)))?;
                 Ok(machine)
             }
-        }
-    )+};
+        })+
+    };
 }
 
 saved! {

@@ -18,6 +18,7 @@
 //! # Format
 //! A state is the line `quorate-state 3 KIND sum=CHECKSUM STATE_HASH`, followed by the machine's fields as [`encode`]
 //! writes them. The checksum is the 64-bit FNV-1a of the kind, the state hash and the fields' bytes.
+//! The version is 4 only if the machine uses a field that version 3 lacks.
 //!
 //! States of earlier releases have no `sum=`, and are verified by their state hash instead. Version 1 begins with
 //! `quorate 0.1.0`.
@@ -72,7 +73,7 @@ impl InvalidState {
 
 /// Saves any serializable value under the name `kind`. For Quorate's own machines, use [`Saved::state`].
 pub fn to_bytes<M: Serialize>(kind: &str, hash: u64, machine: &M) -> Vec<u8> {
-    envelope::seal(kind, hash, &encode(machine))
+    envelope::seal(kind, hash, machine)
 }
 
 /// Restores what [`to_bytes`] wrote. For Quorate's own machines, use [`Saved::from_state`].
@@ -90,7 +91,7 @@ pub fn from_bytes<M: DeserializeOwned>(
     let machine = read(&mut envelope.body)?;
     #[cfg(feature = "sentinel")]
     machines::skip_idle_links(kind, &mut envelope.body)?;
-    envelope.finish(|stored| stored == hash(&machine))?;
+    envelope.finish(|stored| stored == hash(&machine) || machines::is_valid(kind, bytes))?;
     Ok(machine)
 }
 
@@ -99,7 +100,7 @@ pub fn from_bytes<M: DeserializeOwned>(
 pub fn encode(data: &impl Serialize) -> Vec<u8> {
     let mut bytes = Vec::new();
     // What serde derives for plain data does not fail.
-    let _ = data.serialize(&mut Writer(&mut bytes));
+    let _ = data.serialize(&mut Writer::new(&mut bytes));
     bytes
 }
 
