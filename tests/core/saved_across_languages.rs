@@ -113,7 +113,24 @@ fn a_state_from_a_compiler_with_other_unicode_tables_opens() {
     let mut bytes = sample("3/discovery-unicode-16");
     let discovery = Discovery::from_state(&bytes).unwrap();
     assert_eq!(discovery.config().name, "prices-\u{20c1}");
+    let open = |bytes: &[u8]| saved::from_bytes("discovery", bytes, Discovery::state_hash);
+    assert!(open(&bytes).unwrap() == discovery);
     let name = bytes.windows(6).position(|window| window == b"prices").unwrap();
     bytes[name] = b'P';
     assert!(Discovery::from_state(&bytes).is_err());
+    assert!(open(&bytes).is_err());
+}
+
+#[test]
+fn a_state_has_version_4_only_while_it_uses_a_field_of_that_version() {
+    let mut sentinel = Sentinel::new(quorate::sentinel::Config::new(&"a".repeat(40), 1), &[], 0).unwrap();
+    sentinel.command(7, &[b"CLIENT", b"SETNAME", b"worker"], 0);
+    let bytes = sentinel.state();
+    assert!(bytes.starts_with(b"quorate-state 4 sentinel "));
+    assert!(Sentinel::from_state(&bytes).unwrap() == sentinel);
+
+    sentinel.client_closed(7);
+    let bytes = sentinel.state();
+    assert!(bytes.starts_with(b"quorate-state 3 sentinel "));
+    assert!(Sentinel::from_state(&bytes).unwrap() == sentinel);
 }

@@ -351,10 +351,10 @@ fn periods_can_be_changed_for_tests() {
     let mut bare = Bare::new(seat_config(0, 1));
     assert!(
         bare.ask("SENTINEL DEBUG")
-            .starts_with(r#"["info-period", "10000", "ping-period", "1000""#)
+            .starts_with(r#"["INFO-PERIOD", "10000", "PING-PERIOD", "1000""#)
     );
     assert_eq!(bare.ask("SENTINEL DEBUG info-period 500 tilt-period 5000"), "+OK");
-    assert!(bare.ask("SENTINEL DEBUG").starts_with(r#"["info-period", "500""#));
+    assert!(bare.ask("SENTINEL DEBUG").starts_with(r#"["INFO-PERIOD", "500""#));
     assert_eq!(
         bare.ask("SENTINEL DEBUG info-period 0"),
         "-ERR Invalid argument '0' for SENTINEL DEBUG 'info-period'"

@@ -9,6 +9,7 @@ use super::hello::HELLO_CHANNEL;
 use super::instance::Flags;
 use super::server::{ClientId, Millis, Output, Sentinel};
 use super::session::{Session, bulk};
+use super::syntax;
 use crate::resp::{Bytes, Value};
 
 /// What a command is refused with, in the server's words.
@@ -32,28 +33,45 @@ impl Sentinel {
             let refusal = Refusal::new("NOAUTH Authentication required.");
             return self.answer(client, Err(refusal));
         }
-        let answer = match (name.as_str(), args) {
-            ("subscribe" | "psubscribe", [_, ..]) => return self.subscribe(client, &name, args),
-            ("unsubscribe" | "punsubscribe", _) => return self.unsubscribe(client, &name, args),
-            ("ping", args) if args.len() <= 1 => Ok(self.pong(client, args)),
-            ("sentinel", [subcommand, args @ ..]) => self.sentinel_command(client, subcommand, args, now),
-            ("publish", [channel, payload]) => self.publish_command(channel, payload, now),
-            ("info", args) => Ok(self.info_command(args, now)),
-            ("role", []) => Ok(self.role_command()),
-            ("auth", args @ ([_] | [_, _])) => self.auth_command(client, args),
-            ("hello", args) => self.hello_command(client, args),
-            ("client", [subcommand, args @ ..]) => self.client_settings(subcommand, args),
-            ("command", _) => Ok(Value::Array(Vec::new().into())),
-            ("shutdown", _) => {
-                self.push(Output::Exit { code: 0 });
-                return;
-            }
-            ("subscribe" | "psubscribe" | "ping" | "sentinel" | "publish" | "role" | "auth" | "client", _) => {
-                Err(Refusal(format!("ERR wrong number of arguments for '{name}' command")))
-            }
-            _ => Err(unknown_command(argv)),
+        let subcommand = match self.admit(client, &name, argv) {
+            Ok(subcommand) => subcommand,
+            Err(refusal) => return self.answer(client, Err(refusal)),
+        };
+        let answer = match (name.as_str(), subcommand, args) {
+            ("subscribe" | "psubscribe", ..) => return self.subscribe(client, &name, args),
+            ("unsubscribe" | "punsubscribe", ..) => return self.unsubscribe(client, &name, args),
+            ("ping", ..) => Ok(self.pong(client, args)),
+            ("sentinel", Some(subcommand), [_, args @ ..]) => self.sentinel_command(client, subcommand, args, now),
+            ("client", Some(subcommand), [_, args @ ..]) => self.client_subcommand(client, subcommand, args),
+            ("publish", _, [channel, payload]) => self.publish_command(channel, payload, now),
+            ("info", ..) => Ok(self.info_command(args, now)),
+            ("role", ..) => Ok(self.role_command()),
+            ("auth", ..) => self.auth_command(client, args),
+            ("hello", ..) => self.hello_command(client, args),
+            ("command", ..) => Ok(Value::Array(Vec::new().into())),
+            ("shutdown", ..) => return self.push(Output::Exit { code: 0 }),
+            _ => Err(syntax::wrong_arity(&name)),
         };
         self.answer(client, answer);
+    }
+
+    /// Checks that a command is well formed and that this connection may run it. Returns its subcommand.
+    fn admit(&self, client: ClientId, name: &str, argv: &[&[u8]]) -> Result<Option<&'static str>, Refusal> {
+        let subcommand = syntax::check(name, argv)?;
+        if self.is_resp2_subscriber(client) && name != "ping" && !name.ends_with("subscribe") {
+            return Err(Refusal(format!(
+                "ERR Can't execute '{}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this \
+                 context",
+                syntax::full_name(name, subcommand)
+            )));
+        }
+        Ok(subcommand)
+    }
+
+    /// In RESP2, a subscriber could not tell a reply from a message.
+    fn is_resp2_subscriber(&self, client: ClientId) -> bool {
+        let session = self.clients.get(&client);
+        session.is_some_and(|session| session.subscriptions() > 0 && !session.resp3)
     }
 
     pub(super) fn answer(&mut self, client: ClientId, answer: Answer) {
@@ -78,14 +96,10 @@ impl Sentinel {
     }
 
     fn pong(&self, client: ClientId, args: &[&[u8]]) -> Value {
-        let session = self.clients.get(&client);
         let text = Value::BulkString(Bytes::from(args.first().copied().unwrap_or_default()));
-        match session {
-            // A subscriber of the old protocol hears messages alone.
-            Some(session) if session.subscriptions() > 0 && !session.resp3 => {
-                Value::Array(Vec::from([bulk("pong"), text]).into())
-            }
-            _ if args.is_empty() => Value::SimpleString("PONG".into()),
+        match args {
+            _ if self.is_resp2_subscriber(client) => Value::Array(Vec::from([bulk("pong"), text]).into()),
+            [] => Value::SimpleString("PONG".into()),
             _ => text,
         }
     }
@@ -186,7 +200,7 @@ impl Sentinel {
 
     fn hello_command(&mut self, client: ClientId, args: &[&[u8]]) -> Answer {
         let mut resp3 = self.speaks_resp3(client);
-        let mut args = args;
+        let (mut args, mut new_name) = (args, None);
         if let [version, rest @ ..] = args {
             resp3 = match *version {
                 b"2" => false,
@@ -204,7 +218,10 @@ impl Sentinel {
                     self.auth_command(client, &[user, pass])?;
                     rest
                 }
-                [_, rest @ ..] if any_of(option, &["setname"]) => rest,
+                [name, rest @ ..] if any_of(option, &["setname"]) => {
+                    new_name = Some(*name);
+                    rest
+                }
                 _ => {
                     let option = String::from_utf8_lossy(option);
                     return Err(Refusal(format!("ERR Syntax error in HELLO option '{option}'")));
@@ -218,6 +235,9 @@ impl Sentinel {
                  <pass> option can be used to authenticate the client and select the RESP protocol version at the same time",
             ));
         }
+        if let Some(name) = new_name {
+            self.set_client_name(client, name)?;
+        }
         self.clients.entry(client).or_default().resp3 = resp3;
         let pairs = Vec::from([
             (bulk("server"), bulk("redis")),
@@ -228,15 +248,6 @@ impl Sentinel {
             (bulk("modules"), Value::Array(Vec::new().into())),
         ]);
         Ok(self.pairs(client, pairs))
-    }
-
-    /// Names are taken and not kept: nobody can ask for them.
-    fn client_settings(&self, subcommand: &[u8], args: &[&[u8]]) -> Answer {
-        if any_of(subcommand, &["setname"]) && args.len() == 1 {
-            return Ok(ok());
-        }
-        let name = String::from_utf8_lossy(subcommand);
-        Err(Refusal(format!("ERR unknown subcommand '{name}'. Try CLIENT HELP.")))
     }
 
     // ---- subscriptions
@@ -311,20 +322,4 @@ pub(super) fn any_of(word: &[u8], words: &[&str]) -> bool {
 
 fn wrong_pass() -> Refusal {
     Refusal::new("WRONGPASS invalid username-password pair or user is disabled.")
-}
-
-fn unknown_command(argv: &[&[u8]]) -> Refusal {
-    let cut = |arg: &[u8]| String::from_utf8_lossy(&arg[..arg.len().min(128)]).into_owned();
-    let mut words = argv.iter().copied();
-    let name = words.next().map(cut).unwrap_or_default();
-    let mut args = String::new();
-    for arg in words {
-        if args.len() >= 128 {
-            break;
-        }
-        args.push_str(&format!("'{}' ", cut(arg)));
-    }
-    Refusal(format!(
-        "ERR unknown command '{name}', with args beginning with: {args}"
-    ))
 }

@@ -42,6 +42,7 @@
 //! limits that the server has.
 
 mod address;
+mod client_command;
 mod command;
 mod config;
 mod coordinated;
@@ -67,6 +68,7 @@ mod server;
 mod session;
 mod settings_command;
 mod status;
+mod syntax;
 mod tilt;
 mod trace;
 mod vote;

@@ -11,6 +11,7 @@ use super::groups::{Keep, NotMade};
 use super::instance::{FailoverState, Flags, InstanceKind, Role};
 use super::server::{ClientId, Millis, NEVER, Sentinel};
 use super::session::bulk;
+use super::syntax;
 use crate::resp::{Bytes, Value};
 use crate::text::glob;
 
@@ -18,12 +19,11 @@ impl Sentinel {
     pub(super) fn sentinel_command(
         &mut self,
         client: ClientId,
-        subcommand: &[u8],
+        subcommand: &str,
         args: &[&[u8]],
         now: Millis,
     ) -> Answer {
-        let name = String::from_utf8_lossy(subcommand).to_ascii_lowercase();
-        match (in_old_words(&name), args) {
+        match (subcommand, args) {
             ("masters", []) => {
                 let masters = self.masters.iter().map(|&group| self.groups[group].master);
                 Ok(self.instances_value(client, masters, now))
@@ -54,24 +54,19 @@ impl Sentinel {
             ("reset", [pattern]) => Ok(self.reset(pattern, now)),
             ("monitor", [name, host, port, quorum]) => self.monitor(name, host, port, quorum, now),
             ("remove", [name]) => self.remove(name),
-            ("set", [name, options @ ..]) if options.len() >= 2 => self.set_options(name, options),
-            ("config", [action, options @ ..]) if !options.is_empty() => self.config_command(client, action, options),
+            ("set", [name, options @ ..]) => self.set_options(name, options),
+            ("config", [action, options @ ..]) => self.config_command(client, action, options),
             ("debug", options) => self.debug(client, options),
-            ("simulate-failure", kinds) if !kinds.is_empty() => self.simulate_failure(kinds),
+            ("simulate-failure", kinds) => self.simulate_failure(kinds),
             ("myid", []) => Ok(bulk(&self.config.id)),
             ("flushconfig", []) => {
                 self.flush();
                 Ok(ok())
             }
             ("pending-scripts", []) => Ok(self.pending_scripts(client, now)),
-            ("info-cache", names) if !names.is_empty() => Ok(self.info_cache(names, now)),
-            (known, _) if SUBCOMMANDS.contains(&known) => Err(Refusal(format!(
-                "ERR wrong number of arguments for 'sentinel|{known}' command"
-            ))),
-            _ => {
-                let name = String::from_utf8_lossy(subcommand);
-                Err(Refusal(format!("ERR unknown subcommand '{name}'. Try SENTINEL HELP.")))
-            }
+            ("info-cache", names) => Ok(self.info_cache(names, now)),
+            ("help", []) => Ok(syntax::help("SENTINEL", syntax::SENTINEL)),
+            _ => Err(syntax::wrong_arity(&syntax::full_name("sentinel", Some(subcommand)))),
         }
     }
 
@@ -395,30 +390,6 @@ pub(super) fn in_old_words(name: &str) -> &str {
         name => name,
     }
 }
-
-/// All subcommands, to tell a wrong number of arguments from a wrong name.
-const SUBCOMMANDS: [&str; 20] = [
-    "ckquorum",
-    "config",
-    "debug",
-    "failover",
-    "flushconfig",
-    "get-master-addr-by-name",
-    "info-cache",
-    "is-master-down-by-addr",
-    "master",
-    "masters",
-    "monitor",
-    "myid",
-    "pending-scripts",
-    "remove",
-    "replicas",
-    "reset",
-    "sentinels",
-    "set",
-    "simulate-failure",
-    "slaves",
-];
 
 fn down_reply(down: bool, leader: Option<&str>, epoch: u64) -> Value {
     let items = [

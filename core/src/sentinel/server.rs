@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::address::Address;
+use super::client_command::ClientNames;
 use super::config::Config;
 use super::error::Error;
 use super::events::Event;
@@ -14,6 +15,7 @@ use super::link::{Link, LinkKind};
 use super::scripts::Scripts;
 use super::session::Session;
 use super::trace::Trace;
+use crate::added::Added;
 use crate::hash::{self, Pinned, Text, pinned, serde_names};
 use crate::random::Random;
 use crate::resp::{Bytes, Encoder, Protocol, Value};
@@ -130,7 +132,7 @@ pub enum ScriptExit {
 #[pinned(
     "Sentinel config current_epoch groups masters free_groups instances due order order_stale free_instances links
      free_links open next_link next_serial tilt tilt_start previous_time random tick_period crash_after_election
-     crash_after_promotion scripts clients names heard outputs changes durable writing"
+     crash_after_promotion scripts clients names heard outputs changes durable writing client_names"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -177,6 +179,8 @@ pub struct Sentinel {
     durable: u64,
     /// Up to which of them a write is under way.
     writing: Option<u64>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) client_names: Added<ClientNames, 4>,
 }
 
 /// What waits to be given out.
@@ -244,6 +248,7 @@ impl Sentinel {
             crash_after_promotion: false,
             scripts: Scripts::default(),
             clients: BTreeMap::new(),
+            client_names: Added::default(),
             names: BTreeMap::new(),
             heard: Heard::default(),
             outputs: VecDeque::new(),
@@ -369,6 +374,7 @@ impl Sentinel {
     /// A client is gone.
     pub fn client_closed(&mut self, client: ClientId) {
         self.clients.remove(&client);
+        self.client_names.remove(client);
     }
 
     /// A name was looked up: an IP address, or `None` if there is none.

@@ -198,7 +198,7 @@ impl Sentinel {
     pub(super) fn debug(&mut self, client: ClientId, options: &[&[u8]]) -> Answer {
         if options.is_empty() {
             let fields = self.config.timing.fields();
-            let fields = fields.map(|(name, value)| (bulk(name), bulk(&value.to_string())));
+            let fields = fields.map(|(name, value)| (bulk(&name.to_ascii_uppercase()), bulk(&value.to_string())));
             return Ok(self.pairs(client, fields.into()));
         }
         for pair in options.chunks(2) {

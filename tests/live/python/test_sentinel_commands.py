@@ -1,0 +1,76 @@
+"""A sentinel's replies to connection commands, compared with those of a real one."""
+
+import contextlib
+
+import pytest
+from client import Client
+from quorate.resp import ReplyError, encode_command
+from sentinels import Sentinel, free_port
+
+CONVERSATION = [
+    ("CLIENT", "GETNAME"),
+    ("CLIENT", "SETNAME", "worker"),
+    ("CLIENT", "SETNAME", "two words"),
+    ("CLIENT", "GETNAME"),
+    ("CLIENT", "SETNAME", ""),
+    ("CLIENT", "GETNAME"),
+    ("CLIENT", "SETNAME"),
+    ("CLIENT", "ID", "x"),
+    ("CLIENT", "nope"),
+    ("HELLO", "3", "SETNAME", "two words"),
+    ("SENTINEL", "HELP", "x"),
+    ("SENTINEL", "DEBUG"),
+    ("SUBSCRIBE", "a"),
+    ("PING",),
+    ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "nope"),
+    ("SENTINEL", "MASTER"),
+    ("SENTINEL", "nope"),
+    ("CLIENT", "GETNAME"),
+    ("PUBLISH", "a", "b"),
+    ("ROLE", "x"),
+    ("UNSUBSCRIBE",),
+    ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "nope"),
+]
+
+
+@pytest.fixture(scope="module")
+def real_and_ours(tmp_path_factory):
+    folder, master = tmp_path_factory.mktemp("sentinels"), free_port()
+    with contextlib.ExitStack() as stack:
+        sentinels = []
+        for ours in (False, True):
+            sentinels.append(Sentinel(folder, free_port(), master, ours=ours))
+            stack.callback(sentinels[-1].kill)
+        yield sentinels
+
+
+def converse(sentinel, protocol):
+    replies = []
+    with contextlib.closing(Client(sentinel.port, protocol)) as client:
+        for command in CONVERSATION:
+            client.socket.sendall(encode_command(*command))
+            reply = client.message()
+            replies.append((command, str(reply) if isinstance(reply, ReplyError) else reply))
+    return replies
+
+
+@pytest.mark.parametrize("protocol", [2, 3])
+def test_replies_equal_a_real_sentinels(real_and_ours, protocol):
+    real, ours = real_and_ours
+    assert converse(ours, protocol) == converse(real, protocol)
+
+
+def test_hello_names_the_connection_and_gives_its_id(real_and_ours):
+    for sentinel in real_and_ours:
+        with contextlib.closing(Client(sentinel.port, 3)) as client:
+            hello = client.call("HELLO", 3, "SETNAME", "worker")
+            assert (client.call("CLIENT", "ID"), client.call("CLIENT", "GETNAME")) == (hello[b"id"], b"worker")
+
+
+@pytest.mark.parametrize("command", ["SENTINEL", "CLIENT"])
+def test_help_lists_subcommands_that_exist(real_and_ours, command):
+    real, ours = real_and_ours
+    names = [line.split()[1] for line in ours.call(command, "HELP")]
+    assert b"HELP" in names
+    for name in names:
+        assert "unknown subcommand" not in str([real.call(command, name), ours.call(command, name)])
