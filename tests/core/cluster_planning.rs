@@ -352,8 +352,8 @@ fn with_unknown_databases_an_owner_keeps_a_slot_that_no_node_imports() {
         fix(&nodes).iter().map(words).collect::<Vec<_>>(),
         [
             "epochs 2",
-            "a: CLUSTER SETSLOT 7 STABLE",
             "b: CLUSTER SETSLOT 7 IMPORTING A",
+            "a: CLUSTER SETSLOT 7 STABLE",
             "keys of 7: b -> a",
             "a: CLUSTER SETSLOT 7 NODE A",
             "b: CLUSTER SETSLOT 7 STABLE",
@@ -483,8 +483,12 @@ fn a_slot_that_only_one_side_opened_stays_with_its_owner() {
     assert_eq!(
         fixed(&nodes),
         [
+            // Redis 8.8 would not have counted the keys of b.
+            "b: CLUSTER SETSLOT 7 IMPORTING A",
             "a: CLUSTER SETSLOT 7 STABLE",
+            "keys of 7: b -> a",
             "a: CLUSTER SETSLOT 7 NODE A",
+            "b: CLUSTER SETSLOT 7 STABLE",
             "b: CLUSTER SETSLOT 7 NODE A",
         ]
     );
@@ -499,8 +503,8 @@ fn keys_that_lie_with_a_stranger_are_let_out_and_come_to_the_owner() {
     assert_eq!(
         fixed(&nodes),
         [
-            "a: CLUSTER SETSLOT 7 STABLE",
             "b: CLUSTER SETSLOT 7 IMPORTING A",
+            "a: CLUSTER SETSLOT 7 STABLE",
             "keys of 7: b -> a",
             "a: CLUSTER SETSLOT 7 NODE A",
             "b: CLUSTER SETSLOT 7 STABLE",

@@ -14,13 +14,23 @@ import { raw, toInbox } from "./wasm.js";
 /** One step of a plan. Steps are carried out in order; each is over when its reply is there. */
 export type Step =
   | {
-      /** Send a command to a node. Its reply must be no error. */
+      /**
+       * Send a command to a node. Its reply must be no error.
+       *
+       * One error is harmless: `Please use SETSLOT only with …`, from a node that the command does not name. That node gave away
+       * its last slot and became a replica. Go on with the next step.
+       */
       readonly kind: "command";
       readonly node: Address;
       readonly argv: readonly string[];
     }
   | {
-      /** Move all keys of a slot, in database 0: ask `from` for `CLUSTER GETKEYSINSLOT slot 10`, send it `MIGRATE` with them, until it has none left. */
+      /**
+       * Move all keys of a slot, in database 0: ask `from` for `CLUSTER GETKEYSINSLOT slot 10`, send it `MIGRATE` with them, until it has none left.
+       *
+       * `BUSYKEY` means that an earlier `MIGRATE` timed out and left a key on both nodes. Keep the copy that clients see. Ask the
+       * sender `EXISTS key`. On 1, migrate that key with `REPLACE`. On `MOVED`, send it `ASKING` and `DEL key`.
+       */
       readonly kind: "migrate_keys";
       readonly slot: number;
       readonly from: Address;

@@ -11,7 +11,11 @@ from ._sentinel import Address
 
 @dataclass(frozen=True, slots=True)
 class Command:
-    """Send a command to a node. Its reply must be no error."""
+    """Send a command to a node. Its reply must be no error.
+
+    One error is harmless: ``Please use SETSLOT only with …``, from a node that the command does not name. That node gave away
+    its last slot and became a replica. Go on with the next step.
+    """
 
     node: Address
     """Who gets it."""
@@ -22,7 +26,11 @@ class Command:
 @dataclass(frozen=True, slots=True)
 class MigrateKeys:
     """Move all keys of a slot, in database 0: ask `from_` for ``CLUSTER GETKEYSINSLOT slot 10``, send it ``MIGRATE`` with them,
-    until it has none left."""
+    until it has none left.
+
+    ``BUSYKEY`` means that an earlier ``MIGRATE`` timed out and left a key on both nodes. Keep the copy that clients see.
+    Ask the sender ``EXISTS key``. On 1, migrate that key with ``REPLACE``. On ``MOVED``, send it ``ASKING`` and ``DEL key``.
+    """
 
     slot: int
     """Which slot."""

@@ -1,5 +1,9 @@
 """Plans that are made without a number of databases, on servers that forbid scripts."""
 
+import contextlib
+import runpy
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -9,6 +13,7 @@ from quorate.cluster import planning, tag_for_slot
 from quorate.resp import ReplyError
 from sentinels import eventually
 
+EXAMPLE = str(Path(__file__).parents[3] / "examples" / "run_plan.py")
 SLOT = 42
 KEYS = [f"{{{tag_for_slot(SLOT)}}}{number}" for number in range(25)]
 
@@ -20,6 +25,12 @@ def group(tmp_path: Path) -> Iterator[Group]:
         for key in KEYS:
             group.owner(SLOT).tell("SET", key, key)
         yield group
+
+
+@pytest.fixture
+def driver():
+    with contextlib.closing(runpy.run_path(EXAMPLE)["Driver"]()) as driver:
+        yield driver
 
 
 def assert_moved(group, target):
@@ -56,6 +67,17 @@ def test_fix_completes_a_move_that_stopped_after_the_source_gave_up_the_slot(gro
     assert_moved(group, target)
 
 
+@pytest.mark.parametrize("steps_before_a_crash", [0, 2, 3, 4])
+def test_fix_finds_the_keys_of_a_target_that_no_longer_imports(group, steps_before_a_crash):
+    source, target = group.owner(SLOT), group.owner(12_000)
+    group.run(group.steps_of(SLOT, target)[:2])
+    assert group.migrate_some(SLOT, source.address, target.address, 5) == 5
+    target.tell("CLUSTER", "SETSLOT", SLOT, "STABLE")
+    group.run(planning.fix(group.survey(SLOT))[:steps_before_a_crash])
+    group.run(planning.fix(group.survey(SLOT)))
+    assert_moved(group, group.owner(SLOT))
+
+
 def test_fix_can_be_interrupted_after_any_step(group):
     """Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so a plan must never leave them in one."""
     source, target = group.owner(SLOT), group.owner(12_000)
@@ -80,7 +102,7 @@ def test_clients_find_every_key_while_fix_closes_a_half_moved_slot(group, databa
     assert_moved(group, target)
 
 
-def test_a_primary_gives_away_its_last_slot(group):
+def leave_the_owner_one_slot(group):
     source, target = group.owner(SLOT), group.owner(12_000)
     other = next(member for member in group.members if member not in (source, target))
     slots = [slot for slot in range(5461) if slot != SLOT]
@@ -89,5 +111,43 @@ def test_a_primary_gives_away_its_last_slot(group):
     other.tell("CLUSTER", "BUMPEPOCH")
     other.tell("CLUSTER", "ADDSLOTS", *slots)
     eventually("all slots are served", group.is_well)
+    return source, target
+
+
+def test_a_primary_gives_away_its_last_slot(group):
+    _, target = leave_the_owner_one_slot(group)
     group.run(group.steps_of(SLOT, target))
+    assert_moved(group, target)
+
+
+def test_the_example_goes_on_when_the_old_owner_has_become_a_replica(group, driver):
+    source, target = leave_the_owner_one_slot(group)
+    steps = group.steps_of(SLOT, target, databases=1)
+    driver.run(steps[:4])
+    eventually("the old owner is a replica", lambda: source.tell("ROLE")[0] == b"slave")
+    assert "SETSLOT only with" in str(source.call(*steps[4].argv))
+    driver.run(steps[4:])
+    assert_moved(group, target)
+    with pytest.raises(ReplyError, match="SETSLOT only with"):
+        driver.run([planning.Command(source.address, [b"CLUSTER", b"SETSLOT", b"42", b"NODE", source.id.encode()])])
+
+
+@pytest.mark.parametrize("reopened", [True, False])
+def test_the_example_keeps_the_owners_copy_after_a_migrate_timed_out(group, driver, reopened):
+    """Keys move on if the owner still has the slot open. Otherwise they move back."""
+    source, target = group.owner(SLOT), group.owner(12_000)
+    source.tell("MSET", *(word for key in KEYS[:3] for word in (key, "stale")))
+    driver.run(group.steps_of(SLOT, target)[:2])
+    source.tell("MIGRATE", *target.address, "", 0, 5_000, "COPY", "KEYS", *KEYS[:3])
+    source.tell("MSET", *(word for key in KEYS[:3] for word in (key, key)))
+    source.tell("MIGRATE", *target.address, "", 0, 5_000, "KEYS", *KEYS[3:5])
+    if not reopened:
+        source.tell("CLUSTER", "SETSLOT", SLOT, "STABLE")
+    driver.run(planning.fix(group.survey(SLOT), 1))
+    assert_moved(group, target if reopened else source)
+
+
+def test_the_example_moves_a_slot_from_the_command_line(group):
+    source, target = group.owner(SLOT), group.owner(12_000)
+    subprocess.run([sys.executable, EXAMPLE, str(SLOT), str(source.address), str(target.address)], check=True)
     assert_moved(group, target)

@@ -44,6 +44,12 @@ impl NodeSlots {
         self.importing.iter().any(|(open, _)| *open == slot)
     }
 
+    fn migrates_to(&self, slot: u16, node: &Self) -> bool {
+        self.migrating
+            .iter()
+            .any(|(open, to)| *open == slot && *to == node.name)
+    }
+
     fn opens(&self, slot: u16) -> bool {
         self.imports(slot) || self.migrating.iter().any(|(open, _)| *open == slot)
     }
@@ -71,8 +77,10 @@ pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
 
 /// As [`fix`], for a cluster with that many databases; see [`with_databases`].
 pub fn fix_with_databases(nodes: &[NodeSlots], databases: u32) -> Vec<Step> {
-    let known = if databases == 1 { Databases::One } else { Databases::Any };
-    with_databases(plan(nodes, known), databases)
+    match databases {
+        1 => plan(nodes, Databases::One),
+        _ => with_databases(plan(nodes, Databases::Any), databases),
+    }
 }
 
 /// Whether keys may lie outside database 0.
@@ -167,11 +175,9 @@ fn choose(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
 ///
 /// With several databases, the slot also passes only to a node that imports it, so that the owner can refuse to leave keys behind.
 fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots], databases: Databases) -> usize {
-    let migrates_to = |node: &NodeSlots| {
-        let mut migrating = nodes[owner].migrating.iter();
-        migrating.any(|(open, to)| *open == slot && *to == node.name)
-    };
-    let destination = nodes.iter().position(|node| node.imports(slot) && migrates_to(node));
+    let destination = nodes
+        .iter()
+        .position(|node| node.imports(slot) && nodes[owner].migrates_to(slot, node));
     let is_safe = |chosen: &usize| databases == Databases::One || nodes[*chosen].imports(slot);
     let chosen = || Some(choose(slot, owner, nodes)).filter(is_safe);
     destination.or_else(chosen).unwrap_or(owner)
@@ -193,21 +199,26 @@ fn close(slot: u16, owner: usize, target: usize, nodes: &[NodeSlots], databases:
         let words = ["CLUSTER", "SETSLOT", &text, "NODE", &nodes[owner].name];
         steps.push(Step::command(&node.address, &words));
     }
+    // Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so the owner's destination may hold some though it reports
+    // none.
+    let may_hold_keys =
+        |node: &NodeSlots| node.keys_in(slot) > 0 || (nodes[owner].migrates_to(slot, node) && !node.imports(slot));
+    let sources = || (0..nodes.len()).filter(|place| *place != target && may_hold_keys(&nodes[*place]));
+    // They open the slot before the owner closes it. Otherwise an interrupted plan would leave no trace of their keys.
+    for source in sources().filter(|place| *place != owner && !nodes[*place].imports(slot)) {
+        steps.push(let_out(slot, &nodes[source], &nodes[target]));
+        opened.push(source);
+    }
     if target == owner && nodes[owner].opens(slot) {
         let words = ["CLUSTER", "SETSLOT", &text, "STABLE"];
         steps.push(Step::command(&nodes[owner].address, &words));
     }
-    let sources = (0..nodes.len()).filter(|place| *place != target && nodes[*place].keys_in(slot) > 0);
-    for source in sources {
+    for source in sources() {
         let node = &nodes[source];
         let name = &nodes[target].name;
-        let given = node.migrating.iter().any(|(open, to)| *open == slot && to == name);
-        if source == owner && !given {
+        if source == owner && !node.migrates_to(slot, &nodes[target]) {
             let words = ["CLUSTER", "SETSLOT", &text, "MIGRATING", name];
             steps.push(Step::command(&node.address, &words));
-            opened.push(source);
-        } else if source != owner && !node.imports(slot) {
-            steps.push(let_out(slot, node, &nodes[target]));
             opened.push(source);
         }
         steps.push(Step::MigrateKeys {

@@ -25,6 +25,9 @@ pub use reshard::{SlotMove, move_slot, reshard};
 #[non_exhaustive]
 pub enum Step {
     /// Send a command to a node. Its reply must be no error.
+    ///
+    /// One error is harmless: `Please use SETSLOT only with …`, from a node that the command does not name. That node gave away
+    /// its last slot and became a replica. Go on with the next step.
     Command {
         /// Who gets it.
         node: Address,
@@ -32,7 +35,10 @@ pub enum Step {
         argv: Vec<Vec<u8>>,
     },
     /// Move all keys of a slot, in database 0: ask `from` for `CLUSTER GETKEYSINSLOT slot 10`, send it `MIGRATE` with them, until it has none
-    /// left. If an earlier `MIGRATE` timed out, this one may answer `BUSYKEY`: repeat it with `REPLACE` if `from` owns the slot.
+    /// left.
+    ///
+    /// `BUSYKEY` means that an earlier `MIGRATE` timed out and left a key on both nodes. Keep the copy that clients see. Ask the
+    /// sender `EXISTS key`. On 1, migrate that key with `REPLACE`. On `MOVED`, send it `ASKING` and `DEL key`.
     MigrateKeys {
         /// Which slot.
         slot: u16,
