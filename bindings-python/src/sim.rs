@@ -241,7 +241,9 @@ impl World {
         Ok(world.diagram(start, end.unwrap_or(world.now())))
     }
 
-    /// The script that leads to this moment in any world of this version. A pickled world is this script.
+    /// The script that leads to this moment in any world of this version.
+    ///
+    /// A world that was made from a script and has not moved since returns that script.
     fn to_script(&self, py: Python<'_>) -> PyResult<String> {
         Ok(self.0.lock(py)?.to_script())
     }
@@ -339,9 +341,16 @@ impl World {
         self.__copy__(py)
     }
 
-    fn __reduce__<'py>(&self, py: Python<'py>) -> PyResult<(Bound<'py, PyAny>, (String,))> {
+    fn __reduce__<'py>(&self, py: Python<'py>) -> PyResult<(Bound<'py, PyAny>, (String,), Option<PendingScript>)> {
         let again = py.import("quorate._sim")?.getattr("again")?;
-        Ok((again, (self.to_script(py)?,)))
+        let world = self.0.lock(py)?;
+        let pending = world.pending_script().map(|(text, line)| (text.to_owned(), line));
+        Ok((again, (world.history_script(),), pending))
+    }
+
+    fn __setstate__(&self, py: Python<'_>, state: PendingScript) -> PyResult<()> {
+        let resumed = self.0.lock(py)?.resume_script(&state.0, state.1);
+        resumed.map_err(|failed| error::sim(&failed))
     }
 
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
@@ -354,6 +363,9 @@ impl World {
         ))
     }
 }
+
+/// The text of a script that has not run to its end, and its next line.
+type PendingScript = (String, usize);
 
 fn digits(hash: u64) -> String {
     format!("{hash:016x}")

@@ -3,6 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -59,6 +60,7 @@ pub(crate) enum Patience {
 #[derive(Clone, Debug)]
 pub(crate) struct Script {
     pub(crate) config: Config,
+    text: Arc<str>,
     /// Each with its line, from 1 on.
     steps: Vec<(usize, Step)>,
     /// Whether the first line was there, which says the kind of world.
@@ -75,6 +77,7 @@ impl Script {
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
         let mut script = Self {
             config: Config::default(),
+            text: text.into(),
             steps: Vec::new(),
             begun: false,
             judges: false,
@@ -394,6 +397,19 @@ impl Run {
             Step::Text { .. } => {}
         }
         Ok(())
+    }
+
+    /// Skips the steps before a line.
+    pub(crate) fn skip_to(&mut self, line: usize) {
+        self.place = self.script.steps.partition_point(|(number, _)| *number < line);
+    }
+
+    pub(crate) fn has_started(&self) -> bool {
+        self.place > 0
+    }
+
+    pub(crate) fn text(&self) -> &str {
+        &self.script.text
     }
 
     /// Where the next step stands.

@@ -474,7 +474,35 @@ impl World {
     ///
     /// Its last line records [`RULES_VERSION`](crate::RULES_VERSION) and the state hash. If the unedited script ends in another state later,
     /// the [`Report`] has a failure that says so.
+    ///
+    /// A world that was [made from a script](Self::from_script) and has not moved since returns that script, so that loading and saving
+    /// loses nothing.
     pub fn to_script(&self) -> String {
+        let has_moved = self.engine.now > 0 || self.engine.events > 0 || !self.actions.is_empty();
+        match self.pending_script() {
+            Some((text, _)) if !has_moved && !self.run.as_ref().is_some_and(Run::has_started) => text.into(),
+            _ => self.history_script(),
+        }
+    }
+
+    /// Returns the script that the world was made from and its next line, unless all of it has run.
+    pub fn pending_script(&self) -> Option<(&str, usize)> {
+        let run = self.run.as_ref()?;
+        Some((run.text(), run.next_line()?))
+    }
+
+    /// Makes [`run`](Self::run) go on with what [`pending_script`](Self::pending_script) returned for an equal world. The report and the
+    /// marks of earlier lines are not restored.
+    ///
+    /// # Errors
+    /// As [`from_script`](Self::from_script).
+    pub fn resume_script(&mut self, text: &str, line: usize) -> Result<(), Error> {
+        self.run.insert(Run::new(Script::parse(text)?)).skip_to(line);
+        Ok(())
+    }
+
+    /// As [`to_script`](Self::to_script), but never includes lines that have not run.
+    pub fn history_script(&self) -> String {
         let mut script = format!("{}\n", self.kind().name());
         for (name, value) in self.config.changes() {
             script += &format!("{name} {value}\n");

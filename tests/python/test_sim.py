@@ -482,6 +482,20 @@ def test_a_pickled_world_is_its_script() -> None:
     assert repr(world) == f"<World now={world.now}us events={world.event_count} hash={world.state_hash()}>"
 
 
+def test_a_script_that_has_not_run_is_saved_whole() -> None:
+    assert World.from_script(PARTED).to_script() == PARTED
+
+
+@pytest.mark.parametrize("lines", [0, 2])
+def test_a_pickle_keeps_the_lines_that_have_not_run(lines: int) -> None:
+    world = World.from_script(PARTED)
+    for _ in range(lines):
+        world.run_line()
+    again = pickle.loads(pickle.dumps(world))
+    assert again.state_hash() == world.state_hash()
+    assert again.run().hash == world.run().hash
+
+
 def test_a_script_of_it_leads_to_it() -> None:
     world = World("raft", seed=5, clients=2, loss=0.1)
     world.run_for(SECOND)
