@@ -1,6 +1,8 @@
 """Seeded random replies, split at random: the drop-ins against hiredis-py and libvalkey-py."""
 
 import random
+import subprocess
+import sys
 
 import pytest
 from quorate import compat
@@ -59,3 +61,21 @@ def test_replies_equal_the_originals(name, options, repeat_keys):
                 assert at < len(wire), f"seed {seed}"
                 ours.feed(wire[at : (at := at + 1 + rng.randrange(rng.choice([3, 1460, 70_000])))])
             assert reply == theirs.gets(decode), f"seed {seed}"
+
+
+@pytest.mark.parametrize("name", ["hiredis", "libvalkey"])
+def test_a_reader_has_every_public_attribute_of_the_original(name):
+    original = pytest.importorskip(name)
+    wanted = {attribute for attribute in dir(original.Reader) if not attribute.startswith("_")}
+    assert wanted - set(dir(getattr(compat, name).Reader)) == set()
+
+
+@pytest.mark.parametrize("value", [False, True])
+def test_a_libvalkey_reader_says_whether_it_converts_sets(value):
+    assert compat.libvalkey.Reader(convertSetsToLists=value).convertSetsToLists is value
+
+
+def test_the_version_module_can_be_imported():
+    program = "import quorate.compat.hiredis as h; h.install(); from hiredis.version import __version__ as v; print(v)"
+    printed = subprocess.run([sys.executable, "-c", program], check=True, capture_output=True, text=True).stdout
+    assert printed.strip() == compat.hiredis.__version__

@@ -9,6 +9,8 @@ export interface Classes {
   SimpleError: new (message: string) => Error;
   BlobError: new (message: string) => Error;
   VerbatimString: new (format: string, text: string) => String;
+  /** Whether the objects of maps have no prototype, as in node-redis 5. */
+  nullPrototype?: boolean;
 }
 
 /** Returns the mapping that a decoder uses for all of its pushes. */
@@ -68,7 +70,7 @@ export class Builders {
   }
 
   #make(mapping: TypeMapping): Builder {
-    const { SimpleError, BlobError, VerbatimString } = this.#classes;
+    const { SimpleError, BlobError, VerbatimString, nullPrototype } = this.#classes;
     const { [RESP_TYPES.DOUBLE]: double, [RESP_TYPES.VERBATIM_STRING]: verbatim, [RESP_TYPES.MAP]: map } = mapping;
     return new Builder({
       simpleBytes: mapping[RESP_TYPES.SIMPLE_STRING] === NodeBuffer,
@@ -86,7 +88,7 @@ export class Builders {
       verbatim(format, content) {
         return verbatim === VerbatimString ? new VerbatimString(format, String(content)) : content;
       },
-      map: map === Array ? (flat) => flat : map === Map ? toMap : toObject,
+      map: map === Array ? (flat) => flat : map === Map ? toMap : (flat) => toObject(flat, nullPrototype ? Object.create(null) : {}),
       set: mapping[RESP_TYPES.SET] === Set ? (values) => new Set(values) : (values) => values,
       attributes: false,
     });
@@ -109,8 +111,7 @@ function toMap(flat: Reply[]): Map<Reply, Reply> {
   return map;
 }
 
-function toObject(flat: Reply[]): object {
-  const object: { [key: string]: Reply } = {};
+function toObject(flat: Reply[], object: { [key: string]: Reply }): object {
   for (let at = 0; at < flat.length; at += 2) {
     const key = String(flat[at]);
     const value = flat[at + 1]!;

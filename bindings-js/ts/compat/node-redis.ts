@@ -154,7 +154,7 @@ function replaceDecoder(require: Require, folder: string, errors: string, entry:
   if (usage.classes.has(Theirs)) return;
   const classes = { ...(require(join(errors, "errors.js")) as object), ...(require(join(folder, "verbatim-string.js")) as object) } as Classes;
   // A client passes the chunks of a socket, which are never reused.
-  const Ours = decoderOf(classes, entry, "views");
+  const Ours = decoderOf({ ...classes, nullPrototype: hasNullPrototype(Theirs) }, entry, "views");
   module.Decoder = throwsOn(Theirs)
     ? class extends Ours {
         override write(chunk: Uint8Array): undefined {
@@ -175,6 +175,14 @@ function warnOnUse(prototype: Writable, entry: Entry): void {
     emitWarning(`quorate/compat/${entry}: a client that was created before the drop-in was installed keeps its own parser`);
     return write.call(this, chunk);
   };
+}
+
+/** Returns whether a client's own decoder makes maps without a prototype. That differs between versions. */
+function hasNullPrototype(Theirs: DecoderModule["Decoder"]): boolean {
+  let map: unknown = {};
+  const keep = (reply: unknown): void => void (map = reply);
+  new Theirs({ onReply: keep, onErrorReply: keep, onPush: keep, getTypeMapping: () => ({}) }).write(textBuffer("%1\r\n+a\r\n+b\r\n"));
+  return Object.getPrototypeOf(map) === null;
 }
 
 function throwsOn(Theirs: DecoderModule["Decoder"]): boolean {

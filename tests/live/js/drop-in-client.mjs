@@ -28,6 +28,7 @@ async function withIoredis(Redis) {
   const refused = async (promise) => promise.then(String, (error) => [error.name, error.message, error instanceof Redis.ReplyError]);
   const told = [await redis.set(KEY, "v\u20ac"), await redis.get(KEY), await redis.getBuffer(KEY), await redis.get(`${KEY}:none`)];
   told.push(await refused(redis.lpush(KEY, 1)), await redis.hset(`${KEY}:h`, { a: 1, b: "two" }), await redis.hgetall(`${KEY}:h`));
+  told.push("toString" in (await redis.hgetall(`${KEY}:h`)));
   told.push(await redis.rpush(`${KEY}:l`, ...Array(1000).keys()), await redis.lrange(`${KEY}:l`, 0, -1), await redis.blpop(`${KEY}:l`, 1));
   told.push(await redis.zadd(`${KEY}:z`, 1.5, "a"), await redis.zscore(`${KEY}:z`, "a"), await redis.zrange(`${KEY}:z`, 0, -1, "WITHSCORES"));
   told.push((await redis.pipeline().incr(`${KEY}:n`).incr(KEY).get(`${KEY}:n`).exec()).map(String));
@@ -57,6 +58,7 @@ async function withNodeRedis() {
   const buffers = client.withTypeMapping({ [redis.RESP_TYPES.BLOB_STRING]: Buffer });
   const told = [await client.set(KEY, "v\u20ac"), await client.get(KEY), await buffers.get(KEY), await client.get(`${KEY}:none`)];
   told.push(await refused(client.lPush(KEY, "1")), await client.hSet(`${KEY}:h`, { a: 1, b: "two" }), { ...(await client.hGetAll(`${KEY}:h`)) });
+  told.push("toString" in (await client.hGetAll(`${KEY}:h`)));
   told.push(await client.rPush(`${KEY}:l`, Array.from(Array(1000).keys(), String)), await client.lRange(`${KEY}:l`, 0, -1));
   told.push(await client.zAdd(`${KEY}:z`, { score: 1.5, value: "a" }), await client.zScore(`${KEY}:z`, "a"), await client.zRangeWithScores(`${KEY}:z`, 0, -1));
   told.push(await client.multi().set(`${KEY}:n`, "2").incr(`${KEY}:n`).get(`${KEY}:n`).exec());

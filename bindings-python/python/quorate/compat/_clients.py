@@ -61,7 +61,8 @@ def install() -> None:
         original = sys.modules.get(client.parser)
         if original is not None and original is not client.drop_in and hasattr(original, "Reader"):
             _replaced_readers.add(original.Reader)
-        sys.modules[client.parser] = client.drop_in
+        # The original's `version` module has only `__version__`.
+        sys.modules[client.parser] = sys.modules[f"{client.parser}.version"] = client.drop_in
         for module in client.importers():
             vars(module)[client.parser] = client.drop_in
         if version := client.untested_version():

@@ -32,3 +32,9 @@ class Reader(hiredis.Reader):
         super().__init__(
             protocolError, replyError, encoding, errors, notEnoughData, convertSetsToLists=bool(convertSetsToLists)
         )
+        self._converts_sets = bool(convertSetsToLists)
+
+    @property
+    def convertSetsToLists(self) -> bool:
+        """Whether a set is read as a `list`."""
+        return self._converts_sets
