@@ -147,6 +147,25 @@ impl Engine {
                 self.scene.durable(node, here!(self), &mut watch.effects);
                 self.settle(Address::Node(node), watch);
             }
+            Due::Crash { node, life } => {
+                if !self.lives(node, life) {
+                    return false;
+                }
+                self.crash(node, watch);
+                let host = &mut self.hosts[node as usize - 1];
+                let (at, life) = (self.now + host.random.below(QUICK_RESTART), host.life);
+                self.queue.push(at, Due::Restart { node, life });
+            }
+            Due::Restart { node, life } => {
+                if self.hosts[node as usize - 1].life != life {
+                    return false;
+                }
+                if let Err(error) = self.start(node, watch) {
+                    // It stays down, and a `restart` action returns the same error.
+                    let text = alloc::format!("restart {node}: {error}");
+                    self.see(|| What::Acted { text }, watch);
+                }
+            }
             Due::Report { node, peer, ok } => {
                 if !self.is_up(node) {
                     return false;
@@ -171,7 +190,7 @@ impl Engine {
                 Address::Node(node) => node,
                 Address::Client(_) => return None,
             },
-            Due::Wake { .. } => return None,
+            Due::Wake { .. } | Due::Crash { .. } | Due::Restart { .. } => return None,
         };
         self.hosts.get((node as usize).checked_sub(1)?)?.paused.then_some(node)
     }
@@ -249,6 +268,9 @@ impl Engine {
         let mut effects = core::mem::take(&mut watch.effects);
         watch.take(&mut effects, self.events, self.now);
         if let Address::Node(node) = who {
+            if effects.crash_soon {
+                self.schedule_crash(node);
+            }
             self.begin_writes(node, effects.writes);
         }
         for (to, payload) in effects.sends.drain(..) {
@@ -263,6 +285,14 @@ impl Engine {
         watch.take(&mut effects, self.events, self.now);
         self.see_violations(watch);
         watch.put_back(effects);
+    }
+
+    /// Schedules a crash for about when a write that begins now ends: before it or after it.
+    fn schedule_crash(&mut self, node: u64) {
+        let host = &mut self.hosts[node as usize - 1];
+        let write = self.config.disk + self.config.disk_jitter + host.slow_disk;
+        let (at, life) = (self.now + host.random.below(write + write / 2), host.life);
+        self.queue.push(at, Due::Crash { node, life });
     }
 
     fn begin_writes(&mut self, node: u64, writes: usize) {
@@ -768,6 +798,9 @@ impl Engine {
 
 /// How long it takes until what was lost of a connection is sent again.
 const RETRANSMISSION: Time = 200_000;
+
+/// The longest that a machine is down after a crash that its disk chose.
+const QUICK_RESTART: Time = 20_000;
 
 /// The settings that can change while the world goes on.
 const DIALS: [&str; 11] = [

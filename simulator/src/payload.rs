@@ -112,6 +112,8 @@ pub(crate) struct Effects {
     pub(crate) sends: Vec<(Address, Payload)>,
     /// How many writes were begun.
     pub(crate) writes: usize,
+    /// Whether the machine is to crash in a moment, and restart quickly.
+    pub(crate) crash_soon: bool,
     /// That the client looks again, with this token, after so long.
     pub(crate) wake: Option<(u64, Time)>,
     /// What a reader of the run wants to see.
@@ -132,6 +134,7 @@ impl Effects {
     pub(crate) fn clear(&mut self) {
         self.sends.clear();
         self.writes = 0;
+        self.crash_soon = false;
         self.wake = None;
         self.seen.clear();
         self.raft.clear();

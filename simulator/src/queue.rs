@@ -17,6 +17,10 @@ pub(crate) enum Due {
     Deliver { flight: u64 },
     /// A machine's oldest write is durable.
     Durable { node: u64, life: u64 },
+    /// A machine crashes at a moment that its disk chose.
+    Crash { node: u64, life: u64 },
+    /// A machine restarts after such a crash, unless it was restarted since.
+    Restart { node: u64, life: u64 },
     /// A machine learns whether a large message arrived.
     Report { node: u64, peer: u64, ok: bool },
     /// A client has waited long enough. Only its latest token counts.

@@ -153,3 +153,58 @@ fn each_invariant_is_seen_to_fail_and_each_rule_keeps_one() {
     }
     assert_eq!(seen, BTreeSet::from_iter(Kind::Cluster.invariants().iter().copied()));
 }
+
+/// Every sixth storm has `worst-disk`.
+#[test]
+fn storms_find_a_vote_that_left_before_it_was_durable() {
+    let mut violations = (6..=120).step_by(6).flat_map(|seed| {
+        let mut storm = Storm::new(Kind::Cluster, seed);
+        storm.config.break_rule("vote-before-durable").expect("a rule");
+        storm.run().expect("a valid config").violations
+    });
+    assert!(violations.any(|violation| violation.text.contains(" voted in epoch ")));
+}
+
+/// A node saves the flag FAIL without `fsync`.
+#[test]
+fn only_the_worst_disk_loses_an_unsynced_write_long_after_it_was_made() {
+    for (worst_disk, remembered) in [("off", "yes"), ("on", "no")] {
+        let found = script(&format!(
+            "cluster
+            replicas 0
+            torn-writes off
+            worst-disk {worst_disk}
+            until converged == yes within 5s
+            crash 1
+            until fail 2 1 == yes within 10s
+            run 5s
+            crash 2
+            restart 2
+            expect fail 2 1 == {remembered}"
+        ));
+        assert_eq!(found, BTreeSet::new());
+    }
+}
+
+/// As in Redis, `CLUSTER SETSLOT NODE` is not synced on a node that has the greatest epoch already.
+#[test]
+fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
+    let found = script(
+        "cluster
+        torn-writes off
+        worst-disk on
+        until converged == yes within 20s
+        run 2s
+        move-slot 5061 3
+        until owners 5061 == 3 within 10s
+        run 1s
+        crash 3
+        restart 3
+        expect owner 3 5061 == 1
+        expect owner 1 5061 == 3
+        until state 3 == ok within 5s
+        ask c1 bar=1
+        until violations != none within 2s",
+    );
+    assert_eq!(found, BTreeSet::from([Invariant::ReachesOwner]));
+}

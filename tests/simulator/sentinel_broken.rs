@@ -110,3 +110,40 @@ fn each_rule_keeps_something() {
         assert!(found.contains(&kept), "{rule}: {found:?}");
     }
 }
+
+/// Every sixth storm has `worst-disk`.
+#[test]
+fn storms_find_a_vote_that_left_before_it_was_durable() {
+    let mut violations = (6..=120).step_by(6).flat_map(|seed| {
+        let mut storm = Storm::new(Kind::Sentinel, seed);
+        storm.config.break_rule("vote-before-durable").expect("a rule");
+        storm.run().expect("a valid config").violations
+    });
+    assert!(violations.any(|violation| violation.text.contains(" voted in epoch ")));
+}
+
+/// A candidate asks for votes before its new epoch is durable, as Redis does. That is safe, because it has not counted its own vote yet.
+#[test]
+fn a_candidate_that_loses_its_epoch_in_a_crash_elects_no_second_leader() {
+    let found = script(
+        "sentinel
+        seed 23
+        profile strict
+        quorum 1
+        torn-writes off
+        until converged == yes within 15s
+        slow-disk 5 2s
+        rule hold Ask * *
+        crash 1
+        until told 5 +try-failover >= 1 within 8s
+        expect epoch 5 == 1
+        crash 5
+        slow-disk 5 0s
+        restart 5
+        expect epoch 5 == 0
+        release Ask * *
+        restart 1
+        until converged == yes within 90s",
+    );
+    assert_eq!(found, BTreeSet::new());
+}

@@ -137,6 +137,8 @@ export interface SentinelSettings extends CommonSettings {
   readonly tiltTrigger?: Duration | undefined;
   /** `tilt-period` of sentinels. Default 30 s. */
   readonly tiltPeriod?: Duration | undefined;
+  /** Sentinels hear late that a write is durable, and may crash and restart right after they run for election, vote or win. Default false. */
+  readonly worstDisk?: boolean | undefined;
 }
 
 /** Settings of a world of kind `cluster`. Names are those of `redis.conf`, without `cluster-`. */
@@ -175,6 +177,8 @@ export interface ClusterSettings extends CommonSettings {
   readonly syncDelay?: Duration | undefined;
   /** How often clients send a command elsewhere before they give it up. Default 16. */
   readonly maxRedirects?: number | undefined;
+  /** Nodes hear late that a write is durable, lose unsynced writes in a crash, and may crash and restart during an election. Default false. */
+  readonly worstDisk?: boolean | undefined;
 }
 
 /** Settings of a world of kind `revision`: those of its Raft group, which has the timeouts of etcd of itself, and these. */

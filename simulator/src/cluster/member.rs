@@ -26,6 +26,7 @@ use crate::payload::Effects;
 use crate::random::Random;
 use crate::redis::gate::{self, Gate};
 use crate::redis::payload::{Body, Payload, kind_of};
+use crate::redis::worst_disk::WorstDisk;
 use crate::redis::{Redis, command, error, host, host_of, node_at, ok, send, text};
 use crate::time::{MILLISECOND, Time};
 
@@ -76,6 +77,10 @@ pub(crate) struct Member {
     won: u64,
     /// What it told others as a master: since which epoch it has which slots.
     claimed: (u64, SlotSet),
+    worst_disk: Option<WorstDisk>,
+    /// The last epoch in which it announced a vote, and the last in which it asked for votes.
+    voted: u64,
+    asked: u64,
 }
 
 /// A clock that ticks ten times a second stood still if it has not for so long.
@@ -99,6 +104,9 @@ impl Member {
             ordered: false,
             won: 0,
             claimed: (0, SlotSet::new()),
+            worst_disk: config.worst_disk.then(|| WorstDisk::new(seed, id)),
+            voted: 0,
+            asked: 0,
         }
     }
 
@@ -125,11 +133,15 @@ impl Member {
         let seed = self.seed ^ (self.id << 16 | self.lives).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         if self.lives > 1 && redis.file().is_none() {
             self.name = name(self.id, self.lives);
+            (self.voted, self.asked) = (0, 0);
         }
         let config = self.config.node(self.id, self.name, seed);
         let node = match redis.file() {
             Some(file) => Node::restore(config, &self.read(file), clock).inspect(|node| {
                 effects.cluster.extend(misread(file, node).map(Fact::Broken));
+                if self.worst_disk.is_some() {
+                    effects.cluster.extend(self.lost_epoch(node).map(Fact::Broken));
+                }
             }),
             None => Node::new(config, clock),
         };
@@ -156,6 +168,19 @@ impl Member {
         });
         self.settle(redis, now, effects);
         Ok(())
+    }
+
+    /// Describes an epoch that was used before the crash and that the restarted node could use again.
+    fn lost_epoch(&self, node: &Node) -> Option<String> {
+        let epochs = [
+            ("voted", self.voted, node.last_vote_epoch()),
+            ("asked for votes", self.asked, node.current_epoch()),
+        ];
+        let (action, used, read) = epochs.into_iter().find(|(_, used, read)| read < used)?;
+        Some(alloc::format!(
+            "node {} {action} in epoch {used}, and restarted in epoch {read}",
+            self.id
+        ))
     }
 
     #[cfg(not(feature = "broken-rules"))]
@@ -193,6 +218,10 @@ impl Member {
                 transfer.close(effects);
             }
         }
+        // A synced write in flight is newer than this file, and may still replace it.
+        if let Some(text) = self.worst_disk.as_mut().and_then(|disk| disk.crash(torn)) {
+            redis.replace_file(text);
+        }
         redis.crash(random, torn, effects);
     }
 
@@ -210,15 +239,30 @@ impl Member {
                 life.paused = None;
             }
         }
+        if let Some(tickets) = self.worst_disk.as_mut().map(WorstDisk::take_reports) {
+            self.persisted(&tickets, effects);
+        }
         self.give_up_transfer(redis, now, effects);
         self.settle(redis, now, effects);
     }
 
     pub(super) fn durable(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
-        if let (Some(ticket), Some(life)) = (redis.durable(now, effects), &mut self.life) {
-            let _ = life.node.persisted(ticket);
+        if let Some(ticket) = redis.durable(now, effects) {
+            let tickets = self.worst_disk.as_mut().map(|disk| disk.synced(ticket));
+            self.persisted(tickets.as_deref().unwrap_or(&[ticket]), effects);
         }
         self.settle(redis, now, effects);
+    }
+
+    fn persisted(&mut self, tickets: &[u64], effects: &mut Effects) {
+        let Some(life) = &mut self.life else {
+            return;
+        };
+        for &ticket in tickets {
+            if let Err(error) = life.node.persisted(ticket) {
+                effects.cluster.push(Fact::Broken(error.to_string()));
+            }
+        }
     }
 
     pub(super) fn deliver(
@@ -234,6 +278,8 @@ impl Member {
             return;
         };
         let link = life.wires.get(&connection).copied();
+        // A replica's new epoch comes from an election, and a master's from a collision.
+        let master_epoch = life.node.is_master().then(|| life.node.config_epoch());
         let result = match (payload.body, link) {
             (Body::ConnectBus, _) => {
                 let link = life.node.accept(&host_of(from), &host(self.id), clock);
@@ -266,7 +312,17 @@ impl Member {
             Ok(()) | Err(NodeError::UnknownLink(_)) => {}
             Err(error) => effects.cluster.push(Fact::Broken(error.to_string())),
         }
+        if let Some(before) = master_epoch {
+            self.record_bump(before, effects);
+        }
         self.settle(redis, now, effects);
+    }
+
+    /// Records an epoch that was taken without an election. Its trace waits behind the write, so a crash may keep the epoch and lose the trace.
+    fn record_bump(&self, before: u64, effects: &mut Effects) {
+        if let Some((epoch, _)) = self.claim().filter(|(epoch, _)| *epoch > before) {
+            effects.cluster.push(Fact::Took { epoch });
+        }
     }
 
     fn deliver_to_server(
@@ -383,7 +439,10 @@ impl Member {
                     return Some(keys);
                 }
                 let argv: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
-                return Some(life.node.command(&argv, clock));
+                let before = life.node.config_epoch();
+                let reply = life.node.command(&argv, clock);
+                self.record_bump(before, effects);
+                return Some(reply);
             }
             b"REPLICAOF" | b"SLAVEOF" => return Some(error("ERR REPLICAOF not allowed in cluster mode.")),
             _ => {}
@@ -493,7 +552,12 @@ impl Member {
                     send(*to, *connection, body, effects);
                 }
             }
-            Output::Persist { ticket, text, .. } => {
+            Output::Persist { ticket, text, fsync } => {
+                match &mut self.worst_disk {
+                    Some(disk) if !fsync => return disk.write_unsynced(ticket, text),
+                    Some(disk) => disk.aim_crash(16, effects),
+                    None => {}
+                }
                 redis.write_file(ticket, text, effects);
                 #[cfg(feature = "broken-rules")]
                 if self.config.is_broken(super::config::BrokenCluster::VoteBeforeDurable) {
@@ -531,6 +595,14 @@ impl Member {
 
     fn take_trace(&mut self, trace: &Trace, effects: &mut Effects) {
         let who = |id: &NodeId| machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
+        if let Some(disk) = &mut self.worst_disk
+            && matches!(
+                trace,
+                Trace::ElectionStarted { .. } | Trace::VoteGranted { .. } | Trace::ElectionWon { .. }
+            )
+        {
+            disk.aim_crash(3, effects);
+        }
         match trace {
             Trace::Suspected { node, .. } => self.tell("pfail", || who(node), effects),
             Trace::SuspicionCleared { node } | Trace::FailureCleared { node } => {
@@ -545,8 +617,12 @@ impl Member {
             Trace::ElectionScheduled { delay_ms, rank, .. } => {
                 self.tell("plans", || alloc::format!("in {delay_ms}ms, rank {rank}"), effects);
             }
-            Trace::ElectionStarted { epoch, .. } => self.tell("asks", || alloc::format!("epoch {epoch}"), effects),
+            Trace::ElectionStarted { epoch, .. } => {
+                self.asked = *epoch;
+                self.tell("asks", || alloc::format!("epoch {epoch}"), effects);
+            }
             Trace::VoteGranted { to, epoch } => {
+                self.voted = *epoch;
                 self.tell("votes", || alloc::format!("{} in epoch {epoch}", who(to)), effects);
                 let (epoch, to) = (*epoch, machine(to).unwrap_or(0));
                 effects.cluster.push(Fact::Voted { epoch, to });

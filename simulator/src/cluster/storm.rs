@@ -53,6 +53,8 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         repl_ping_period: draw.pick(&[1, 2]) * SECOND,
         save_every: draw.pick(&[100 * MILLISECOND, SECOND]),
         sync_delay: draw.pick(&[0, SECOND]),
+        // Not drawn, so that the other seeds keep their storms.
+        worst_disk: seed.is_multiple_of(6),
         ..ClusterConfig::default()
     };
     Config {
@@ -155,6 +157,8 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             };
             (Vec::from([ClusterAction::Machine(command).into()]), None)
         }
+        // Redis saves `CLUSTER SETSLOT` without `fsync`, so no invariant about moved slots holds on a disk that loses such writes.
+        27.. if settings.worst_disk => (Vec::from([Action::Crash(master)]), Some(Action::Restart(master))),
         27..29 => {
             let slot = draw.below(config.keys) + 1;
             let slot = quorate::cluster::key_slot(alloc::format!("k{slot}").as_bytes());

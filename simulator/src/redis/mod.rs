@@ -11,6 +11,7 @@ mod server;
 pub(crate) mod view;
 mod whole;
 mod workload;
+pub(crate) mod worst_disk;
 
 use alloc::format;
 use alloc::string::String;

@@ -65,6 +65,8 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         publish_period: draw.pick(&[400, 1_000]) * MILLISECOND,
         tilt_trigger: 2 * SECOND,
         tilt_period: draw.pick(&[1_000, 4_000]) * MILLISECOND,
+        // Not drawn, so that the other seeds keep their storms.
+        worst_disk: seed.is_multiple_of(6),
         ..SentinelConfig::default()
     };
     Config {

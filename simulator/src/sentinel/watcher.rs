@@ -23,6 +23,7 @@ use crate::numbered::Numbered;
 use crate::payload::{Effects, MessageKind};
 use crate::random::Random;
 use crate::redis::payload::{self, ASK, Body, MESSAGE};
+use crate::redis::worst_disk::WorstDisk;
 use crate::redis::{SERVER_PORT, clock_ms, host, node_at, run_id, send, text};
 use crate::time::Time;
 
@@ -63,6 +64,9 @@ pub(crate) struct Watcher {
     life: Option<Life>,
     lines: Vec<String>,
     writing: VecDeque<(Ticket, Vec<String>)>,
+    worst_disk: Option<WorstDisk>,
+    /// The last epoch in which it announced a vote, by group.
+    voted: BTreeMap<u64, u64>,
     lives: u64,
     /// By how many milliseconds its clock is ahead.
     pub(super) ahead_ms: i64,
@@ -84,6 +88,8 @@ impl Watcher {
             life: None,
             lines: Vec::new(),
             writing: VecDeque::new(),
+            worst_disk: settings.worst_disk.then(|| WorstDisk::new(config.seed, id)),
+            voted: BTreeMap::new(),
             lives: 0,
             ahead_ms: 0,
             numbers: Numbers::of(Address::Node(id)),
@@ -182,6 +188,9 @@ impl Watcher {
             let text = alloc::format!("wrote {:?}, read {:?}", self.lines, sentinel.lines());
             effects.sentinel.push(Fact::Broken(text));
         }
+        if self.worst_disk.is_some() {
+            effects.sentinel.extend(self.lost_vote(&sentinel).map(Fact::Broken));
+        }
         effects.see(|| What::Started { node: self.id });
         self.life = Some(Life {
             sentinel,
@@ -192,6 +201,18 @@ impl Watcher {
         });
         self.settle(now, effects);
         Ok(())
+    }
+
+    /// Describes a vote that was announced before the crash and that the restarted sentinel could give again.
+    fn lost_vote(&self, sentinel: &Sentinel) -> Option<String> {
+        let status = sentinel.status();
+        status.masters.iter().find_map(|master| {
+            let voted = *self.voted.get(&group_named(&master.name)?)?;
+            let (id, name, read) = (self.id, &master.name, master.leader_epoch.min(status.current_epoch));
+            (read < voted).then(|| {
+                alloc::format!("sentinel {id} voted in epoch {voted} of {name}, and restarted in epoch {read}")
+            })
+        })
     }
 
     /// Whether the disk holds all that was written.
@@ -217,6 +238,10 @@ impl Watcher {
 
     fn stop(&mut self, effects: &mut Effects) {
         self.writing.clear();
+        if let Some(disk) = &mut self.worst_disk {
+            // A sentinel has no unsynced writes.
+            disk.crash(false);
+        }
         let Some(life) = self.life.take() else {
             return;
         };
@@ -231,6 +256,7 @@ impl Watcher {
 
     pub(super) fn wipe(&mut self) {
         self.lines.clear();
+        self.voted.clear();
     }
 
     pub(super) fn tick_after(&self) -> Time {
@@ -243,6 +269,14 @@ impl Watcher {
         if let Some(life) = &mut self.life {
             life.sentinel.tick(clock);
         }
+        for ticket in self
+            .worst_disk
+            .as_mut()
+            .map(WorstDisk::take_reports)
+            .unwrap_or_default()
+        {
+            self.persisted(ticket, effects);
+        }
         self.settle(now, effects);
     }
 
@@ -252,7 +286,10 @@ impl Watcher {
         };
         effects.see(|| What::Durable { node: self.id });
         self.lines = lines;
-        self.persisted(ticket, effects);
+        let tickets = self.worst_disk.as_mut().map(|disk| disk.synced(ticket));
+        for &ticket in tickets.as_deref().unwrap_or(&[ticket]) {
+            self.persisted(ticket, effects);
+        }
         self.settle(now, effects);
     }
 
@@ -450,7 +487,16 @@ impl Watcher {
             && let (Some(group), Ok(epoch)) = (master.as_deref().and_then(group_named), epoch.parse())
         {
             let leader = leader.to_string();
+            self.voted.insert(group, epoch);
             effects.sentinel.push(Fact::Voted { group, leader, epoch });
+        }
+        if let Some(disk) = &mut self.worst_disk
+            && matches!(
+                kind,
+                EventKind::TryFailover | EventKind::VoteForLeader | EventKind::ElectedLeader
+            )
+        {
+            disk.aim_crash(3, effects);
         }
         let node = self.id;
         effects.see(|| What::Told {

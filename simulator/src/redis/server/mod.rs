@@ -347,6 +347,11 @@ impl Redis {
         self.file.as_deref()
     }
 
+    /// Replaces that file at once.
+    pub(crate) fn replace_file(&mut self, text: String) {
+        self.file = Some(text);
+    }
+
     /// Begins to write that file.
     pub(crate) fn write_file(&mut self, ticket: u64, text: String, effects: &mut Effects) {
         self.writing.push_back(Writing::File { ticket, text });
