@@ -48,6 +48,18 @@ export async function pipelines(load, require, tools) {
   }
 }
 
+/** Returns the classes that clients get from the one-line imports, which give views of their input. Leaves the clients as they were. */
+async function installedParsers(load, require) {
+  const { Parser } = await load("quorate/compat/redis-parser");
+  const decoder = require("@redis/client/dist/lib/RESP/decoder.js");
+  const encoder = require("@redis/client/dist/lib/RESP/encoder.js");
+  const originals = [decoder.Decoder, decoder.Decoder.prototype.write, encoder.default];
+  (await load("quorate/compat/node-redis")).install("@redis/client", new URL(import.meta.url).pathname);
+  const { Decoder } = decoder;
+  [decoder.Decoder, decoder.Decoder.prototype.write, encoder.default] = originals;
+  return { Decoder, Parser: class extends Parser { static buffers = "views"; } };
+}
+
 /** `load` gives a module of ours, `require` one of a peer's. */
 export async function dropIns({ dir, load, require, piecesOf, pieces: sizes, units, line, assertSame }) {
   const { Parser } = await load("quorate/compat/redis-parser");
@@ -55,6 +67,7 @@ export async function dropIns({ dir, load, require, piecesOf, pieces: sizes, uni
   const RedisParser = require("redis-parser");
   const { Decoder: RedisDecoder } = require("@redis/client/dist/lib/RESP/decoder.js");
   const { default: redisEncode } = require("@redis/client/dist/lib/RESP/encoder.js");
+  const installed = await installedParsers(load, require);
 
   const parser = (Parser, returnBuffers) => (reply) => {
     const made = new Parser({ returnReply: reply, returnError: assert.fail, returnBuffers });
@@ -66,10 +79,12 @@ export async function dropIns({ dir, load, require, piecesOf, pieces: sizes, uni
   };
   const buffers = { 36: Buffer, 43: Buffer };
   const peers = [
-    ["redis-parser 3", "buffers", parser(Parser, true), parser(RedisParser, true)],
-    ["redis-parser 3", "strings", parser(Parser, false), parser(RedisParser, false)],
-    ["node-redis 6", "buffers", decoder(Decoder, buffers), decoder(RedisDecoder, buffers)],
-    ["node-redis 6", "strings", decoder(Decoder, {}), decoder(RedisDecoder, {})],
+    ["redis-parser 3", "buffers", parser(installed.Parser, true), parser(RedisParser, true)],
+    ["redis-parser 3", "copied buffers", parser(Parser, true), parser(RedisParser, true)],
+    ["redis-parser 3", "strings", parser(installed.Parser, false), parser(RedisParser, false)],
+    ["node-redis 6", "buffers", decoder(installed.Decoder, buffers), decoder(RedisDecoder, buffers)],
+    ["node-redis 6", "copied buffers", decoder(Decoder, buffers), decoder(RedisDecoder, buffers)],
+    ["node-redis 6", "strings", decoder(installed.Decoder, {}), decoder(RedisDecoder, {})],
   ];
   for (const [name, unit] of Object.entries(units)) {
     const whole = readFileSync(join(dir, `${name}.resp`));
