@@ -350,12 +350,13 @@ fn python() -> Vec<Step> {
     vec![
         step("python tests", Count::Pytest).run(cmd(format!("{python} -m pytest -q -rs tests/python"))),
         step("python live", Count::Pytest)
+            .after(&[NODE_PACKAGE])
             .live()
             .uses(&[Tool::Etcd])
             .run(cmd(format!("{python} -m pytest -q -rs tests/live/python"))),
         step("stubtest", Count::One).run(cmd(format!("{python} -m mypy.stubtest quorate"))),
         step("mypy --strict", Count::One).run(cmd(format!(
-            "{python} -m mypy --strict examples/client.py examples/redis.py examples/raft.py examples/world.py examples/run_plan.py"
+            "{python} -m mypy --strict examples/client.py examples/redis.py examples/raft.py examples/counter.py examples/world.py examples/run_plan.py"
         ))),
     ]
 }

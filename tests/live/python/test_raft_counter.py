@@ -1,0 +1,170 @@
+"""Runs examples/counter.py and examples/counter.mjs as processes, and kills them under load."""
+
+import contextlib
+import itertools
+import math
+import random
+import shutil
+import socket
+import subprocess
+import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+ROOT = Path(__file__).resolve().parents[3]
+
+
+def linearizable(history):
+    """Checks (command, start, end, value) records. An increment with an unknown outcome has the value None."""
+    known = [op for op in history if op[3] is not None]
+    unknown = sorted(op[1] for op in history if op[3] is None)
+    counted = {op[3] for op in known if op[0] == "incr"}
+    if len(counted) != sum(op[0] == "incr" for op in known) or 0 in counted:
+        return False
+    gaps = [value for value in range(1, max((op[3] for op in known), default=0) + 1) if value not in counted]
+    if len(gaps) > len(unknown):
+        return False
+    # The values fix the order. The earliest unknown increments are the best fit for the gaps.
+    known += [("incr", start, math.inf, value) for start, value in zip(unknown, gaps, strict=False)]
+    now = -math.inf
+    for _, start, end, _ in sorted(known, key=lambda op: (op[3], op[0] == "get", op[1])):
+        now = max(now, start)
+        if now > end:
+            return False
+    return True
+
+
+class Group:
+    def __init__(self, folder, languages):
+        self.folder, self.languages, self.processes = folder, languages, {}
+        (folder / "node_modules").symlink_to(ROOT / "tests/node_modules")
+        shutil.copy(ROOT / "examples/counter.mjs", folder)
+        with contextlib.ExitStack() as stack:
+            self.ports = [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(5)]
+
+    def command(self, id, mode, group=7):
+        python = self.languages[id - 1] == "p"
+        program = [sys.executable, ROOT / "examples/counter.py"] if python else ["node", self.folder / "counter.mjs"]
+        return [str(word) for word in (*program, self.folder / f"{id}.json", group, id, mode, *self.ports)]
+
+    def start(self, *ids, mode="first"):
+        for id in ids:
+            self.processes[id] = subprocess.Popen(self.command(id, mode))
+
+    def kill(self, *ids):
+        processes = [self.processes.pop(id) for id in ids]
+        for process in processes:
+            process.kill()
+        assert [process.wait() for process in processes] == [-9] * len(ids), "a member exited by itself"
+
+    def ask(self, id, line):
+        try:
+            connection = socket.create_connection(("127.0.0.1", self.ports[id - 1]), timeout=10)
+        except OSError:
+            return "retry 0"
+        with connection, contextlib.suppress(OSError), connection.makefile() as file:
+            connection.sendall(f"{line}\n".encode())
+            if (reply := file.readline()).endswith("\n"):
+                return reply.strip()
+        return "unknown"
+
+    def until_ok(self, line, *ids):
+        deadline = time.monotonic() + 30
+        for id in itertools.cycle(ids or self.processes):
+            if (reply := self.ask(id, line)).startswith("ok "):
+                return int(reply[3:])
+            assert time.monotonic() < deadline, f"{line}: {reply}"
+            time.sleep(0.005)
+        raise AssertionError("no member is running")
+
+
+@pytest.fixture(params=["ppppp", "nnnnn", "pnpnp"], ids=["python", "node", "mixed"])
+def group(request, tmp_path):
+    group = Group(tmp_path, request.param)
+    try:
+        group.start(1, 2, 3)
+        yield group
+    finally:
+        group.kill(*group.processes)
+
+
+def test_checker():
+    first = ("incr", 0, 1, 1)
+    assert linearizable([first, ("incr", 2, 3, None), ("get", 4, 5, 1), ("get", 6, 7, 2)])
+    assert not linearizable([first, ("get", 2, 3, 0)])  # A stale read.
+    assert not linearizable([first, ("get", 2, 3, 2)])  # A double count.
+    assert not linearizable([first, ("incr", 0, 1, 1)])  # A lost update.
+    assert not linearizable([("get", 0, 1, 1), ("incr", 2, 3, None)])  # A read of the future.
+
+
+def test_history_under_sigkill_is_linearizable(group):
+    history, stop = [], threading.Event()
+
+    def client(seed):
+        rng = random.Random(seed)
+        while not stop.wait(0.005):
+            line, start = rng.choice(["get", "incr"]), time.monotonic()
+            reply = group.ask(rng.randint(1, 3), line)
+            if reply.startswith("ok "):
+                history.append((line, start, time.monotonic(), int(reply[3:])))
+            elif reply == "unknown" and line == "incr":
+                history.append((line, start, math.inf, None))
+
+    rng = random.Random(1)
+    with ThreadPoolExecutor(4) as pool:
+        clients = [pool.submit(client, seed) for seed in range(4)]
+        try:
+            for victims in [*([id] for id in rng.sample([1, 2, 3], 3)), [1, 2, 3], []]:
+                count = len(history)
+                deadline = time.monotonic() + 30
+                while sum(op[0] == "incr" and op[3] is not None for op in history[count:]) < 10:
+                    assert time.monotonic() < deadline, "no progress"
+                    time.sleep(0.02)
+                time.sleep(rng.uniform(0, 0.3))
+                group.kill(*victims)
+                group.start(*victims)
+        finally:
+            stop.set()
+    for one in clients:
+        one.result()
+    history.append(("get", time.monotonic(), math.inf, group.until_ok("get")))
+    assert linearizable(history)
+
+
+def test_snapshot_join_recovery_and_foreign_disk(group):
+    group.kill(3)
+    for _ in range(45):  # The leader compacts its log twice.
+        value = group.until_ok("incr")
+    group.start(3)
+    assert group.until_ok("get", 3) >= value
+    group.start(4, mode="join")
+    group.until_ok("add 4")
+    value = group.until_ok("get", 4)
+    assert group.until_ok("get", 2) >= value >= 45
+    group.kill(1, 2, 3, 4)
+
+    foreign = subprocess.run(group.command(2, "join", group=8), capture_output=True, text=True, timeout=30, check=False)
+    assert "StoredError" in foreign.stderr
+
+    subprocess.run(group.command(2, "recover"), timeout=30, check=True)
+    for _ in range(2):
+        group.start(2, mode="join")
+        assert group.until_ok("get") >= value
+        assert group.until_ok("incr") > value
+        value += 1
+        group.kill(2)
+
+    # Adding an absent voter loses the quorum again, with that change in the log after the snapshot.
+    group.start(2, mode="join")
+    group.until_ok("add 5")
+    group.kill(2)
+    subprocess.run(group.command(2, "recover"), timeout=30, check=True)
+    group.start(2, mode="join")
+    value = group.until_ok("incr")
+    group.start(5, mode="join")
+    group.until_ok("add 5", 2)
+    assert group.until_ok("get", 5) >= value
