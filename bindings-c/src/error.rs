@@ -215,7 +215,7 @@ pub enum quorate_status {
     QUORATE_ERR_NOT_APPLYING = -515,
     /// An index cannot be compacted: it is not applied, not durable, or compacted already.
     QUORATE_ERR_NOT_COMPACTABLE = -516,
-    /// A snapshot is older than the last, or newer than what is applied.
+    /// A snapshot is too old, is not applied yet, or has the wrong term or members.
     QUORATE_ERR_USELESS_SNAPSHOT = -517,
     /// What came in contradicts what is committed. The node takes no further input: rebuild it under another name.
     QUORATE_ERR_CORRUPT = -518,
@@ -223,6 +223,8 @@ pub enum quorate_status {
     QUORATE_ERR_INVALID_WIRE = -519,
     /// Bytes are not the state of such a node, or of a later release.
     QUORATE_ERR_INVALID_STATE = -520,
+    /// A membership change was reported as applied, but was not passed to the node.
+    QUORATE_ERR_CONF_CHANGE_SKIPPED = -521,
     /// There is no setting of that name.
     QUORATE_ERR_UNKNOWN_SETTING = -601,
     /// A setting was given something that it cannot be.
@@ -544,6 +546,7 @@ impl quorate_status {
         (QUORATE_ERR_CORRUPT, c"corrupt"),
         (QUORATE_ERR_INVALID_WIRE, c"invalid_wire"),
         (QUORATE_ERR_INVALID_STATE, c"invalid_state"),
+        (QUORATE_ERR_CONF_CHANGE_SKIPPED, c"conf_change_skipped"),
         (QUORATE_ERR_UNKNOWN_SETTING, c"unknown_setting"),
         (QUORATE_ERR_INVALID_VALUE, c"invalid_value"),
         (QUORATE_ERR_UNKNOWN_RULE, c"unknown_rule"),

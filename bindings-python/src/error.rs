@@ -25,6 +25,7 @@ pyo3::import_exception!(quorate._errors, UnknownTicket);
 pyo3::import_exception!(quorate._errors, NotApplying);
 pyo3::import_exception!(quorate._errors, NotCompactable);
 pyo3::import_exception!(quorate._errors, UselessSnapshot);
+pyo3::import_exception!(quorate._errors, ConfChangeSkipped);
 pyo3::import_exception!(quorate._errors, Corrupt);
 pyo3::import_exception!(quorate._errors, StateError);
 pyo3::import_exception!(quorate._errors, RaftError);
@@ -111,6 +112,8 @@ pub(crate) fn raft(error: raft::Error) -> PyErr {
             let (reason, node) = dropped(reason);
             ProposalDropped::new_err((text, code, reason, node))
         }
+        Error::ConfChangeDropped(reason) => ProposalDropped::new_err((text, code, reason.code(), raft::NONE)),
+        Error::ConfChangeSkipped(index) => ConfChangeSkipped::new_err((text, code, index)),
         Error::ReadDropped => ReadDropped::new_err((text, code)),
         Error::LocalMessage(kind) => LocalMessage::new_err((text, code, snake_case(&format!("{kind:?}")))),
         Error::UnknownPeer(id) => UnknownPeer::new_err((text, code, id)),
@@ -119,7 +122,9 @@ pub(crate) fn raft(error: raft::Error) -> PyErr {
         Error::UnknownTicket(ticket) => UnknownTicket::new_err((text, code, ticket)),
         Error::NotApplying { index, from, to } => NotApplying::new_err((text, code, index, from, to)),
         Error::NotCompactable(index) => NotCompactable::new_err((text, code, index)),
-        Error::UselessSnapshot(index) => UselessSnapshot::new_err((text, code, index)),
+        Error::UselessSnapshot(index) | Error::InvalidSnapshot { index, .. } => {
+            UselessSnapshot::new_err((text, code, index))
+        }
         Error::Corrupt { index, committed, last } => Corrupt::new_err((text, code, index, committed, last)),
         Error::State { offset, expected } => StateError::new_err((text, code, offset, expected)),
         _ => RaftError::new_err((text, code)),

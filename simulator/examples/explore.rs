@@ -1,9 +1,10 @@
 //! Goes through every run of a small world: `cargo run --release -p quorate-simulator --example explore -- [--nodes 3] [--term 3]
-//! [--proposals 1] [--restarts 0] [--heartbeats 0] [--most 1000000] [--broken RULE]`.
+//! [--proposals 1] [--restarts 0] [--heartbeats 0] [--most 1000000] [--broken RULE]
+//! [--slow 0] [--writes 0] [--applies 0]`. The last three are the fields of `Pending`.
 
 use std::time::Instant;
 
-use quorate_simulator::{Exploration, RaftConfig};
+use quorate_simulator::{Exploration, Pending, RaftConfig};
 
 fn main() {
     let mut exploration = Exploration {
@@ -18,6 +19,7 @@ fn main() {
         heartbeats: 0,
         most_states: 1_000_000,
     };
+    let mut pending = Pending::default();
     let mut arguments = std::env::args().skip(1);
     while let Some(name) = arguments.next() {
         let value = arguments.next().unwrap_or_default();
@@ -28,6 +30,9 @@ fn main() {
             "--proposals" => exploration.proposals = number(),
             "--restarts" => exploration.restarts = number(),
             "--heartbeats" => exploration.heartbeats = number(),
+            "--slow" => pending.machines = number(),
+            "--writes" => pending.writes = number() as usize,
+            "--applies" => pending.applies = number() as usize,
             "--most" => exploration.most_states = number() as usize,
             "--broken" => exploration
                 .config
@@ -37,7 +42,7 @@ fn main() {
         }
     }
     let start = Instant::now();
-    let explored = exploration.run().expect("a valid config");
+    let explored = exploration.run_with(pending).expect("a valid config");
     let seconds = start.elapsed().as_secs_f64();
     println!(
         "{} states, {} steps, {} deep, {}; {} with a leader, committed up to {}; {seconds:.1} s",

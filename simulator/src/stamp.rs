@@ -9,7 +9,7 @@ use core::fmt;
 use crate::hash::Hasher;
 
 /// The version of the simulation's rules. It rises when a corrected rule or a new default changes the run that a script describes.
-pub const RULES_VERSION: u32 = 2;
+pub const RULES_VERSION: u32 = 3;
 
 /// What a saved run was made with, and how it ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -694,6 +694,23 @@ static void not_made(void) {
     CHECK(node == NULL);
 }
 
+static void group_id(void) {
+    static const uint64_t voters[] = {1};
+    quorate_raft_config config;
+    quorate_raft_stored stored;
+    quorate_raft_node *node = NULL;
+    char error[200];
+    CHECK_STATUS(quorate_raft_config_init(&config, 1, 7), QUORATE_OK);
+    CHECK_STATUS(quorate_raft_stored_group(&stored, voters, 1), QUORATE_OK);
+    CHECK_STATUS(quorate_raft_node_with_group_id(&config, &stored, 7, &node, NULL, 0), QUORATE_OK);
+    CHECK(status_of(node).hard_state.term == UINT64_C(7000000001));
+    quorate_raft_node_free(node);
+    CHECK_STATUS(quorate_raft_node_with_group_id(&config, &stored, 0, &node, NULL, 0), QUORATE_ERR_INVALID_CONFIG);
+    stored.hard_state.term = 2;
+    CHECK_STATUS(quorate_raft_node_with_group_id(&config, &stored, 7, &node, error, sizeof error), QUORATE_ERR_INVALID_STORED);
+    CHECK(strstr(error, "another id") != NULL);
+}
+
 int main(void) {
     election();
     candidate();
@@ -711,5 +728,6 @@ int main(void) {
     errors();
     corrupt();
     not_made();
+    group_id();
     return check_report();
 }

@@ -45,6 +45,8 @@ mod fuzz_corpus;
 mod linear;
 #[path = "properties.rs"]
 mod properties;
+#[path = "raft_driver.rs"]
+mod raft_driver;
 #[path = "raft_features.rs"]
 mod raft_features;
 #[path = "raft_fuzz.rs"]

@@ -293,7 +293,9 @@ fn compare_many(values: impl Strategy<Value = Value>, check: impl Fn(&Value, u64
         ..ProptestConfig::default()
     };
     let agreed = Cell::new(0);
-    let result = TestRunner::new(config).run(&(values, any::<u64>()), |(value, seed)| {
+    // Seeded, because the share that agrees is random too.
+    let random = proptest::test_runner::TestRng::deterministic_rng(config.rng_algorithm);
+    let result = TestRunner::new_with_rng(config, random).run(&(values, any::<u64>()), |(value, seed)| {
         let same = check(&value, seed).map_err(TestCaseError::fail)?;
         agreed.set(agreed.get() + u32::from(same));
         Ok(())

@@ -306,7 +306,7 @@ fn what_does_not_fit_together_is_refused() {
     assert_eq!(code(stored(3, hard(1, 0, 5), &[1, 1])), refused);
     assert_eq!(
         code(Stored {
-            applied: 2,
+            applied: 3,
             ..stored(3, hard(1, 0, 1), &[1, 1])
         }),
         refused
@@ -642,7 +642,13 @@ fn a_context_makes_no_change_of_a_command() {
     let mut node = leading(3, |_| {});
     let command = Entry::normal(&b"x"[..]).with_context(b"why");
     let learner = change_entry(0, 0, &change(&[(LEARN, 4)])).with_context(b"why");
-    node.propose_entries(vec![command, learner.clone(), learner]).unwrap();
+    // Forwarded, because a leader refuses its own second change.
+    let entries = vec![command, learner.clone(), learner];
+    node.step(Message {
+        entries,
+        ..message(MessageKind::Prop, 2, 0)
+    })
+    .unwrap();
     let log = node.entries(2, 5);
     let kinds: Vec<_> = log.iter().map(|entry| entry.content().0).collect();
     assert_eq!(kinds, [EntryKind::Normal, EntryKind::ConfChangeV2, EntryKind::Normal]);

@@ -236,9 +236,14 @@ fn rule_23_only_a_commit_index_may_be_lost() {
 
 // ---- membership
 
-/// What stands in a leader's log for a change that is proposed.
+/// What stands in a leader's log for a change that a follower forwards.
 fn proposed(node: &mut Node, change: &ConfChangeV2) -> EntryKind {
-    node.propose_conf_change(change).unwrap();
+    let entries = vec![change_entry(0, 0, change)];
+    node.step(quorate::raft::Message {
+        entries,
+        ..message(MessageKind::Prop, 2, 0)
+    })
+    .unwrap();
     let last = node.status().last.index;
     node.entries(last, last + 1)[0].kind
 }

@@ -269,7 +269,8 @@ test("traces say why", () => {
   const chief = other.elect(1);
   other.cut = new Set([2, 3]);
   chief.proposeConfChange(ConfChange.addNode(4));
-  chief.proposeConfChange({ ...ConfChange.addNode(5), context: "late" });
+  other.at(2).node.proposeConfChange({ ...ConfChange.addNode(5), context: "late" });
+  chief.step(other.at(2).node.poll().message);
   other.run();
   const { change, reason, config } = other.at(1).traces.find(({ event }) => event === "conf_change_ignored");
   assert.deepEqual(change, { changes: [{ kind: "add_node", nodeId: 5 }], transition: "auto", context: new Uint8Array(Buffer.from("late")) });

@@ -354,7 +354,10 @@ def test_traces() -> None:
     group.elect(1)
     leader = group[1].node
     leader.propose_conf_change(ConfChange(context=b"why").add_node(4))
-    leader.propose_conf_change(ConfChange(context=b"why").add_node(5))
+    group[2].node.propose_conf_change(ConfChange(context=b"why").add_node(5))
+    [forwarded] = group[2].node.drain()
+    assert isinstance(forwarded, raft.Send)
+    leader.step(forwarded.message)
     group.run()
     kinds = {trace.kind: trace.fields for trace in group[1].traces}
     assert kinds["became_leader"] == {"term": 2}
@@ -567,7 +570,7 @@ def test_values(value: object) -> None:
 
 def test_errors_are_values_too() -> None:
     names = [name for name in raft.__all__ if isinstance(getattr(raft, name), type) and issubclass(getattr(raft, name), Error)]
-    assert len(names) == 16
+    assert len(names) == 17
     for name in names:
         class_ = getattr(raft, name)
         error = class_("text", "some_code", *range(len(class_._fields)))

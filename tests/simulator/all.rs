@@ -22,6 +22,8 @@ mod scenarios;
 mod seeds;
 #[path = "sentinel_broken.rs"]
 mod sentinel_broken;
+#[path = "slow_drivers.rs"]
+mod slow_drivers;
 #[path = "split_votes.rs"]
 mod split_votes;
 #[path = "time_travel.rs"]

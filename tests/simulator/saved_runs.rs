@@ -119,7 +119,7 @@ fn the_version_rises_when_runs_change() {
     assert_eq!(
         (RULES_VERSION, hashes),
         (
-            2,
+            3,
             [
                 "7ced28ef724ce2a3",
                 "594921a757deccab",

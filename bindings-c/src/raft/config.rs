@@ -81,13 +81,13 @@ pub struct quorate_raft_stored {
     /// The last hard state that was made durable. Its commit index may be below the snapshot, if a crash came between the two
     /// writes; beyond the last entry it is refused, for then entries were lost that this node said it has.
     pub hard_state: quorate_raft_hard_state,
-    /// The members as of what is applied: what quorate_raft_node_apply_conf_change gave last.
+    /// The members as of `applied`. Leave it empty to take them from the snapshot.
     pub conf_state: quorate_raft_conf_state,
     /// The last snapshot; its index is 0 if there is none.
     pub snapshot: quorate_raft_snapshot,
-    /// The durable entries that follow it.
+    /// The durable entries, in order. Those that the snapshot covers are ignored.
     pub entries: quorate_raft_entries,
-    /// How far the state machine is; at least the snapshot.
+    /// The last entry that a durable state machine has applied; 0 if the state machine starts from the snapshot.
     pub applied: u64,
 }
 

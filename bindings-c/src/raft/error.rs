@@ -12,7 +12,7 @@ use crate::error::*;
 #[repr(C)]
 pub struct quorate_raft_error {
     /// Of QUORATE_ERR_PROPOSAL_DROPPED: "no_leader", "not_forwarded", "removed", "transferring", "uncommitted_limit" or "empty".
-    /// Never NULL, valid for ever.
+    /// For a membership change also "conf_change_pending", "joint" or "not_joint". Never NULL, valid for ever.
     pub reason: *const c_char,
     /// Who leads ("not_forwarded"), is to lead ("transferring"), or is no member (QUORATE_ERR_UNKNOWN_PEER).
     pub node_id: u64,
@@ -119,11 +119,19 @@ impl quorate_raft_error {
                     let (reason, node_id) = dropped(why);
                     (error.reason, error.node_id) = (reason.as_ptr(), node_id);
                 }
+                E::ConfChangeDropped(raft::ConfChangeRefusal::Pending { .. }) => {
+                    error.reason = c"conf_change_pending".as_ptr()
+                }
+                E::ConfChangeDropped(raft::ConfChangeRefusal::Joint) => error.reason = c"joint".as_ptr(),
+                E::ConfChangeDropped(raft::ConfChangeRefusal::NotJoint) => error.reason = c"not_joint".as_ptr(),
                 E::LocalMessage(kind) | E::InvalidMessage(kind, _) => error.message_kind = kind.number().into(),
                 E::UnknownPeer(id) => error.node_id = id,
                 E::UnknownTicket(ticket) => error.ticket = ticket,
                 E::NotApplying { index, from, to } => (error.index, error.first, error.last) = (index, from, to),
-                E::NotCompactable(index) | E::UselessSnapshot(index) => error.index = index,
+                E::NotCompactable(index)
+                | E::UselessSnapshot(index)
+                | E::InvalidSnapshot { index, .. }
+                | E::ConfChangeSkipped(index) => error.index = index,
                 E::Corrupt { index, committed, last } => {
                     (error.index, error.committed, error.last) = (index, committed, last);
                 }

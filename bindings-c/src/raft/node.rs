@@ -188,19 +188,49 @@ pub unsafe extern "C" fn quorate_raft_node_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { create(config, stored, node, error, cap, raft::Node::new) })
+}
+
+/// As quorate_raft_node_new, for a group with an id from 1 to 9,000,000. Give it to every member at every start.
+///
+/// The disk of another group is QUORATE_ERR_INVALID_STORED, and its messages are QUORATE_ERR_INVALID_MESSAGE.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_raft_node_with_group_id(
+    config: *const quorate_raft_config,
+    stored: *const quorate_raft_stored,
+    group_id: u64,
+    node: *mut *mut quorate_raft_node,
+    error: *mut c_char,
+    cap: usize,
+) -> quorate_status {
     boundary::status(|| {
-        if node.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        // SAFETY: the caller's contract, as the header says it, for both.
-        let (config, stored) = unsafe { (needed(config)?.to_core()?, needed(stored)?.to_core()?) };
-        let inner = raft::Node::new(config, stored)
-            // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { explain(&failed, failed.code(), error, cap) })?;
-        // SAFETY: the caller's contract.
-        unsafe { put(node, quorate_raft_node::of(inner).open()) }?;
-        Ok(QUORATE_OK)
+        let new = |config, stored| raft::Node::with_group_id(config, stored, group_id);
+        // SAFETY: the caller's contract, as the header says it.
+        unsafe { create(config, stored, node, error, cap, new) }
     })
+}
+
+/// # Safety
+/// As [`quorate_raft_node_new`].
+unsafe fn create(
+    config: *const quorate_raft_config,
+    stored: *const quorate_raft_stored,
+    node: *mut *mut quorate_raft_node,
+    error: *mut c_char,
+    cap: usize,
+    new: impl FnOnce(raft::Config, raft::Stored) -> Result<raft::Node, raft::Error>,
+) -> Result<quorate_status, quorate_status> {
+    if node.is_null() {
+        return Err(QUORATE_ERR_NULL);
+    }
+    // SAFETY: the caller's contract, for both.
+    let (config, stored) = unsafe { (needed(config)?.to_core()?, needed(stored)?.to_core()?) };
+    // SAFETY: the caller's contract.
+    let inner = new(config, stored).map_err(|failed| unsafe { explain(&failed, failed.code(), error, cap) })?;
+    // SAFETY: the caller's contract.
+    unsafe { put(node, quorate_raft_node::of(inner).open()) }?;
+    Ok(QUORATE_OK)
 }
 
 /// Frees the node and with it every view that it handed out. NULL is ignored.
@@ -452,8 +482,8 @@ pub unsafe extern "C" fn quorate_raft_node_propose_entries(
     })
 }
 
-/// Proposes a change of membership. An empty one leaves a joint configuration. One that cannot be made now leaves an empty entry
-/// in its place.
+/// Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it is
+/// applied. A leader answers QUORATE_ERR_PROPOSAL_DROPPED if it cannot make it now, or an error of membership.
 ///
 /// QUORATE_ERR_PROPOSAL_DROPPED; QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
 #[unsafe(no_mangle)]
@@ -509,9 +539,8 @@ pub unsafe extern "C" fn quorate_raft_node_apply_entry(
     })
 }
 
-/// Asks for an index from which a read is linearizable: an output of QUORATE_RAFT_OUTPUT_READ_READY or
-/// QUORATE_RAFT_OUTPUT_READ_LOST answers with the `len` bytes at `context`. A read that was sent on to a leader may also be lost
-/// on the way: ask again after a while.
+/// Starts a linearizable read. It ends with one QUORATE_RAFT_OUTPUT_READ_READY or QUORATE_RAFT_OUTPUT_READ_LOST that has the `len`
+/// bytes at `context`.
 ///
 /// QUORATE_ERR_READ_DROPPED: nobody leads.
 #[unsafe(no_mangle)]
@@ -559,7 +588,7 @@ pub unsafe extern "C" fn quorate_raft_node_report_unreachable(
     boundary::status(|| unsafe { tell(node, |node| node.report_unreachable(peer)) })
 }
 
-/// The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it.
+/// The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_report_snapshot(
     node: *mut quorate_raft_node,
@@ -572,7 +601,7 @@ pub unsafe extern "C" fn quorate_raft_node_report_snapshot(
 
 /// The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
 ///
-/// QUORATE_ERR_USELESS_SNAPSHOT if it is older than the last, or newer than what is applied.
+/// QUORATE_ERR_USELESS_SNAPSHOT if it is older than the last, is not applied yet, or has the wrong term or members.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_snapshot_taken(
     node: *mut quorate_raft_node,

@@ -38,11 +38,11 @@ pub enum quorate_raft_output_kind {
     QUORATE_RAFT_OUTPUT_PERSIST = 2,
     /// `as.apply`: apply these committed entries, at least one and without a gap, to the state machine, then call
     /// quorate_raft_node_applied with the index of the last. One that is not QUORATE_RAFT_ENTRY_NORMAL goes to
-    /// quorate_raft_node_apply_entry, unless the application refuses the change.
+    /// quorate_raft_node_apply_entry before that.
     QUORATE_RAFT_OUTPUT_APPLY = 3,
-    /// `as.read_ready`: the read of that context may take place once everything up to `index` is applied.
+    /// `as.read_ready`: serve the read of that context now, or later. It is linearizable.
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
-    /// `as.read_lost`: the read of that context will not be answered: leadership ended. Ask again.
+    /// `as.read_lost`: the read of that context will not be answered: the leader changed, or did not answer in time. Ask again.
     QUORATE_RAFT_OUTPUT_READ_LOST = 5,
     /// `as.role_changed`: the node's role, its leader or its term changed.
     QUORATE_RAFT_OUTPUT_ROLE_CHANGED = 6,
@@ -64,7 +64,7 @@ pub struct quorate_raft_persist {
     pub ticket: u64,
     /// The hard state, or NULL if it did not change.
     pub hard_state: *const quorate_raft_hard_state,
-    /// A snapshot from the leader, or NULL. It also goes to the state machine.
+    /// A snapshot from the leader, a new group's empty one, or NULL. Load it into the state machine before the write is reported.
     pub snapshot: *const quorate_raft_snapshot,
     /// Entries, without a gap.
     pub entries: quorate_raft_entries,
@@ -76,7 +76,7 @@ pub struct quorate_raft_persist {
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_read_state {
-    /// From here on the read is linearizable.
+    /// The entry that must be applied before the read.
     pub index: u64,
     /// What the read was asked for with.
     pub context: quorate_bytes,

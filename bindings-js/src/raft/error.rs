@@ -59,13 +59,17 @@ fn details(error: &Error) -> String {
             };
             format!("{{\"reason\":\"{reason}\",\"nodeId\":{}}}", json::text(&node, ""))
         }
+        Error::ConfChangeDropped(reason) => format!("{{\"reason\":\"{}\",\"nodeId\":0}}", reason.code()),
         Error::LocalMessage(kind) | Error::InvalidMessage(kind, _) => {
             format!("{{\"messageKind\":{}}}", json::text(kind, ""))
         }
         Error::UnknownPeer(id) => numbers(&[("nodeId", *id)]),
         Error::UnknownTicket(ticket) => numbers(&[("ticket", *ticket)]),
         Error::NotApplying { index, from, to } => numbers(&[("index", *index), ("first", *from), ("last", *to)]),
-        Error::NotCompactable(index) | Error::UselessSnapshot(index) => numbers(&[("index", *index)]),
+        Error::NotCompactable(index)
+        | Error::UselessSnapshot(index)
+        | Error::InvalidSnapshot { index, .. }
+        | Error::ConfChangeSkipped(index) => numbers(&[("index", *index)]),
         Error::Corrupt { index, committed, last } => {
             numbers(&[("index", *index), ("committed", *committed), ("last", *last)])
         }

@@ -16,11 +16,15 @@ pub struct RawNode {
     node: Node,
 }
 
-/// Makes a node of its config and of what is stored.
+/// Makes a node of its config and of what is stored. `group_id` is negative for none.
 #[wasm_bindgen]
-pub fn make_node(len: usize) -> Option<RawNode> {
+pub fn make_node(len: usize, group_id: f64) -> Option<RawNode> {
     let (config, stored) = Reader::read(len, |inbox| (inbox.config(), inbox.stored()));
-    status(Node::new(config, stored)).map(|node| RawNode { node })
+    let node = match group_id < 0.0 {
+        true => Node::new(config, stored),
+        false => Node::with_group_id(config, stored, group_id as u64),
+    };
+    status(node).map(|node| RawNode { node })
 }
 
 /// Makes a node of the state in the inbox.

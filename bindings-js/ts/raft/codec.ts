@@ -3,6 +3,7 @@
  * zigzag, bytes and lists after their length.
  */
 import { ArgumentError, describe, isBytes } from "../error.js";
+import { checkStored, checkStoredEntry } from "./fields.js";
 import { putByte, putBytes } from "../scratch.js";
 import { memory, raw } from "./wasm.js";
 import { traceOf } from "./trace.js";
@@ -264,10 +265,14 @@ export function putConfig(config: Config): void {
 
 export function putStored(stored: Stored): void {
   checkObject(stored, "stored");
+  checkStored(stored);
   putHardState(stored.hardState ?? {}, "stored.hardState");
   putConfState(stored.confState ?? {}, "stored.confState");
   putOptionalSnapshot(stored.snapshot, "stored.snapshot");
-  putEntries(stored.entries, "stored.entries");
+  putList(stored.entries, "stored.entries", (entry, what) => {
+    checkStoredEntry(entry, what);
+    putEntry(entry, what);
+  });
   putNumber(stored.applied, "stored.applied");
 }
 

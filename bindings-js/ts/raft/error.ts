@@ -14,7 +14,7 @@ export class StoredError extends RaftError {}
 /** A proposal was refused. It may be made again, perhaps elsewhere. `code` is `proposal_dropped`. */
 export class ProposalDropped extends RaftError {
   /** Why. */
-  declare readonly reason: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty";
+  declare readonly reason: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty" | "conf_change_pending" | "joint" | "not_joint";
   /** Who leads (`not_forwarded`) or is to lead (`transferring`); 0 otherwise. */
   declare readonly nodeId: NodeId;
 }
@@ -63,13 +63,19 @@ export class NotApplying extends RaftError {
   declare readonly last: number;
 }
 
+/** A membership change did not go to `applyConfChange` before `applied`. `code` is `conf_change_skipped`. */
+export class ConfChangeSkipped extends RaftError {
+  /** The entry that holds it. */
+  declare readonly index: number;
+}
+
 /** An index cannot be compacted: it is not applied, not durable, or compacted already. `code` is `not_compactable`. */
 export class NotCompactable extends RaftError {
   /** The index. */
   declare readonly index: number;
 }
 
-/** A snapshot is older than the last, or newer than what is applied. `code` is `useless_snapshot`. */
+/** A snapshot is too old, is not applied yet, or has the wrong term or members. `code` is `useless_snapshot`. */
 export class UselessSnapshot extends RaftError {
   /** The last entry that it covers. */
   declare readonly index: number;
@@ -119,6 +125,7 @@ for (const [type, name] of [
   [MembershipError, "MembershipError"],
   [UnknownTicket, "UnknownTicket"],
   [NotApplying, "NotApplying"],
+  [ConfChangeSkipped, "ConfChangeSkipped"],
   [NotCompactable, "NotCompactable"],
   [UselessSnapshot, "UselessSnapshot"],
   [Corrupt, "Corrupt"],
@@ -138,6 +145,7 @@ const TYPES: { readonly [code: string]: typeof RaftError } = {
   invalid_message: InvalidMessage,
   unknown_ticket: UnknownTicket,
   not_applying: NotApplying,
+  conf_change_skipped: ConfChangeSkipped,
   not_compactable: NotCompactable,
   useless_snapshot: UselessSnapshot,
   corrupt: Corrupt,

@@ -1,5 +1,6 @@
 export { ArgumentError, FreedError, InternalError, NotInitializedError, QuorateError } from "../error.js";
 export {
+  ConfChangeSkipped,
   ConfigError,
   Corrupt,
   InvalidMessage,

@@ -23,6 +23,7 @@ import {
   readProposed,
   readStatus,
 } from "./codec.js";
+import { checkFields } from "./fields.js";
 import type { Output, ProposalResult, Status } from "./output.js";
 import {
   type ConfChangeInit,
@@ -67,21 +68,26 @@ export class Node {
    * @param config Its settings.
    * @param stored What it finds: `Stored.group` for the first members of a new group, `{}` for one that is added later, and what was
    * persisted for one that starts again.
+   * @param options `groupId`, from 1 to 9,000,000, is the same for every member at every start. The disks and messages of other groups
+   * are refused.
    * @throws {ConfigError}
    * @throws {StoredError}
    * @throws {MembershipError}
    */
-  constructor(config: Config, stored: Stored) {
+  constructor(config: Config, stored: Stored, options: { readonly groupId?: number | undefined } = {}) {
     // A clone and a state bring their own.
     if (config instanceof Handle) {
       this.#handle = config;
       return;
     }
+    checkFields(options, "options", { groupId: true });
+    const { groupId } = options;
+    if (groupId !== undefined) checkCount(groupId, "options.groupId");
     const inbox = packed(() => {
       putConfig(config);
       putStored(stored);
     });
-    this.#handle = new Handle("Node", () => made(raw.make_node(toInbox(inbox))));
+    this.#handle = new Handle("Node", () => made(raw.make_node(toInbox(inbox), groupId ?? -1)));
   }
 
   /**
@@ -165,6 +171,7 @@ export class Node {
    * The state machine has applied everything up to `index`.
    *
    * @throws {NotApplying}
+   * @throws {ConfChangeSkipped}
    */
   applied(index: number): void {
     const node = this.#handle.live;
@@ -214,10 +221,11 @@ export class Node {
   }
 
   /**
-   * Proposes a change of membership. An empty one leaves a joint configuration. One that cannot be made now leaves an empty entry in
-   * its place.
+   * Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it is
+   * applied.
    *
-   * @throws {ProposalDropped}
+   * @throws {ProposalDropped} also on a leader that cannot make it now.
+   * @throws {MembershipError} on a leader, if it cannot be made at all.
    */
   proposeConfChange(change: ConfChangeInit): ProposalResult {
     const node = this.#handle.live;
@@ -243,9 +251,10 @@ export class Node {
   }
 
   /**
-   * Asks for an index from which a read is linearizable: a `read_ready` or a `read_lost` answers with `context`.
+   * Starts a linearizable read. It ends with one `read_ready` or `read_lost` that has `context`.
    *
-   * A read that was sent on to a leader may also be lost on the way: ask again after a while.
+   * No two reads of a node may have the same context, even across restarts: a late answer to the earlier one would make the later one
+   * stale. Use a counter after a random prefix.
    *
    * @throws {ReadDropped}
    */
@@ -281,7 +290,7 @@ export class Node {
     call(() => node.report_unreachable(id));
   }
 
-  /** The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it. */
+  /** The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts. */
   reportSnapshot(peer: NodeId, { ok }: { readonly ok: boolean }): void {
     const node = this.#handle.live;
     const id = checkId(peer, "peer");
@@ -292,7 +301,7 @@ export class Node {
   /**
    * The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
    *
-   * @throws {UselessSnapshot}
+   * @throws {UselessSnapshot} also unless its term is `termAt` its index, and its members are those as of that index.
    */
   snapshotTaken(snapshot: SnapshotInit): void {
     const node = this.#handle.live;

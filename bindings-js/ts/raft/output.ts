@@ -20,7 +20,7 @@ export interface Persist {
   readonly ticket: number;
   /** The hard state, if it changed. */
   readonly hardState: HardState | undefined;
-  /** A snapshot from the leader. It also goes to the state machine. */
+  /** A snapshot from the leader, or a new group's empty one. Load it into the state machine before `persisted`. */
   readonly snapshot: Snapshot | undefined;
   /** Entries, without a gap. */
   readonly entries: readonly Entry[];
@@ -31,7 +31,7 @@ export interface Persist {
 /**
  * Apply these committed entries to the state machine, then call `applied` with the index of the last.
  *
- * A change of membership (`Entry.confChange`) also goes to `applyConfChange`, unless the application refuses it.
+ * A change of membership (`Entry.confChange`) also goes to `applyConfChange` before that.
  */
 export interface Apply {
   readonly kind: "apply";
@@ -39,16 +39,16 @@ export interface Apply {
   readonly entries: readonly Entry[];
 }
 
-/** The read of that context may take place once everything up to `index` is applied. */
+/** Serve the read of that context now, or later. It is linearizable. */
 export interface ReadReady {
   readonly kind: "read_ready";
-  /** From here on the read is linearizable. */
+  /** The entry that must be applied before the read. */
   readonly index: number;
   /** What the read was asked for with. */
   readonly context: Uint8Array;
 }
 
-/** The read of that context will not be answered: leadership ended. Ask again. */
+/** The read of that context will not be answered: the leader changed, or did not answer in time. Ask again. */
 export interface ReadLost {
   readonly kind: "read_lost";
   /** What the read was asked for with. */

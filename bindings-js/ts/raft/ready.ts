@@ -180,7 +180,7 @@ export class ReadyNode {
     call(() => node.report_unreachable(id));
   }
 
-  /** The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it. */
+  /** The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts. */
   reportSnapshot(peer: NodeId, { ok }: { readonly ok: boolean }): void {
     const node = this.#handle.live;
     const id = checkId(peer, "peer");

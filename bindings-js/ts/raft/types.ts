@@ -174,13 +174,13 @@ export interface SnapshotInit extends EntryId {
 export interface Stored {
   /** The last hard state that was made durable. Its commit index must not be beyond the last entry. Default all 0. */
   readonly hardState?: Partial<HardState> | undefined;
-  /** The members as of what is applied. Default nobody. */
+  /** The members as of `applied`. Default: those of the snapshot. */
   readonly confState?: ConfStateInit | undefined;
   /** The last snapshot, if there is one. */
   readonly snapshot?: SnapshotInit | undefined;
-  /** The durable entries that follow it. Default none. */
+  /** The durable entries, in order. Those that the snapshot covers are ignored. Default none. */
   readonly entries?: Iterable<EntryInit> | undefined;
-  /** How far the state machine is; at least the snapshot. Default 0. */
+  /** The last entry that a durable state machine has applied; 0 if the state machine starts from the snapshot. Default 0. */
   readonly applied?: number | undefined;
 }
 

@@ -93,6 +93,8 @@ export interface RaftSettings extends CommonSettings {
   readonly snapshotKeep?: number | undefined;
   /** Machines know a request that they have seen. Default true. */
   readonly sessions?: boolean | undefined;
+  /** Whether machines handle outputs at once, or delay and lose all that a Raft driver may. Default `prompt`. */
+  readonly driver?: "prompt" | "worst" | undefined;
 }
 
 /** Settings of a world of kind `sentinel`. */

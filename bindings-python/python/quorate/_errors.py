@@ -168,7 +168,8 @@ class ProposalDropped(RaftError):
 
     _fields = ("reason", "node_id")
     reason: str
-    """Why: ``no_leader``, ``not_forwarded``, ``removed``, ``transferring``, ``uncommitted_limit`` or ``empty``."""
+    """Why: ``no_leader``, ``not_forwarded``, ``removed``, ``transferring``, ``uncommitted_limit`` or ``empty``.
+    For a membership change also ``conf_change_pending``, ``joint`` or ``not_joint``."""
     node_id: int
     """Who leads (``not_forwarded``) or is to lead (``transferring``); 0 otherwise."""
 
@@ -228,6 +229,14 @@ class NotApplying(RaftError, ValueError):
     """The most that can be."""
 
 
+class ConfChangeSkipped(RaftError, ValueError):
+    """A membership change did not go to `apply_conf_change` before `applied` (code ``conf_change_skipped``)."""
+
+    _fields = ("index",)
+    index: int
+    """The entry that holds it."""
+
+
 class NotCompactable(RaftError, ValueError):
     """An index cannot be compacted: it is not applied, not durable, or compacted already (code ``not_compactable``)."""
 
@@ -237,7 +246,7 @@ class NotCompactable(RaftError, ValueError):
 
 
 class UselessSnapshot(RaftError, ValueError):
-    """A snapshot is older than the last, or newer than what is applied (code ``useless_snapshot``)."""
+    """A snapshot is too old, is not applied yet, or has the wrong term or members (code ``useless_snapshot``)."""
 
     _fields = ("index",)
     index: int

@@ -282,13 +282,13 @@ class Stored:
     hard_state: HardState = HardState()
     """The last hard state that was made durable. Its commit index must not be beyond the last entry."""
     conf_state: ConfState = ConfState()
-    """The members as of what is applied."""
+    """The members as of `applied`. Leave it out to take them from the snapshot."""
     snapshot: Snapshot | None = None
     """The last snapshot, if there is one."""
     entries: Sequence[Entry] = ()
-    """The durable entries that follow it."""
+    """The durable entries, in order. Those that the snapshot covers are ignored."""
     applied: int = 0
-    """How far the state machine is; at least the snapshot."""
+    """The last entry that a durable state machine has applied. Leave it out if the state machine starts from the snapshot."""
 
     def __post_init__(self) -> None:
         _set(self, entries=tuple(self.entries))
@@ -531,7 +531,7 @@ class Persist:
     hard_state: HardState | None
     """The hard state, if it changed."""
     snapshot: Snapshot | None
-    """A snapshot from the leader. It also goes to the state machine."""
+    """A snapshot from the leader, or a new group's empty one. Load it into the state machine before `persisted`."""
     entries: Sequence[Entry]
     """Entries, without a gap."""
     must_sync: bool
@@ -542,7 +542,7 @@ class Persist:
 class Apply:
     """Apply these committed entries to the state machine, then call `Node.applied` with the index of the last.
 
-    A change of membership (`Entry.conf_change`) also goes to `Node.apply_conf_change`, unless the application refuses it.
+    A change of membership (`Entry.conf_change`) also goes to `Node.apply_conf_change` before that.
     """
 
     entries: Sequence[Entry]
@@ -551,17 +551,17 @@ class Apply:
 
 @dataclass(frozen=True, slots=True)
 class ReadReady:
-    """The read of that context may take place once everything up to `index` is applied."""
+    """Serve the read of that context now, or later. It is linearizable."""
 
     index: int
-    """From here on the read is linearizable."""
+    """The entry that must be applied before the read."""
     context: bytes
     """What the read was asked for with."""
 
 
 @dataclass(frozen=True, slots=True)
 class ReadLost:
-    """The read of that context will not be answered: leadership ended. Ask again."""
+    """The read of that context will not be answered: the leader changed, or did not answer in time. Ask again."""
 
     context: bytes
     """What the read was asked for with."""

@@ -92,6 +92,8 @@ class Settings(TypedDict, total=False):
     """How often a client tries again, elsewhere, before it gives up. Default 3."""
     sessions: bool
     """Machines know a request that they have seen. Default true."""
+    driver: Literal["prompt", "worst"]
+    """Whether machines handle outputs at once, or delay and lose all that a Raft driver may. Default ``prompt``."""
 
 
 @dataclass(frozen=True, slots=True)

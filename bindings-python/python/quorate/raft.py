@@ -35,6 +35,7 @@ shared between threads: each call waits for the one before it.
 """
 
 from ._errors import (
+    ConfChangeSkipped,
     ConfigError,
     Corrupt,
     InvalidMessage,
@@ -105,6 +106,7 @@ __all__ = [
     "ConfChangeSingle",
     "ConfChangeTransition",
     "ConfChangeV1",
+    "ConfChangeSkipped",
     "ConfState",
     "Config",
     "ConfigError",

@@ -20,6 +20,7 @@ use crate::lock::Lock;
 /// - `config`: its settings.
 /// - `stored`: what it finds. `Stored.group` for the first members of a new group, and what was persisted for one that starts
 ///   again; see `Stored` for one that is added later.
+/// - `group_id`: from 1 to 9,000,000, the same for every member at every start. The disks and messages of other groups are refused.
 ///
 /// Raises `ConfigError`, `StoredError` or `MembershipError`. Every method that tells it something raises `Corrupt` once something
 /// came in that contradicts what is committed.
@@ -45,9 +46,13 @@ pub(crate) struct Node(Lock<raft::Node>);
 #[pymethods]
 impl Node {
     #[new]
-    fn new(config: Config, stored: Stored) -> PyResult<Self> {
-        let node = raft::Node::new(config.0, stored.0).map_err(error::raft)?;
-        Ok(Self(Lock::new(node)))
+    #[pyo3(signature = (config, stored, *, group_id=None))]
+    fn new(config: Config, stored: Stored, group_id: Option<u64>) -> PyResult<Self> {
+        let node = match group_id {
+            Some(group_id) => raft::Node::with_group_id(config.0, stored.0, group_id),
+            None => raft::Node::new(config.0, stored.0),
+        };
+        Ok(Self(Lock::new(node.map_err(error::raft)?)))
     }
 
     /// The next thing to do, or `None` when there is nothing.
@@ -91,7 +96,7 @@ impl Node {
         self.0.lock(py)?.persisted(ticket).map_err(error::raft)
     }
 
-    /// The state machine has applied everything up to `index`. Raises `NotApplying`.
+    /// The state machine has applied everything up to `index`. Raises `NotApplying` or `ConfChangeSkipped`.
     fn applied(&self, py: Python<'_>, index: u64) -> PyResult<()> {
         self.0.lock(py)?.applied(index).map_err(error::raft)
     }
@@ -127,8 +132,8 @@ impl Node {
         proposed.map(Proposed).map_err(error::raft)
     }
 
-    /// Proposes a change of membership. An empty one leaves a joint configuration. One that cannot be made now leaves an empty
-    /// entry in its place. Raises `ProposalDropped`.
+    /// Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when
+    /// it is applied. Raises `ProposalDropped`, also on a leader that cannot make it now, or `MembershipError`.
     fn propose_conf_change(&self, py: Python<'_>, change: ConfChange) -> PyResult<Proposed> {
         let proposed = self.0.lock(py)?.propose_conf_change(&change.0);
         proposed.map(Proposed).map_err(error::raft)
@@ -140,11 +145,11 @@ impl Node {
         state.map(ConfState).map_err(error::raft)
     }
 
-    /// Asks for an index from which a read is linearizable: a `ReadReady` or a `ReadLost` answers with `context`.
+    /// Starts a linearizable read. It ends with one `ReadReady` or `ReadLost` that has `context`.
     ///
     /// No two reads of a node may have the same context, in whichever of its lives: the answer to an earlier one, perhaps from
-    /// before a restart, would be taken for that to a later. A counter behind something that each start draws anew will do. A
-    /// read that was sent on to a leader may also be lost on the way: ask again after a while. Raises `ReadDropped`.
+    /// before a restart, would be taken for that to a later. A counter behind something that each start draws anew will do.
+    /// Raises `ReadDropped`.
     fn read_index(&self, py: Python<'_>, context: Data<'_>) -> PyResult<()> {
         let context = context.as_slice();
         self.0.lock(py)?.read_index(context).map_err(error::raft)
@@ -170,7 +175,7 @@ impl Node {
         self.0.lock(py)?.report_unreachable(peer).map_err(error::raft)
     }
 
-    /// The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it.
+    /// The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
     #[pyo3(signature = (peer, *, ok))]
     fn report_snapshot(&self, py: Python<'_>, peer: u64, ok: bool) -> PyResult<()> {
         self.0.lock(py)?.report_snapshot(peer, ok).map_err(error::raft)
@@ -178,7 +183,7 @@ impl Node {
 
     /// The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
     ///
-    /// Raises `UselessSnapshot`.
+    /// Its term is `term_at` its index, and its members are those as of that index. Raises `UselessSnapshot`.
     fn snapshot_taken(&self, py: Python<'_>, snapshot: Snapshot) -> PyResult<()> {
         self.0.lock(py)?.snapshot_taken(snapshot.0).map_err(error::raft)
     }

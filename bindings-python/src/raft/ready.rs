@@ -168,7 +168,7 @@ impl ReadyNode {
         self.0.lock(py)?.report_unreachable(peer).map_err(error::raft)
     }
 
-    /// The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it.
+    /// The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
     #[pyo3(signature = (peer, *, ok))]
     fn report_snapshot(&self, py: Python<'_>, peer: u64, ok: bool) -> PyResult<()> {
         self.0.lock(py)?.report_snapshot(peer, ok).map_err(error::raft)

@@ -146,6 +146,9 @@ pub enum ConfigError {
     /// Lease reads without a lease.
     #[error("lease based reads need check_quorum")]
     LeaseWithoutCheckQuorum,
+    /// A group id is 0 or above [`MAX_GROUP_ID`](super::MAX_GROUP_ID).
+    #[error("a group id must be from 1 to 9000000")]
+    GroupId,
 }
 
 /// What a node finds when it starts.
@@ -161,23 +164,23 @@ pub enum ConfigError {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stored {
-    /// The last hard state that was made durable. Its commit index may be below the snapshot, if a crash came between the two
-    /// writes; beyond the last entry it is refused, for then entries were lost that this node said it has.
+    /// The last hard state that was persisted. Its commit index may be behind. Beyond the last entry it is refused, because entries were
+    /// lost then.
     pub hard_state: HardState,
-    /// The members as of what is applied.
+    /// The members as of `applied`. Leave it empty to take them from the snapshot.
     pub conf_state: ConfState,
     /// The last snapshot; empty if there is none.
     pub snapshot: Snapshot,
-    /// The durable entries that follow it.
+    /// The durable entries, in order. Those that the snapshot covers are ignored.
     pub entries: alloc::vec::Vec<Entry>,
-    /// How far the state machine is; at least the snapshot.
+    /// The last entry that a durable state machine has applied. Leave it 0 if the state machine starts from the snapshot.
     pub applied: u64,
 }
 
 impl Stored {
     /// A new group of these voters, for each of its first members. It begins with a snapshot of the empty state machine at index
     /// 1 and term 1, which names the voters and whose `data` is empty. The first leader is elected in term 2, its empty entry has
-    /// index 2, and the first command index 3.
+    /// index 2, and the first command index 3. The first [`Output::Persist`](super::Output::Persist) carries the snapshot.
     ///
     /// Who joins later may start so too, if it knows the first voters. If it does not, it lacks that snapshot, and must be sent one
     /// before anything else: so it cannot take the group for another.

@@ -76,6 +76,11 @@ impl Raft {
             },
             false => EntryId::default(),
         };
+        // Rule 35: a vote is granted for the log that the request names. If a crash took that log and the term, the node could stand in
+        // the same term again and count the late grant for a shorter log.
+        let waits_for_disk = kind == MessageKind::Vote
+            && (self.log.has_unstable() || self.log.has_incoming_snapshot())
+            && !self.rules.broken(BrokenRule::CampaignBeforeDurable);
         for &voter in self.members.config.voters().as_slice() {
             if voter == self.id() {
                 // Its own vote counts once it is durable, as any other (rule 2).
@@ -106,6 +111,9 @@ impl Raft {
                 context,
                 ..Message::to(kind, voter)
             });
+            if waits_for_disk {
+                self.after_append.extend(self.messages.pop());
+            }
         }
     }
 
@@ -182,13 +190,29 @@ impl Raft {
             },
             false => EntryId::default(),
         };
-        self.send(Message {
+        let mut refusal = Message {
             term: self.term,
             reject: true,
             commit: commit.index,
             commit_term: commit.term,
             ..Message::to(response, to)
-        });
+        };
+        // Rule 39: this node can never lead, and the candidate may need its vote only because it does not know that. The term goes in
+        // `log_term`, which both dialects have.
+        if !self.members.config.is_voter(self.id()) && !self.rules.broken(BrokenRule::HideRemoval) {
+            (refusal.commit, refusal.log_term) = (committed, self.log.term(committed).unwrap_or(0));
+        }
+        self.send(refusal);
+    }
+
+    /// Rule 39: learns the commit index from a member that refused a vote and is no longer a voter.
+    pub(super) fn learn_from_removed_member(&mut self, message: &Message) {
+        if matches!(message.kind, MessageKind::VoteResp | MessageKind::PreVoteResp) && self.role != Role::Leader {
+            self.learn_commit(EntryId {
+                index: message.commit,
+                term: message.log_term,
+            });
+        }
     }
 
     /// A request for a pre-vote from an earlier term is answered, so that a node which is behind learns of it (rule 6).
@@ -261,6 +285,8 @@ impl Raft {
         };
         match self.members.config.vote_result(vote) {
             VoteResult::Won if self.role == Role::PreCandidate => self.campaign(Campaign::Election),
+            // Rule 35: its own vote arrives when the term is durable. A leader that forgot its term could win it a second time.
+            VoteResult::Won if vote(self.id()).is_none() && !self.rules.broken(BrokenRule::LeadBeforeDurable) => {}
             VoteResult::Won => {
                 self.become_leader();
                 self.broadcast_append();
@@ -279,19 +305,22 @@ impl Raft {
             index: message.commit,
             term: message.commit_term,
         };
-        if !self.config.commit_by_vote || said.index == 0 || said.term == 0 || self.role == Role::Leader {
-            return Ok(());
+        if self.config.commit_by_vote && self.role != Role::Leader {
+            self.learn_commit(said);
         }
+        Ok(())
+    }
+
+    fn learn_commit(&mut self, committed: EntryId) {
         let before = self.log.committed;
-        if !self.log.maybe_commit(said) {
-            return Ok(());
+        if !self.log.maybe_commit(committed) {
+            return;
         }
         // A candidate that learns of a change of membership may count votes of those who have none any more (rule 10).
         let candidate = matches!(self.role, Role::Candidate | Role::PreCandidate);
         if candidate && self.log.has_conf_change(before, self.log.committed) {
             self.become_follower(self.term, NONE);
         }
-        Ok(())
     }
 
     /// Rule 11: told by the leader to stand, at once and without a pre-vote.

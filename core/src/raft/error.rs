@@ -3,7 +3,7 @@
 use super::config::ConfigError;
 use super::membership::MembershipError;
 use super::message::{MessageKind, NodeId};
-use super::trace::Dropped;
+use super::trace::{ConfChangeRefusal, Dropped};
 
 /// Why an input was refused. The state is as it was before, but for [`Error::Corrupt`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -18,6 +18,22 @@ pub enum Error {
     /// A proposal was refused. It may be made again, perhaps elsewhere.
     #[error("proposal dropped: {}", .0.text())]
     ProposalDropped(Dropped),
+    /// The leader cannot take this membership change now. Its code is that of [`ProposalDropped`](Self::ProposalDropped).
+    #[error("proposal dropped: {}", .0.text())]
+    ConfChangeDropped(ConfChangeRefusal),
+    /// The entry at this index is a membership change that did not go to `apply_conf_change`.
+    #[error(
+        "entry {0} changes the membership: pass it to apply_conf_change before applied; to decline it, pass a change of node 0"
+    )]
+    ConfChangeSkipped(u64),
+    /// A snapshot's metadata contradicts the log. Its code is that of [`UselessSnapshot`](Self::UselessSnapshot).
+    #[error("snapshot at index {index} is of no use: {reason}")]
+    InvalidSnapshot {
+        /// The last entry that it covers.
+        index: u64,
+        /// What is wrong, and what to do.
+        reason: &'static str,
+    },
     /// A read was refused: nobody leads.
     #[error("read dropped: no leader is known")]
     ReadDropped,
@@ -81,7 +97,8 @@ impl Error {
         match self {
             Self::Config(_) => "invalid_config",
             Self::Stored(_) => "invalid_stored",
-            Self::ProposalDropped(_) => "proposal_dropped",
+            Self::ProposalDropped(_) | Self::ConfChangeDropped(_) => "proposal_dropped",
+            Self::ConfChangeSkipped(_) => "conf_change_skipped",
             Self::ReadDropped => "read_dropped",
             Self::LocalMessage(_) => "local_message",
             Self::UnknownPeer(_) => "unknown_peer",
@@ -90,7 +107,7 @@ impl Error {
             Self::UnknownTicket(_) => "unknown_ticket",
             Self::NotApplying { .. } => "not_applying",
             Self::NotCompactable(_) => "not_compactable",
-            Self::UselessSnapshot(_) => "useless_snapshot",
+            Self::UselessSnapshot(_) | Self::InvalidSnapshot { .. } => "useless_snapshot",
             Self::State { .. } => "invalid_state",
             Self::Corrupt { .. } => "corrupt",
         }
@@ -107,6 +124,26 @@ impl Dropped {
             Self::Transferring { .. } => "leadership is being handed over",
             Self::UncommittedLimit => "too much is proposed and not committed",
             Self::Empty => "there is nothing in it",
+        }
+    }
+}
+
+impl ConfChangeRefusal {
+    /// Returns a stable name, the same in every binding.
+    pub fn code(self) -> &'static str {
+        match self {
+            Self::Pending { .. } => "conf_change_pending",
+            Self::Joint => "joint",
+            Self::NotJoint => "not_joint",
+        }
+    }
+
+    /// Returns the reason in words.
+    pub fn text(self) -> &'static str {
+        match self {
+            Self::Pending { .. } => "an earlier membership change may not be applied yet; try again later",
+            Self::Joint => "the configuration is joint; leave it first",
+            Self::NotJoint => "there is no joint configuration to leave",
         }
     }
 }

@@ -8,7 +8,7 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::message::{Entry, Snapshot};
+use super::message::{ConfChangeV2, Entry, Snapshot};
 use super::saved::saved;
 use super::step::LIMIT;
 use super::trace::{Trace, Tracer};
@@ -186,6 +186,12 @@ impl Log {
     /// Whether an entry of `range` changes the membership.
     pub(super) fn has_conf_change(&self, after: u64, to: u64) -> bool {
         (after + 1..=to).any(|index| self.entry(index).is_some_and(Entry::is_conf_change))
+    }
+
+    /// Returns the membership changes from `after + 1` to `to` that are in the window, with their indexes.
+    pub(super) fn conf_changes(&self, after: u64, to: u64) -> impl Iterator<Item = (u64, ConfChangeV2)> {
+        let entries = (after.max(self.start.index) + 1..=to).map_while(|index| self.entry(index));
+        entries.filter_map(|entry| Some((entry.index, entry.conf_change().ok()??)))
     }
 
     /// Appends what a leader sent behind `previous`, if the log goes there (§5.3). Answers where the message's entries end, or
@@ -444,7 +450,21 @@ impl Log {
         Ok(())
     }
 
+    /// Rule 36: once everything that was handed out is applied, nothing counts against the limit, even if a snapshot took the entries
+    /// and their sizes away.
+    pub(super) fn settle_applying_size(&mut self) {
+        if self.applied == self.applying {
+            (self.applying_size, self.applying_paused) = (0, false);
+        }
+    }
+
     // ---- compaction
+
+    /// Returns the snapshot of a new group, unless anything after it was handed out to be persisted.
+    pub(super) fn first_snapshot(&self) -> Option<&Snapshot> {
+        (self.snapshot.metadata.index == 1 && self.start.index == 1 && self.persisting_end == 2)
+            .then_some(&self.snapshot)
+    }
 
     /// The latest snapshot that can be sent, unless it is older than the window.
     pub(super) fn sendable_snapshot(&self) -> Option<&Snapshot> {
@@ -452,15 +472,14 @@ impl Log {
         (index > 0 && index + 1 >= self.first_index()).then_some(&self.snapshot)
     }
 
-    /// The application took a snapshot. An older one is of no use. It may go as far as entries were handed out, for the application
-    /// may say that they are applied only later.
-    pub(super) fn set_snapshot(&mut self, snapshot: Snapshot) -> bool {
-        let index = snapshot.metadata.index;
-        let news = index >= self.snapshot.metadata.index && index <= self.applying;
-        if news {
-            self.snapshot = snapshot;
-        }
-        news
+    /// Returns whether the application's snapshot at `index` is of use. It may go as far as entries were handed out, because the
+    /// application may report them as applied later.
+    pub(super) fn wants_snapshot(&self, index: u64) -> bool {
+        index >= self.snapshot.metadata.index && index <= self.applying
+    }
+
+    pub(super) fn set_snapshot(&mut self, snapshot: Snapshot) {
+        self.snapshot = snapshot;
     }
 
     /// Drops the entries up to `index`, which must be applied and durable.

@@ -7,14 +7,18 @@ use alloc::vec::Vec;
 use super::config::{Config, Stored};
 use super::context::without_contexts;
 use super::error::Error;
+use super::group_id;
 use super::log::{EntryId, LogSummary};
 use super::membership::Membership;
 use super::message::{
     ConfChangeV2, ConfState, Data, Entry, EntryKind, HardState, Message, MessageKind, NONE, NodeId, Snapshot,
 };
+use super::pending_reads::PendingReads;
 use super::progress::Progress;
+use super::read::ReadState;
 use super::ready::{Before, Ready};
-use super::saved::{Machine, saved};
+use super::rules::{BrokenRule, Rules};
+use super::saved::{Machine, Saved, Sink, Source, saved};
 use super::state::{Raft, Role, SoftState};
 use super::trace::{Dropped, Trace};
 
@@ -35,7 +39,8 @@ pub enum Output {
         ticket: Ticket,
         /// The hard state, if it changed.
         hard_state: Option<HardState>,
-        /// A snapshot from the leader. It also goes to the state machine.
+        /// A snapshot from the leader, or the empty one of [`Stored::group`]. Load it into the state machine before
+        /// [`Node::persisted`].
         snapshot: Option<Snapshot>,
         /// Entries, without a gap.
         entries: Vec<Entry>,
@@ -43,16 +48,16 @@ pub enum Output {
         must_sync: bool,
     },
     /// Apply these committed entries to the state machine, then call [`Node::applied`]. A change of membership
-    /// ([`Entry::conf_change`]) also goes to [`Node::apply_conf_change`], unless the application refuses it.
+    /// ([`Entry::conf_change`]) goes to [`Node::apply_conf_change`] before that.
     Apply(Vec<Entry>),
-    /// The read of that context may take place once everything up to `index` is applied.
+    /// Serve the read of that context now, or later. It is linearizable.
     ReadReady {
-        /// From here on the read is linearizable.
+        /// The entry that the read had to wait for. It is applied.
         index: u64,
         /// What the read was asked for with.
         context: Data,
     },
-    /// The read of that context will not be answered: leadership ended. Ask again.
+    /// The read of that context will not be answered: the leader changed, or did not answer in time. Ask again.
     ReadLost {
         /// What the read was asked for with.
         context: Data,
@@ -100,28 +105,120 @@ pub struct Node {
     next_ticket: Ticket,
     /// The open tickets, and what leaves when each is answered (rule 2).
     tickets: VecDeque<(Ticket, Vec<Message>)>,
+    reads: PendingReads,
+    /// Whether a leader's answer counts for a read that has ended.
+    repeats_reads: bool,
+    /// 0 for none.
+    group_id: u64,
+    /// Whether the driver has stored the snapshot of a new group itself.
+    has_stored_first_snapshot: bool,
+    /// Whether the disk has a snapshot and no hard state yet.
+    lacks_hard_state: bool,
+    conf_changes: ConfChangeUse,
+}
+
+/// What the driver has done with membership changes since the node started.
+///
+/// A driver may decline a change by not applying it, so a skipped change is an error only for one that proposes changes and has never
+/// applied any.
+#[derive(Clone, Copy, Debug, Default)]
+enum ConfChangeUse {
+    #[default]
+    None,
+    Proposed,
+    Applied,
+}
+
+/// It describes the driver and not the node, so it is neither compared nor saved.
+impl PartialEq for ConfChangeUse {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for ConfChangeUse {}
+
+impl Saved for ConfChangeUse {
+    fn save(&self, _: &mut impl Sink) {}
+
+    fn load(_: &mut Source<'_>) -> Result<Self, Error> {
+        Ok(Self::None)
+    }
 }
 
 impl Node {
-    /// Makes a node from what is stored: [`Stored::group`] for the first members of a new group, [`Stored::default`] for one that
-    /// joins it later, and what was persisted for one that starts again. What is persisted includes the [`ConfState`] that
-    /// [`apply_conf_change`](Self::apply_conf_change) gave last.
+    /// Creates a node from what is stored: [`Stored::group`] for the first members of a new group, [`Stored::default`] for one that
+    /// joins later, and what was persisted for one that restarts.
     ///
     /// # Errors
     /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
     pub fn new(config: Config, stored: Stored) -> Result<Self, Error> {
-        let raft = Raft::new(config, stored)?;
+        Self::start(config, stored, None, Rules::default())
+    }
+
+    /// As [`new`](Self::new), for a group with an id from 1 to [`MAX_GROUP_ID`](super::MAX_GROUP_ID). Give it to every member at every
+    /// start. The disks and messages of other groups are then refused.
+    ///
+    /// The id is kept in the terms, so it needs no storage of its own.
+    ///
+    /// ```
+    /// use quorate::raft::{Config, Node, Stored};
+    ///
+    /// let node = Node::with_group_id(Config::new(1, 42), Stored::group(&[1, 2, 3]), 7)?;
+    /// assert_eq!(node.term(), 7_000_000_001);
+    /// # Ok::<(), quorate::raft::Error>(())
+    /// ```
+    ///
+    /// # Errors
+    /// As [`new`](Self::new). [`Error::Stored`] if `stored` was written with another group id, or with none.
+    pub fn with_group_id(config: Config, stored: Stored, group_id: u64) -> Result<Self, Error> {
+        Self::start(config, stored, Some(group_id), Rules::default())
+    }
+
+    /// As [`new`](Self::new), with rules that are broken from the start: for tests and lessons.
+    ///
+    /// # Errors
+    /// As [`new`](Self::new).
+    #[cfg(feature = "broken-rules")]
+    pub fn with_broken_rules(config: Config, stored: Stored, broken: &[BrokenRule]) -> Result<Self, Error> {
+        let mut rules = Rules::default();
+        broken.iter().for_each(|rule| rules.set(*rule, true));
+        Self::start(config, stored, None, rules)
+    }
+
+    fn start(config: Config, mut stored: Stored, group_id: Option<u64>, rules: Rules) -> Result<Self, Error> {
+        // `Stored::group` sets `applied`, which a driver that reads the same from its disk leaves out.
+        let must_be_stored = stored.is_new_group() && (stored.applied == 1 || group_id.is_some());
+        let lacks_hard_state = stored.hard_state.is_empty() && !stored.snapshot.is_empty();
+        // No crash leaves this: see `prepare_first_write`.
+        if lacks_hard_state && stored.last().index > stored.snapshot.metadata.index {
+            return Err(Error::Stored(
+                "there are entries but no hard state; pass the last hard state that was persisted",
+            ));
+        }
+        if let Some(group_id) = group_id {
+            group_id::claim(&mut stored, group_id)?;
+        }
+        let raft = Raft::new(config, stored, rules)?;
         let before = Before {
             soft: raft.soft_state(),
             hard: raft.hard_state(),
         };
-        Ok(Self {
+        let mut node = Self {
             raft,
             before,
             outputs: VecDeque::new(),
             next_ticket: 1,
             tickets: VecDeque::new(),
-        })
+            reads: PendingReads::default(),
+            repeats_reads: false,
+            group_id: group_id.unwrap_or(0),
+            has_stored_first_snapshot: false,
+            lacks_hard_state,
+            conf_changes: ConfChangeUse::None,
+        };
+        node.has_stored_first_snapshot = node.unstored_snapshot(node.before.hard).is_some() && !must_be_stored;
+        Ok(node)
     }
 
     /// The next thing to do, or `None` when there is nothing.
@@ -153,6 +250,7 @@ impl Node {
         for trace in self.raft.tracer.events.drain(..) {
             self.outputs.push_back(Output::Trace(trace));
         }
+        self.lose_reads_of_old_leader();
         for context in self.raft.reads.lost.drain(..) {
             self.outputs.push_back(Output::ReadLost { context });
         }
@@ -163,14 +261,79 @@ impl Node {
         }
         let ready = self.raft.has_ready(&self.before, false);
         if ready {
+            let stored = self.before.hard;
             let ready = self.raft.cut(&mut self.before, false);
-            self.hand_out(ready);
+            self.hand_out(ready, stored);
         }
         ready
     }
 
-    fn hand_out(&mut self, ready: Ready) {
+    fn lose_reads_of_old_leader(&mut self) {
+        let leader = (self.raft.term, self.raft.lead);
+        self.reads.check_leader(leader, &mut self.raft.reads.lost);
+    }
+
+    /// Rule 38: reports the reads whose index is now applied, ahead of the other outputs.
+    #[inline]
+    fn release_reads(&mut self) {
+        if self.reads.has_released(self.raft.log.applied) {
+            for ReadState { index, context } in self.reads.release(self.raft.log.applied).rev() {
+                self.outputs.push_front(Output::ReadReady { index, context });
+            }
+        }
+    }
+
+    /// Returns the snapshot of a new group, unless it is on the disk. `stored` is the hard state before the next write.
+    fn unstored_snapshot(&self, stored: HardState) -> Option<&Snapshot> {
+        let is_first_write = self.next_ticket == 1 && !self.has_stored_first_snapshot;
+        let is_new =
+            |snapshot: &&Snapshot| (stored.term, stored.vote, stored.commit) == (snapshot.metadata.term, NONE, 1);
+        self.raft.log.first_snapshot().filter(|_| is_first_write).filter(is_new)
+    }
+
+    /// Adds the group's first snapshot to the first write. `stored` is the hard state before that write.
+    ///
+    /// A hard state goes ahead of the first entries that follow a snapshot. So a restart can tell a forgotten hard state from a torn
+    /// write.
+    #[cold]
+    fn prepare_first_write(&mut self, ready: &mut Ready, first_snapshot: Option<Snapshot>, stored: HardState) {
+        let lacks_hard_state = core::mem::take(&mut self.lacks_hard_state);
+        self.has_stored_first_snapshot = false;
+        ready.must_sync |= first_snapshot.is_some();
+        ready.snapshot = ready.snapshot.take().or(first_snapshot);
+        if lacks_hard_state {
+            ready.hard_state = Some(self.before.hard);
+        }
+        if ready.entries.is_empty() || !(lacks_hard_state || ready.snapshot.is_some()) {
+            return;
+        }
+        let snapshot = ready.snapshot.take();
+        let hard_state = HardState {
+            commit: snapshot
+                .as_ref()
+                .map_or(stored.commit, |snapshot| snapshot.metadata.index),
+            ..self.before.hard
+        };
+        let ticket = self.open_ticket(Vec::new());
+        self.outputs.push_back(Output::Persist {
+            ticket,
+            hard_state: Some(hard_state),
+            snapshot,
+            entries: Vec::new(),
+            must_sync: true,
+        });
+    }
+
+    /// Returns the ticket of a write that `held` waits for.
+    fn open_ticket(&mut self, held: Vec<Message>) -> Ticket {
+        self.tickets.push_back((self.next_ticket, held));
+        self.next_ticket += 1;
+        self.next_ticket - 1
+    }
+
+    fn hand_out(&mut self, mut ready: Ready, stored: HardState) {
         let response = self.raft.append_response(&ready);
+        let first_write = (self.next_ticket == 1).then(|| self.unstored_snapshot(stored).cloned());
         let mut held = core::mem::take(&mut self.raft.after_append);
         self.raft.accept(&ready, false);
         if let Some(soft) = ready.soft_state {
@@ -180,23 +343,26 @@ impl Node {
                 term: self.raft.term,
             });
         }
-        for read in ready.read_states {
-            self.outputs.push_back(Output::ReadReady {
-                index: read.index,
-                context: read.context,
-            });
+        for read in core::mem::take(&mut ready.read_states) {
+            if read.index <= self.raft.log.applied || self.raft.rules.broken(BrokenRule::ReadBeforeApplied) {
+                let ReadState { index, context } = read;
+                self.outputs.push_back(Output::ReadReady { index, context });
+            } else {
+                self.reads.hold(read);
+            }
         }
-        let mut messages = ready.messages;
+        let mut messages = core::mem::take(&mut ready.messages);
         for message in messages.drain(..) {
             self.outputs.push_back(Output::Send(message));
         }
         // The room for messages is used again.
         self.raft.messages = messages;
         if ready.hard_state.is_some() || ready.snapshot.is_some() || !ready.entries.is_empty() {
+            if let Some(first_snapshot) = first_write {
+                self.prepare_first_write(&mut ready, first_snapshot, stored);
+            }
             held.extend(response);
-            let ticket = self.next_ticket;
-            self.next_ticket += 1;
-            self.tickets.push_back((ticket, held));
+            let ticket = self.open_ticket(held);
             self.outputs.push_back(Output::Persist {
                 ticket,
                 hard_state: ready.hard_state,
@@ -238,6 +404,7 @@ impl Node {
     /// [`Error::Corrupt`].
     pub fn tick(&mut self) -> Result<(), Error> {
         self.raft.check_fence()?;
+        self.reads.expire(1, &mut self.raft.reads.lost);
         self.raft.tick()
     }
 
@@ -253,7 +420,30 @@ impl Node {
     /// - [`Error::LocalMessage`], [`Error::InvalidMessage`], [`Error::Membership`]: no member sends such a message. Something
     ///   is wrong with the sender or with the way to it, and worth a line in a log.
     pub fn step(&mut self, message: Message) -> Result<(), Error> {
-        self.raft.step_from_network(message)
+        if self.group_id != 0 {
+            self.raft.check_fence()?;
+            group_id::check(&message, self.group_id)?;
+        }
+        match message.kind {
+            MessageKind::ReadIndex | MessageKind::ReadIndexResp => self.step_read(message),
+            _ => self.raft.step_from_network(message),
+        }
+    }
+
+    /// Rule 38: a read ends once, however often its messages arrive.
+    fn step_read(&mut self, message: Message) -> Result<(), Error> {
+        // Its own request has come back. That needs a change of leader, so the read was lost.
+        if message.kind == MessageKind::ReadIndex && message.from == self.id() && !self.repeats_reads {
+            return self.raft.check_fence();
+        }
+        let known = self.raft.read_states.len();
+        let is_answer = message.kind == MessageKind::ReadIndexResp;
+        self.raft.step_from_network(message)?;
+        let answered = self.raft.read_states.get(known).filter(|_| is_answer);
+        if answered.is_some_and(|read| !self.reads.answer(&read.context)) && !self.repeats_reads {
+            self.raft.read_states.pop();
+        }
+        Ok(())
     }
 
     /// Messages came from other members. All are taken in; answered is with the first error.
@@ -286,21 +476,35 @@ impl Node {
                 self.release(messages);
             }
         }
+        self.release_reads();
         self.raft.check_fence()
     }
 
-    /// The state machine has applied everything up to `index`.
+    /// The state machine has applied everything up to `index`. Entries that a snapshot has replaced meanwhile may be reported or not.
     ///
     /// # Errors
-    /// [`Error::NotApplying`], [`Error::Corrupt`].
+    /// [`Error::NotApplying`], [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] if this node has proposed a membership change, and
+    /// passes one without ever having called [`apply_conf_change`](Self::apply_conf_change).
     pub fn applied(&mut self, index: u64) -> Result<(), Error> {
         self.raft.check_fence()?;
         let (from, to) = (self.raft.log.applied, self.raft.log.applying);
+        if index < from && self.raft.overtaken.is_some() {
+            self.raft.forget_overtaken_entries(index);
+            return Ok(());
+        }
         if index < from || index > to {
             return Err(Error::NotApplying { index, from, to });
         }
+        if matches!(self.conf_changes, ConfChangeUse::Proposed)
+            && let Some((skipped, _)) = self.raft.log.conf_changes(from, index).next()
+        {
+            return Err(Error::ConfChangeSkipped(skipped));
+        }
         let (size, payload) = self.raft.log.sizes(from + 1, index + 1);
-        self.raft.applied_to(index, size, payload)
+        self.raft.forget_overtaken_entries(index);
+        self.raft.applied_to(index, size, payload)?;
+        self.release_reads();
+        Ok(())
     }
 
     /// Proposes a command.
@@ -319,11 +523,12 @@ impl Node {
         self.propose_entries(commands.into_iter().map(Entry::normal).collect())
     }
 
-    /// Proposes a change of membership. An empty one leaves a joint configuration. One that cannot be made now leaves an empty
-    /// entry in its place.
+    /// Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it
+    /// comes in [`Output::Apply`].
     ///
     /// # Errors
-    /// [`Error::ProposalDropped`], [`Error::Corrupt`].
+    /// [`Error::ProposalDropped`], [`Error::Corrupt`]. On a leader, [`Error::ConfChangeDropped`] for a change that cannot be made
+    /// now, and [`Error::Membership`] for one that cannot be made at all.
     pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> Result<Proposed, Error> {
         self.propose_entries(Vec::from([Entry {
             kind: EntryKind::ConfChangeV2,
@@ -335,29 +540,38 @@ impl Node {
     /// without a [context](Entry::with_context). Their terms and indices are not read. The answer names the last.
     ///
     /// # Errors
-    /// [`Error::ProposalDropped`], [`Error::InvalidMessage`] for a change that cannot be read, [`Error::Corrupt`].
+    /// As [`propose_conf_change`](Self::propose_conf_change); [`Error::InvalidMessage`] for a change that cannot be read.
     pub fn propose_entries(&mut self, entries: Vec<Entry>) -> Result<Proposed, Error> {
         if entries.is_empty() {
             return Err(Error::ProposalDropped(Dropped::Empty));
         }
+        let changes_members = entries.iter().any(Entry::is_conf_change);
+        if changes_members {
+            self.raft.check_own_conf_changes(&entries)?;
+        }
         self.raft.propose(entries)?;
+        if changes_members && matches!(self.conf_changes, ConfChangeUse::None) {
+            self.conf_changes = ConfChangeUse::Proposed;
+        }
         Ok(match self.raft.role {
             Role::Leader => Proposed::At(self.raft.last()),
             _ => Proposed::Forwarded(self.raft.lead),
         })
     }
 
-    /// Applies a change of membership that was handed out to be applied, and says who is a member then.
+    /// Applies a change of membership that was handed out to be applied, and says who is a member then. To decline a change, pass
+    /// one of node 0, on every member alike.
     ///
     /// # Errors
     /// [`Error::Membership`], [`Error::Corrupt`].
     pub fn apply_conf_change(&mut self, change: &ConfChangeV2) -> Result<ConfState, Error> {
         self.raft.check_fence()?;
+        self.conf_changes = ConfChangeUse::Applied;
         self.raft.apply_conf_change(change)
     }
 
-    /// Asks for an index from which a read is linearizable: [`Output::ReadReady`] or [`Output::ReadLost`] answers with `context`.
-    /// A read that was sent on to a leader may also be lost on the way: ask again after a while.
+    /// Starts a linearizable read. It ends with one [`Output::ReadReady`] or [`Output::ReadLost`] that has `context`. A follower's
+    /// read is lost if the leader changes, or does not answer within twice `election_tick`.
     ///
     /// No two reads of a node may have the same context, in whichever of its lives: what a leader answers to an earlier read of
     /// that name, perhaps before a restart, would be taken for the answer to a later one, and that read could be stale. A counter
@@ -366,9 +580,22 @@ impl Node {
     /// # Errors
     /// [`Error::ReadDropped`], [`Error::Corrupt`].
     pub fn read_index(&mut self, context: impl Into<Data>) -> Result<(), Error> {
+        let context: Data = context.into();
         let mut message = Message::new(MessageKind::ReadIndex);
-        message.entries = Vec::from([Entry::normal(context)]);
-        self.raft.step(message)
+        message.entries = Vec::from([Entry::normal(context.clone())]);
+        self.raft.step(message)?;
+        if self.raft.role != Role::Leader {
+            self.lose_reads_of_old_leader();
+            let ticks = 2 * self.raft.config.election_tick;
+            self.reads.forward(context, (self.raft.term, self.raft.lead), ticks);
+        }
+        Ok(())
+    }
+
+    /// Reports a [`Output::ReadReady`] for every answer of a leader, even if the read has ended. The simulator's saved runs depend on it.
+    #[doc(hidden)]
+    pub fn repeat_reads(&mut self) {
+        self.repeats_reads = true;
     }
 
     /// Hands leadership over to `to`. Asked of a follower, it asks the leader.
@@ -403,7 +630,8 @@ impl Node {
         self.raft.local(MessageKind::Unreachable, peer)
     }
 
-    /// The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it.
+    /// The snapshot for `peer` was sent, or could not be. Without this report, the leader sends it nothing for ten times
+    /// `election_tick`, then the snapshot again; each further attempt waits twice as long.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -418,15 +646,11 @@ impl Node {
     /// The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
     ///
     /// # Errors
-    /// [`Error::UselessSnapshot`], [`Error::Corrupt`].
+    /// [`Error::UselessSnapshot`], [`Error::Corrupt`]. [`Error::InvalidSnapshot`] unless its term is [`term_at`](Self::term_at) its
+    /// index, and its members are those as of that index.
     pub fn snapshot_taken(&mut self, snapshot: Snapshot) -> Result<(), Error> {
         self.raft.check_fence()?;
-        let index = snapshot.metadata.index;
-        self.raft
-            .log
-            .set_snapshot(snapshot)
-            .then_some(())
-            .ok_or(Error::UselessSnapshot(index))
+        self.raft.snapshot_taken(snapshot)
     }
 
     /// Drops the entries up to `index` from the window. They must be applied and durable.
@@ -474,7 +698,7 @@ impl Node {
 
     /// Breaks a rule, or keeps it again: for tests and lessons, to see what comes of it.
     #[cfg(feature = "broken-rules")]
-    pub fn break_rule(&mut self, rule: super::rules::BrokenRule, broken: bool) {
+    pub fn break_rule(&mut self, rule: BrokenRule, broken: bool) {
         self.raft.rules.set(rule, broken);
     }
 
@@ -560,6 +784,17 @@ impl Machine for Node {
             && self.tickets.iter().is_sorted_by(|(one, _), (next, _)| one < next)
             && self.tickets.back().is_none_or(|(last, _)| *last < self.next_ticket)
             && self.next_ticket < super::step::LIMIT
+            && self.reads.is_sound()
+    }
+
+    fn save_later(&self, to: &mut Vec<u8>) {
+        self.raft.save_later_fields(to);
+        self.save_later_fields(to);
+    }
+
+    fn load_later(&mut self, from: &mut Source<'_>) -> Result<(), Error> {
+        self.raft.load_later_fields(from)?;
+        self.load_later_fields(from)
     }
 }
 
@@ -573,7 +808,9 @@ saved!(enum Output {
     6 => Fetch { to, previous, end },
     7 => Trace(trace),
 });
-saved!(struct Node { raft, before, outputs, next_ticket, tickets });
+saved!(struct Node { raft, before, outputs, next_ticket, tickets } later {
+    reads, repeats_reads, group_id, has_stored_first_snapshot, lacks_hard_state, conf_changes
+});
 
 #[cfg(feature = "serde")]
 impl serde::Serialize for Node {

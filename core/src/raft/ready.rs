@@ -16,7 +16,8 @@ use super::message::{
 };
 use super::node::Status;
 use super::read::ReadState;
-use super::saved::{Machine, saved};
+use super::rules::{BrokenRule, Rules};
+use super::saved::{Machine, Source, saved};
 use super::state::{Raft, SoftState};
 use super::trace::Trace;
 use super::wire;
@@ -77,13 +78,18 @@ impl Raft {
         self.flush_appends();
         let (soft, hard) = (self.soft_state(), self.hard_state());
         let entries = self.log.next_unstable();
-        let must_sync = !entries.is_empty() || hard.term != before.hard.term || hard.vote != before.hard.vote;
+        let snapshot = self.log.next_snapshot().cloned();
+        // Rule 23: a snapshot is acknowledged like entries.
+        let must_sync = (snapshot.is_some() && !self.rules.broken(BrokenRule::SnapshotWithoutSync))
+            || !entries.is_empty()
+            || hard.term != before.hard.term
+            || hard.vote != before.hard.vote;
         let ready = Ready {
             soft_state: (soft != before.soft).then_some(soft),
             hard_state: (hard != before.hard).then_some(hard),
             read_states: core::mem::take(&mut self.read_states),
             entries,
-            snapshot: self.log.next_snapshot().cloned(),
+            snapshot,
             committed_entries: self.log.next_committed(apply_unstable),
             messages: core::mem::take(&mut self.messages),
             must_sync,
@@ -142,7 +148,9 @@ impl Raft {
             kind: EntryKind::ConfChangeV2,
             ..Entry::normal(wire::encode_change_v2(change))
         };
-        self.propose(Vec::from([entry]))
+        let entries = Vec::from([entry]);
+        self.check_own_conf_changes(&entries)?;
+        self.propose(entries)
     }
 
     pub(super) fn local(&mut self, kind: MessageKind, from: NodeId) -> Result<(), Error> {
@@ -170,7 +178,7 @@ impl ReadyNode {
     /// # Errors
     /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
     pub fn new(config: Config, stored: Stored, async_storage: bool) -> Result<Self, Error> {
-        let raft = Raft::new(config, stored)?;
+        let raft = Raft::new(config, stored, Rules::default())?;
         let before = Before {
             soft: raft.soft_state(),
             hard: raft.hard_state(),
@@ -220,6 +228,8 @@ impl ReadyNode {
     /// [`Node::poll_with_contexts`](super::Node::poll_with_contexts).
     pub fn ready_with_contexts(&mut self) -> Ready {
         let unstable = !self.async_storage;
+        // A `Ready` does not report lost reads.
+        self.raft.reads.lost.clear();
         let mut ready = self.raft.cut(&mut self.before, unstable);
         let response = self.raft.append_response(&ready);
         let after_append = core::mem::take(&mut self.raft.after_append);
@@ -318,7 +328,7 @@ impl ReadyNode {
     }
 
     /// Proposes entries that are encoded already: changes of membership of either version, or commands, with or without a
-    /// [context](Entry::with_context).
+    /// [context](Entry::with_context). As in etcd, a membership change that cannot be made now leaves an empty entry, without an error.
     ///
     /// # Errors
     /// [`Error::ProposalDropped`], [`Error::Corrupt`].
@@ -329,7 +339,7 @@ impl ReadyNode {
     /// Proposes a change of membership.
     ///
     /// # Errors
-    /// [`Error::ProposalDropped`], [`Error::Corrupt`].
+    /// As [`Node::propose_conf_change`](super::Node::propose_conf_change).
     pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> Result<(), Error> {
         self.raft.propose_change(change)
     }
@@ -392,14 +402,9 @@ impl ReadyNode {
     /// The application took a snapshot, which members that are too far behind may be sent.
     ///
     /// # Errors
-    /// [`Error::UselessSnapshot`].
+    /// [`Error::UselessSnapshot`], [`Error::InvalidSnapshot`].
     pub fn snapshot_taken(&mut self, snapshot: Snapshot) -> Result<(), Error> {
-        let index = snapshot.metadata.index;
-        self.raft
-            .log
-            .set_snapshot(snapshot)
-            .then_some(())
-            .ok_or(Error::UselessSnapshot(index))
+        self.raft.snapshot_taken(snapshot)
     }
 
     /// Drops the entries up to `index` from the window.
@@ -440,6 +445,14 @@ impl Machine for ReadyNode {
 
     fn is_sound(&self) -> bool {
         self.raft.is_sound()
+    }
+
+    fn save_later(&self, to: &mut Vec<u8>) {
+        self.raft.save_later_fields(to);
+    }
+
+    fn load_later(&mut self, from: &mut Source<'_>) -> Result<(), Error> {
+        self.raft.load_later_fields(from)
     }
 }
 

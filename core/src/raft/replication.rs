@@ -207,22 +207,8 @@ impl Raft {
                 "a change of membership cannot be read",
             ));
         };
-        let joint = self.members.config.is_joint();
-        let leaves = change.changes.is_empty();
-        let refusal = if self.pending_conf_index > self.log.applied {
-            Some(ConfChangeRefusal::Pending {
-                index: self.pending_conf_index,
-                applied: self.log.applied,
-            })
-        } else if joint && !leaves {
-            Some(ConfChangeRefusal::Joint)
-        } else if !joint && leaves {
-            Some(ConfChangeRefusal::NotJoint)
-        } else {
-            None
-        };
-        match refusal {
-            Some(reason) if !self.config.disable_conf_change_validation => {
+        match self.conf_change_refusal(&change, self.pending_conf_index) {
+            Some(reason) => {
                 let config = &self.members.config;
                 let kind = entry.content().0;
                 self.tracer.emit(|| Trace::ConfChangeIgnored {
@@ -233,7 +219,43 @@ impl Raft {
                 });
                 *entry = Entry::normal(Vec::new());
             }
-            _ => self.pending_conf_index = index,
+            None => self.pending_conf_index = index,
+        }
+        Ok(())
+    }
+
+    /// Returns why a change cannot be proposed while the latest one may be at index `pending`.
+    fn conf_change_refusal(&self, change: &ConfChangeV2, pending: u64) -> Option<ConfChangeRefusal> {
+        match (self.members.config.is_joint(), change.changes.is_empty()) {
+            _ if self.config.disable_conf_change_validation => None,
+            _ if pending > self.log.applied => Some(ConfChangeRefusal::Pending {
+                index: pending,
+                applied: self.log.applied,
+            }),
+            (true, false) => Some(ConfChangeRefusal::Joint),
+            (false, true) => Some(ConfChangeRefusal::NotJoint),
+            _ => None,
+        }
+    }
+
+    /// Refuses the leader's own proposal if a membership change in it would not take effect. It would look as if it had.
+    pub(super) fn check_own_conf_changes(&self, entries: &[Entry]) -> Result<(), Error> {
+        let takes_proposals = self.members.get(self.id()).is_some() && self.transferee == NONE;
+        if self.role != Role::Leader || !takes_proposals || self.config.disable_conf_change_validation {
+            return Ok(());
+        }
+        self.check_fence()?;
+        let mut pending = self.pending_conf_index;
+        for (entry, index) in entries.iter().zip(self.log.last_index() + 1..) {
+            // One that cannot be read is refused when it is proposed.
+            let Ok(Some(change)) = entry.conf_change() else {
+                continue;
+            };
+            if let Some(refusal) = self.conf_change_refusal(&change, pending) {
+                return Err(Error::ConfChangeDropped(refusal));
+            }
+            self.members.changed(&change, index).map_err(Error::Membership)?;
+            pending = index;
         }
         Ok(())
     }

@@ -39,6 +39,26 @@ pub enum BrokenRule {
     LeaderRewrites = 64,
     /// A follower believes a commit index that is behind its own.
     CommitGoesBack = 128,
+    /// A candidate wins by the votes of others while its own is not durable (against rule 35).
+    LeadBeforeDurable = 1 << 8,
+    /// A candidate asks for votes with a log that is not durable (against rule 35).
+    CampaignBeforeDurable = 1 << 9,
+    /// Entries that a snapshot overtook count against the limit of what may be applied, for ever (against rule 36).
+    KeepOvertakenSize = 1 << 10,
+    /// A membership change that a snapshot overtook is applied on top of it (against rule 36).
+    ApplyOvertakenChange = 1 << 11,
+    /// A snapshot need not be synced (against rule 23).
+    SnapshotWithoutSync = 1 << 12,
+    /// A node refuses to start if its state machine is ahead of its stored commit index (against rule 23).
+    RefuseAppliedBeyondCommit = 1 << 13,
+    /// A node trusts its stored commit index although its log has several later membership changes (against rule 37).
+    ForgetCommittedChanges = 1 << 14,
+    /// A read is reported as ready before its index is applied (against rule 38).
+    ReadBeforeApplied = 1 << 15,
+    /// A leader waits for ever for the report on a snapshot (against rule 18).
+    NeverResendSnapshot = 1 << 16,
+    /// A removed member refuses a vote without saying that its removal is committed (against rule 39).
+    HideRemoval = 1 << 17,
 }
 
 /// Which rules hold: all of them, unless a test has said otherwise.

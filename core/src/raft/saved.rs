@@ -4,7 +4,7 @@
 //! exactly what a state says. Numbers are varints, lists and bytes begin with their length, and nothing depends on the platform.
 
 use alloc::boxed::Box;
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::error::Error;
@@ -12,8 +12,11 @@ use super::message::{Data, Snapshot};
 use crate::hash::StateHasher;
 use crate::random::Random;
 
-/// Changes when the bytes of a state do.
+/// The version of a state whose later fields all have their default value. It ends before them.
 const VERSION: u8 = 1;
+
+/// The version of a state that ends with its [later fields](Machine::save_later).
+const VERSION_WITH_LATER_FIELDS: u8 = 2;
 
 /// How many bytes the hash at the end takes.
 const HASH: usize = 8;
@@ -102,19 +105,31 @@ pub(super) trait Saved: Sized {
 }
 
 /// Says in which order the fields of a struct stand, or which number each variant of an enum has. What is left out does not
-/// compile. To change either is to change [`VERSION`].
+/// compile. To change either is to change [`VERSION`]. `later` lists the fields that version 1 lacks; their default values must be
+/// saved as zeros.
 macro_rules! saved {
-    (struct $name:ident { $($field:ident),+ $(,)? }) => {
+    (struct $name:ident { $($field:ident),+ $(,)? } $(later { $($later:ident),+ })?) => {
         impl $crate::raft::saved::Saved for $name {
             fn save(&self, to: &mut impl $crate::raft::saved::Sink) {
-                let Self { $($field),+ } = self;
+                let Self { $($field),+ $($(, $later: _)+)? } = self;
                 $($field.save(to);)+
             }
 
             fn load(from: &mut $crate::raft::saved::Source<'_>) -> Result<Self, $crate::raft::Error> {
-                Ok(Self { $($field: $crate::raft::saved::Saved::load(from)?),+ })
+                Ok(Self { $($field: $crate::raft::saved::Saved::load(from)?),+ $($(, $later: Default::default())+)? })
             }
         }
+
+        $(impl $name {
+            pub(super) fn save_later_fields(&self, to: &mut alloc::vec::Vec<u8>) {
+                $($crate::raft::saved::Saved::save(&self.$later, to);)+
+            }
+
+            pub(super) fn load_later_fields(&mut self, from: &mut $crate::raft::saved::Source<'_>) -> Result<(), $crate::raft::Error> {
+                $(self.$later = $crate::raft::saved::Saved::load(from)?;)+
+                Ok(())
+            }
+        })?
     };
     (enum $name:ident {
         $($number:literal => $variant:ident $({ $($field:ident),+ })? $(( $($part:ident),+ ))?),+ $(,)?
@@ -318,6 +333,20 @@ impl<T: Saved> Saved for VecDeque<T> {
     }
 }
 
+impl<K: Saved + Ord, V: Saved> Saved for BTreeMap<K, V> {
+    fn save(&self, to: &mut impl Sink) {
+        to.number(self.len() as u64);
+        for (key, value) in self {
+            key.save(to);
+            value.save(to);
+        }
+    }
+
+    fn load(from: &mut Source<'_>) -> Result<Self, Error> {
+        load_list::<(K, V), _>(from)
+    }
+}
+
 // ---- the whole
 
 /// A part of a state that says itself whether it can be.
@@ -328,17 +357,33 @@ pub(super) trait Machine: Saved {
     /// Whether what it counts on holds.
     fn is_sound(&self) -> bool;
 
+    /// Saves the fields that version 1 lacks.
+    fn save_later(&self, to: &mut Vec<u8>);
+
+    fn load_later(&mut self, from: &mut Source<'_>) -> Result<(), Error>;
+
+    /// Saves the kind, the oldest version that can hold the state, and the fields.
+    fn save_versioned(&self, to: &mut impl Sink) {
+        let mut later = Vec::new();
+        self.save_later(&mut later);
+        let has_later = later.iter().any(|&byte| byte != 0);
+        to.bytes(&[Self::KIND, if has_later { VERSION_WITH_LATER_FIELDS } else { VERSION }]);
+        self.save(to);
+        if has_later {
+            to.bytes(&later);
+        }
+    }
+
     fn hash(&self) -> u64 {
         let mut hasher = StateHasher::new();
-        hasher.raw(&[Self::KIND, VERSION]);
-        self.save(&mut hasher);
+        self.save_versioned(&mut hasher);
         hasher.finish()
     }
 
     /// The hash of what stands before it ends the bytes.
     fn to_bytes(&self) -> Vec<u8> {
-        let mut bytes = Vec::from([Self::KIND, VERSION]);
-        self.save(&mut bytes);
+        let mut bytes = Vec::new();
+        self.save_versioned(&mut bytes);
         let hash = hash_of(&bytes);
         bytes.extend_from_slice(&hash);
         bytes
@@ -349,7 +394,8 @@ pub(super) trait Machine: Saved {
         if bytes.first() != Some(&Self::KIND) {
             return from.error("the state of such a node");
         }
-        if bytes.get(1) != Some(&VERSION) {
+        let has_later = bytes.get(1) == Some(&VERSION_WITH_LATER_FIELDS);
+        if bytes.get(1) != Some(&VERSION) && !has_later {
             from.at = 1;
             return from.error("a state of this version");
         }
@@ -360,7 +406,10 @@ pub(super) trait Machine: Saved {
         }
         from.at = 2;
         from.bytes = &bytes[..end];
-        let machine = Self::load(&mut from)?;
+        let mut machine = Self::load(&mut from)?;
+        if has_later {
+            machine.load_later(&mut from)?;
+        }
         if from.at != end {
             return from.error("the end");
         }

@@ -8,9 +8,23 @@ use super::membership::Members;
 use super::message::{ConfChangeV2, ConfState, Message, MessageKind, NONE, NodeId, Snapshot};
 use super::progress::ProgressState;
 use super::rules::BrokenRule;
+use super::saved::saved;
 use super::state::{Raft, Role};
 use super::step::{BEYOND, LIMIT};
 use super::trace::{Dropped, Trace};
+
+/// After how many election timeouts a snapshot without a report counts as lost. Each further attempt waits twice as long.
+const SNAPSHOT_TIMEOUT: u64 = 10;
+
+/// How long a leader has waited for the report on a snapshot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct SnapshotTimer {
+    peer: NodeId,
+    elapsed: u64,
+    timeout: u64,
+}
+
+saved!(struct SnapshotTimer { peer, elapsed, timeout });
 
 impl Raft {
     /// Rule 18: only to a member that was heard of lately, for a snapshot is expensive.
@@ -58,11 +72,75 @@ impl Raft {
             progress: progress.clone(),
         });
         let snapshot = Some(Box::new(snapshot.clone()));
+        if let Some(timer) = self.snapshot_timers.iter_mut().find(|timer| timer.peer == to) {
+            timer.elapsed = 0;
+        }
         self.send(Message {
             snapshot,
             ..Message::to(MessageKind::Snap, to)
         });
         true
+    }
+
+    /// Rule 18: a snapshot may be lost like any message, and its report with it.
+    pub(super) fn tick_snapshot_timers(&mut self) {
+        let state_of = |members: &Members, peer| members.get(peer).map(|progress| progress.state);
+        let is_behind = |timer: &SnapshotTimer| {
+            state_of(&self.members, timer.peer).is_some_and(|state| state != ProgressState::Replicate)
+        };
+        self.snapshot_timers.retain(is_behind);
+        self.for_each_peer(|raft, peer| {
+            if state_of(&raft.members, peer) == Some(ProgressState::Snapshot) && raft.snapshot_timed_out(peer) {
+                raft.handle_snapshot_status(&Message {
+                    from: peer,
+                    reject: true,
+                    ..Message::new(MessageKind::SnapStatus)
+                });
+            }
+        });
+    }
+
+    /// Counts a tick for a peer's snapshot. Returns whether it is overdue.
+    fn snapshot_timed_out(&mut self, peer: NodeId) -> bool {
+        let Some(timer) = self.snapshot_timers.iter_mut().find(|timer| timer.peer == peer) else {
+            self.snapshot_timers.push(SnapshotTimer {
+                peer,
+                elapsed: 1,
+                timeout: self.config.election_tick.saturating_mul(SNAPSHOT_TIMEOUT),
+            });
+            return false;
+        };
+        timer.elapsed = timer.elapsed.saturating_add(1);
+        let timed_out = timer.elapsed >= timer.timeout && !self.rules.broken(BrokenRule::NeverResendSnapshot);
+        if timed_out {
+            timer.timeout = timer.timeout.saturating_mul(2);
+        }
+        timed_out
+    }
+
+    /// Takes the application's own snapshot, for members that are too far behind.
+    pub(super) fn snapshot_taken(&mut self, snapshot: Snapshot) -> Result<(), Error> {
+        let metadata = &snapshot.metadata;
+        let index = metadata.index;
+        let invalid = |reason| Err(Error::InvalidSnapshot { index, reason });
+        if !self.log.wants_snapshot(index) {
+            return Err(Error::UselessSnapshot(index));
+        }
+        // Before the window, or overtaken by a leader's snapshot, there is nothing to compare with.
+        if let Some(term) = self.log.term(index) {
+            if term != metadata.term {
+                return invalid("its term must be that of its last entry, as term_at returns it");
+            }
+            let is_current =
+                !metadata.conf_state.voters.is_empty() && !self.log.has_conf_change(index, self.log.applying);
+            if is_current
+                && !Members::of(&metadata.conf_state).is_ok_and(|members| members.config == self.members.config)
+            {
+                return invalid("its conf_state must be the node's members as of its last entry");
+            }
+        }
+        self.log.set_snapshot(snapshot);
+        Ok(())
     }
 
     /// How sending a snapshot ended.
@@ -153,6 +231,7 @@ impl Raft {
         }
         let members = Members::restore(self.members.window(), state, id.index).map_err(Error::Membership)?;
         self.request_snapshot = 0;
+        self.note_overtaken_entries();
         self.log.restore(snapshot, &mut self.tracer);
         self.switch_members(members);
         let (committed, last) = (self.log.committed, self.log.last());
@@ -188,6 +267,11 @@ impl Raft {
 
     /// Applies a change of membership that is committed.
     pub(super) fn apply_conf_change(&mut self, change: &ConfChangeV2) -> Result<ConfState, Error> {
+        if !self.rules.broken(BrokenRule::ApplyOvertakenChange)
+            && let Some(members) = self.apply_overtaken_change(change)
+        {
+            return members;
+        }
         let last = self.log.last_index();
         let members = match self.rules.broken(BrokenRule::SwitchDirectly) {
             true => self.members.switched(change, last),

@@ -8,11 +8,13 @@ use super::error::Error;
 use super::log::{Conflict, EntryId, Log, payload_sizes};
 use super::membership::Members;
 use super::message::{Entry, HardState, Message, MessageKind, NONE, NodeId};
+use super::overtaken::Overtaken;
 use super::progress::Window;
 use super::random::Random;
 use super::read::{ReadState, Reads};
 use super::rules::{BrokenRule, Rules};
 use super::saved::saved;
+use super::snapshot::SnapshotTimer;
 use super::step::LIMIT;
 use super::trace::{Dropped, Trace, Tracer};
 
@@ -81,24 +83,18 @@ pub(super) struct Raft {
     pub(super) fenced: Option<(Conflict, u64)>,
     pub(super) tracer: Tracer,
     pub(super) rules: Rules,
+    pub(super) overtaken: Option<Overtaken>,
+    pub(super) snapshot_timers: Vec<SnapshotTimer>,
 }
 
 impl Raft {
-    pub(super) fn new(config: Config, stored: Stored) -> Result<Self, Error> {
+    pub(super) fn new(config: Config, stored: Stored, rules: Rules) -> Result<Self, Error> {
         config.validate().map_err(Error::Config)?;
         let window = Window {
             messages: config.max_inflight_msgs,
             bytes: config.max_inflight_bytes,
         };
-        let start = stored.snapshot.metadata.index;
-        let follows = stored
-            .entries
-            .iter()
-            .zip(start + 1..)
-            .all(|(entry, index)| entry.index == index);
-        if !follows {
-            return Err(Error::Stored("the entries do not follow the snapshot one by one"));
-        }
+        let stored = stored.recovered(!config.disable_conf_change_validation, rules)?;
         let tracer = Tracer {
             on: config.trace,
             ..Tracer::default()
@@ -130,24 +126,17 @@ impl Raft {
             fetches: VecDeque::new(),
             fenced: None,
             tracer,
-            rules: Rules::default(),
+            rules,
+            overtaken: None,
+            snapshot_timers: Vec::new(),
             config,
         };
         let members = Members::restore(window, &stored.conf_state, last).map_err(Error::Membership)?;
         raft.switch_members(members);
-        let hard_state = stored.hard_state;
-        if !hard_state.is_empty() {
-            if hard_state.commit > last {
-                return Err(Error::Stored("the commit index is beyond the log"));
-            }
-            // A crash may come between a snapshot and the hard state behind it. What a snapshot covers is committed.
-            raft.log.committed = hard_state.commit.max(start);
-            raft.term = hard_state.term;
-            raft.vote = hard_state.vote;
-        }
-        if stored.applied > raft.log.applied && raft.log.applied_to(stored.applied, 0).is_err() {
-            return Err(Error::Stored("more is applied than is committed"));
-        }
+        let HardState { term, vote, commit } = stored.hard_state;
+        (raft.term, raft.vote, raft.log.committed) = (term, vote, commit);
+        raft.log.applied = raft.log.applied.max(stored.applied);
+        raft.log.applying = raft.log.applied;
         raft.become_follower(raft.term, NONE);
         let (term, committed, applied) = (raft.term, raft.log.committed, raft.log.applied);
         let (voters, last) = (raft.members.config.voters(), raft.log.last());
@@ -228,6 +217,7 @@ impl Raft {
         self.uncommitted_size = 0;
         self.append_pending = false;
         self.fetches.clear();
+        self.snapshot_timers.clear();
         self.request_snapshot = 0;
         self.drop_reads();
     }
@@ -335,6 +325,9 @@ impl Raft {
         self.log
             .applied_to(index, size)
             .map_err(|conflict| self.fence(conflict))?;
+        if !self.rules.broken(BrokenRule::KeepOvertakenSize) {
+            self.log.settle_applying_size();
+        }
         self.uncommitted_size = self.uncommitted_size.saturating_sub(payload);
         self.maybe_leave_joint(index);
         Ok(())
@@ -372,6 +365,7 @@ impl Raft {
             && self.log.is_sound()
             && self.members.is_sound()
             && self.reads.is_sound()
+            && self.overtaken.as_ref().is_none_or(Overtaken::is_sound)
     }
 
     /// Whether the node may stand for election: a voter that waits for no snapshot (rule 9).
@@ -404,6 +398,7 @@ impl Raft {
 
     fn tick_leader(&mut self) -> Result<(), Error> {
         self.heartbeat_elapsed += 1;
+        self.tick_snapshot_timers();
         if self.election_elapsed >= self.config.election_tick {
             self.election_elapsed = 0;
             if self.config.check_quorum {
@@ -457,4 +452,4 @@ saved!(struct Raft {
     config, term, vote, lead, role, log, members, votes, is_learner, messages, after_append, reads, read_states, transferee,
     pending_conf_index, uncommitted_size, election_elapsed, heartbeat_elapsed, election_timeout, random, request_snapshot,
     append_pending, fetches, fenced, tracer, rules
-});
+} later { overtaken, snapshot_timers });

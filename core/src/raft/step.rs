@@ -28,6 +28,9 @@ impl Raft {
         if message.term == 0 && message.kind.needs_term() && !refusal {
             return Err(Error::InvalidMessage(message.kind, "it has no term"));
         }
+        if message.reject && message.term < LIMIT {
+            self.learn_from_removed_member(&message);
+        }
         self.step(message)
     }
 
@@ -124,6 +127,7 @@ impl Raft {
             return Ok(());
         };
         let (size, payload) = (encoded_sizes(&message.entries), payload_sizes(&message.entries));
+        self.forget_overtaken_entries(last.index);
         self.applied_to(last.index, size, payload)
     }
 

@@ -159,7 +159,8 @@ impl Server {
                     self.storage
                         .persist(snapshot.as_ref(), &entries, hard_state, must_sync)?;
                     if let Some(snapshot) = snapshot {
-                        self.snapshots_received += 1;
+                        // The one at index 1 is the group's first, and came from no leader.
+                        self.snapshots_received += u64::from(snapshot.metadata.index > 1);
                         self.restore(&snapshot)?;
                     }
                     self.node.persisted(ticket)?;

@@ -21,6 +21,16 @@ pub enum Reads {
     Local,
 }
 
+/// How a machine drives its node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum Driver {
+    /// It handles every output at once. Only its disk may be slow.
+    Prompt,
+    /// It delays, batches and loses all that the driver's contract in `docs/raft.md` allows.
+    Worst,
+}
+
 /// A rule that can be broken, to see which invariant it keeps.
 #[cfg(feature = "broken-rules")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -33,7 +43,7 @@ pub enum Broken {
 
 #[cfg(feature = "broken-rules")]
 impl Broken {
-    /// All of them, by name.
+    /// The rules that matter under any driver, by name.
     pub const ALL: [(&'static str, Self); 9] = {
         use quorate::raft::BrokenRule as Rule;
         [
@@ -48,6 +58,30 @@ impl Broken {
             ("commit-goes-back", Self::Node(Rule::CommitGoesBack)),
         ]
     };
+
+    /// The rules that matter when the driver delays or loses something, by name.
+    pub const WITH_SLOW_DRIVERS: [(&'static str, Self); 10] = {
+        use quorate::raft::BrokenRule as Rule;
+        [
+            ("lead-before-durable", Self::Node(Rule::LeadBeforeDurable)),
+            ("campaign-before-durable", Self::Node(Rule::CampaignBeforeDurable)),
+            ("keep-overtaken-size", Self::Node(Rule::KeepOvertakenSize)),
+            ("apply-overtaken-change", Self::Node(Rule::ApplyOvertakenChange)),
+            ("snapshot-without-sync", Self::Node(Rule::SnapshotWithoutSync)),
+            (
+                "refuse-applied-beyond-commit",
+                Self::Node(Rule::RefuseAppliedBeyondCommit),
+            ),
+            ("forget-committed-changes", Self::Node(Rule::ForgetCommittedChanges)),
+            ("read-before-applied", Self::Node(Rule::ReadBeforeApplied)),
+            ("never-resend-snapshot", Self::Node(Rule::NeverResendSnapshot)),
+            ("hide-removal", Self::Node(Rule::HideRemoval)),
+        ]
+    };
+
+    fn named() -> impl Iterator<Item = (&'static str, Self)> {
+        Self::ALL.into_iter().chain(Self::WITH_SLOW_DRIVERS)
+    }
 }
 
 settings! {
@@ -85,6 +119,8 @@ settings! {
         "wire" wire: bool, switch = false;
         /// Machines know a request that they have seen (§6.3).
         "sessions" sessions: bool, switch = true;
+        /// How machines drive their nodes.
+        "driver" driver: Driver, driver = Driver::Prompt;
     }
     and {
         /// The rules that are broken. None of them.
@@ -131,10 +167,10 @@ impl RaftConfig {
     pub fn break_rule(&mut self, name: &str) -> Result<(), Error> {
         #[cfg(feature = "broken-rules")]
         {
-            let rule = Broken::ALL.iter().find(|(known, _)| *known == name);
+            let rule = Broken::named().find(|(known, _)| *known == name);
             let (_, rule) = rule.ok_or_else(|| Error::UnknownRule(name.to_string()))?;
-            if !self.broken.contains(rule) {
-                self.broken.push(*rule);
+            if !self.broken.contains(&rule) {
+                self.broken.push(rule);
             }
             Ok(())
         }
@@ -145,8 +181,8 @@ impl RaftConfig {
     pub(crate) fn broken_rules(&self) -> Vec<&'static str> {
         #[cfg(feature = "broken-rules")]
         {
-            let broken = Broken::ALL.iter().filter(|(_, rule)| self.broken.contains(rule));
-            broken.map(|(name, _)| *name).collect()
+            let broken = Broken::named().filter(|(_, rule)| self.broken.contains(rule));
+            broken.map(|(name, _)| name).collect()
         }
         #[cfg(not(feature = "broken-rules"))]
         Vec::new()
@@ -183,5 +219,22 @@ mod reads {
     pub(super) fn print(value: &Reads) -> String {
         let name = NAMES.iter().find(|(_, reads)| reads == value);
         name.map_or("index", |(name, _)| name).to_string()
+    }
+}
+
+mod driver {
+    use super::*;
+
+    pub(super) fn parse(text: &str) -> Option<Driver> {
+        [Driver::Prompt, Driver::Worst]
+            .into_iter()
+            .find(|driver| print(driver) == text)
+    }
+
+    pub(super) fn print(value: &Driver) -> String {
+        match value {
+            Driver::Prompt => "prompt".to_string(),
+            Driver::Worst => "worst".to_string(),
+        }
     }
 }

@@ -29,6 +29,16 @@ pub(crate) struct Disk {
     snapshot: Snapshot,
     entries: Vec<Entry>,
     writes: VecDeque<Write>,
+    /// The disk as of the last write that had to be synced, if others came after it.
+    synced: Option<Synced>,
+}
+
+/// What a loss of power may take a disk back to.
+#[derive(Clone, Debug)]
+struct Synced {
+    hard_state: HardState,
+    /// The snapshot and the entries, if a snapshot that was not synced has replaced them.
+    log: Option<(Snapshot, Vec<Entry>)>,
 }
 
 impl Disk {
@@ -40,6 +50,7 @@ impl Disk {
             snapshot: stored.snapshot,
             entries: stored.entries,
             writes: VecDeque::new(),
+            synced: None,
         }
     }
 
@@ -60,6 +71,15 @@ impl Disk {
     }
 
     fn keep(&mut self, write: &Write) {
+        if write.must_sync {
+            self.synced = None;
+        } else {
+            let (hard_state, log) = (self.hard_state, None);
+            let synced = self.synced.get_or_insert(Synced { hard_state, log });
+            if write.snapshot.is_some() && synced.log.is_none() {
+                synced.log = Some((self.snapshot.clone(), self.entries.clone()));
+            }
+        }
         if let Some(snapshot) = &write.snapshot {
             self.snapshot = snapshot.clone();
             self.conf_state = snapshot.metadata.conf_state.clone();
@@ -112,6 +132,65 @@ impl Disk {
         }
         let unsynced = self.hard_state.commit.saturating_sub(self.synced_commit);
         self.hard_state.commit -= pick(back, unsynced as usize) as u64;
+    }
+
+    /// The worst crash that the contract allows. It keeps a first part of what was being written, up to any point inside a write, or it
+    /// loses even the completed writes that needed no sync.
+    pub(crate) fn lose_power(&mut self, random: &mut Random) {
+        let writes = core::mem::take(&mut self.writes);
+        if random.below(2) == 0 {
+            if let Some(Synced { hard_state, log }) = self.synced.take() {
+                self.hard_state = hard_state;
+                if let Some(log) = log {
+                    (self.snapshot, self.entries) = log;
+                }
+            }
+            return;
+        }
+        let whole = random.below(writes.len() as u64 + 1) as usize;
+        writes.iter().take(whole).for_each(|write| self.keep(write));
+        self.synced = None;
+        let Some(torn) = writes.get(whole) else {
+            return;
+        };
+        if let Some(snapshot) = &torn.snapshot {
+            self.snapshot = snapshot.clone();
+            // The old entries are deleted after the snapshot is written.
+            if random.below(2) == 0 {
+                return;
+            }
+            self.entries.clear();
+        }
+        self.keep_entries(&torn.entries[..random.below(torn.entries.len() as u64 + 1) as usize]);
+    }
+
+    /// Returns whether nothing was ever written.
+    pub(crate) fn is_blank(&self) -> bool {
+        self.hard_state.is_empty() && self.snapshot.is_empty() && self.entries.is_empty()
+    }
+
+    /// Returns exactly what was written, and nothing else.
+    pub(crate) fn written(&self) -> Stored {
+        Stored {
+            hard_state: self.hard_state,
+            snapshot: self.snapshot.clone(),
+            entries: self.entries.clone(),
+            ..Stored::default()
+        }
+    }
+
+    /// Hashes what a restart or a completed write would see.
+    pub(crate) fn describe_future(&self, into: &mut crate::hash::Hasher) {
+        let _ = write!(
+            into,
+            "{:?} {} {:?}",
+            self.hard_state,
+            self.snapshot_index(),
+            self.entries
+        );
+        for write in &self.writes {
+            let _ = write!(into, "{:?} {:?} {:?}", write.hard_state, write.snapshot, write.entries);
+        }
     }
 
     /// What a node finds when it starts.

@@ -2,7 +2,7 @@
 //! restart, breadth first, so that what goes wrong is shown by a shortest way to it.
 //!
 //! There is no time here. A message that is never delivered is a lost one, and one that is delivered late is overtaken; messages
-//! that say the same are one. Writes are durable at once.
+//! that say the same are one. Writes are durable and entries are applied at once, unless [`Pending`] lets them wait.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -13,7 +13,8 @@ use core::fmt::Write as _;
 
 use quorate::raft::Role;
 
-use super::config::RaftConfig;
+use super::config::{Driver, RaftConfig};
+use super::driver::Pace;
 use super::invariants::Checker;
 use super::payload::Payload;
 use super::store::Request;
@@ -45,6 +46,17 @@ pub struct Exploration {
     pub most_states: usize,
 }
 
+/// How much work the driver may leave pending in [`Exploration::run_with`]. A restart loses all of it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Pending {
+    /// How many machines have such a driver, from the first on.
+    pub machines: u64,
+    /// How many writes may be pending on each. The oldest completes at any moment, or when one more comes.
+    pub writes: usize,
+    /// How many entries may wait to be applied on each, in the same way.
+    pub applies: usize,
+}
+
 /// What came of it.
 #[derive(Clone, Debug)]
 pub struct Explored {
@@ -74,6 +86,7 @@ struct State {
     proposals: u64,
     restarts: u64,
     heartbeats: u64,
+    pending: Pending,
 }
 
 struct InFlight {
@@ -90,6 +103,8 @@ enum Step {
     Propose(u64),
     Restart(u64),
     Heartbeat(u64),
+    Write(u64),
+    Apply(u64),
 }
 
 impl Exploration {
@@ -98,7 +113,15 @@ impl Exploration {
     /// # Errors
     /// [`Error::InvalidConfig`].
     pub fn run(&self) -> Result<Explored, Error> {
-        let first = self.first()?;
+        self.run_with(Pending::default())
+    }
+
+    /// As [`run`](Self::run), with every order of pending writes and applies too.
+    ///
+    /// # Errors
+    /// [`Error::InvalidConfig`].
+    pub fn run_with(&self, pending: Pending) -> Result<Explored, Error> {
+        let first = self.first(pending)?;
         let mut found = Explored {
             states: 1,
             steps: 0,
@@ -143,7 +166,12 @@ impl Exploration {
         Ok(found)
     }
 
-    fn first(&self) -> Result<State, Error> {
+    fn first(&self, pending: Pending) -> Result<State, Error> {
+        if self.config.driver != Driver::Prompt {
+            return Err(Error::InvalidConfig(
+                "the search chooses the driver's steps itself; use run_with",
+            ));
+        }
         let config = RaftConfig {
             timers: false,
             // One tick of a leader's clock sends heartbeats.
@@ -160,9 +188,14 @@ impl Exploration {
             proposals: 0,
             restarts: 0,
             heartbeats: 0,
+            pending,
         };
         for id in 1..=config.machines() {
-            state.machines.push(Arc::new(RaftMachine::new(id, self.seed, &config)));
+            let mut machine = RaftMachine::new(id, self.seed, &config);
+            if id <= pending.machines {
+                machine.pace = Pace::Stepped;
+            }
+            state.machines.push(Arc::new(machine));
             state.hashes.push(0);
             // Machines that are not started are all alike.
             state.input(id, Input::Start, &mut Known::new());
@@ -189,14 +222,24 @@ impl Exploration {
             if state.restarts < self.restarts {
                 steps.push(Step::Restart(id));
             }
+            if machine.is_writing() {
+                steps.push(Step::Write(id));
+            }
+            if !machine.applies.is_empty() {
+                steps.push(Step::Apply(id));
+            }
         }
         steps
     }
 
-    /// While all machines are alike, it is enough that the first of them stands for election.
+    /// While all machines are alike, it is enough that the first of them stands for election, and the first whose driver is prompt.
     fn is_mirrored(&self, state: &State, id: u64) -> bool {
         let fresh = |machine: &Arc<RaftMachine>| machine.node().is_some_and(|node| node.hard_state().term == 1);
-        id != 1 && state.restarts == 0 && state.messages.is_empty() && state.machines.iter().all(fresh)
+        id != 1
+            && id != state.pending.machines + 1
+            && state.restarts == 0
+            && state.messages.is_empty()
+            && state.machines.iter().all(fresh)
     }
 
     fn take(&self, state: &State, step: Step, known: &mut Known) -> (State, String) {
@@ -219,6 +262,8 @@ impl Exploration {
                 next.heartbeats += 1;
                 (id, Input::Heartbeat)
             }
+            Step::Write(id) => (id, Input::Write),
+            Step::Apply(id) => (id, Input::Apply),
         };
         let text = input.text(id);
         next.input(id, input, known);
@@ -234,6 +279,8 @@ enum Input {
     Propose(u64),
     Restart,
     Heartbeat,
+    Write,
+    Apply,
 }
 
 /// What came of an input to a machine in some state: it is the same whatever the others do.
@@ -257,7 +304,9 @@ impl Input {
             Self::Campaign => 1,
             Self::Restart => 2,
             Self::Heartbeat => 3,
-            Self::Propose(number) => 4 + number,
+            Self::Write => 4,
+            Self::Apply => 5,
+            Self::Propose(number) => 6 + number,
         }
     }
 
@@ -272,6 +321,8 @@ impl Input {
             Self::Propose(number) => format!("propose {id} x={number}"),
             Self::Restart => format!("restart {id}"),
             Self::Heartbeat => format!("heartbeats of {id}"),
+            Self::Write => format!("a write of {id} completes"),
+            Self::Apply => format!("{id} applies an entry"),
         }
     }
 
@@ -301,6 +352,15 @@ impl Input {
                 machine.tick(effects);
                 Ok(())
             }
+            Self::Write => {
+                machine.durable(effects);
+                Ok(())
+            }
+            Self::Apply => {
+                machine.apply(1, effects);
+                machine.drain(effects);
+                Ok(())
+            }
         }
     }
 }
@@ -323,7 +383,7 @@ impl State {
         let key = (self.hashes[place], input.key());
         let taken = known
             .entry(key)
-            .or_insert_with(|| Arc::new(take(id, &self.machines[place], &input)));
+            .or_insert_with(|| Arc::new(take(id, &self.machines[place], &input, self.pending)));
         self.machines[place] = taken.machine.clone();
         self.hashes[place] = taken.hash;
         if !taken.quiet {
@@ -365,12 +425,25 @@ impl State {
     }
 }
 
-fn take(id: u64, before: &RaftMachine, input: &Input) -> Taken {
+fn take(id: u64, before: &RaftMachine, input: &Input, pending: Pending) -> Taken {
     let mut effects = Effects::default();
     let mut machine = before.clone();
     let _ = input.carry_out(&mut machine, &mut effects);
-    while machine.is_writing() {
-        machine.durable(&mut effects);
+    let pending = if id <= pending.machines {
+        pending
+    } else {
+        Pending::default()
+    };
+    loop {
+        let overdue = match (
+            machine.disk.writes().count() > pending.writes,
+            machine.applies.len() > pending.applies,
+        ) {
+            (true, _) => Input::Write,
+            (_, true) => Input::Apply,
+            _ => break,
+        };
+        let _ = overdue.carry_out(&mut machine, &mut effects);
     }
     let seen = |machine: &RaftMachine| machine.node().map(|node| (node.soft_state().role, node.hard_state()));
     let quiet = effects.raft.is_empty() && seen(before) == seen(&machine);

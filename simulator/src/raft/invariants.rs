@@ -33,6 +33,7 @@ pub(crate) const ALL: [Invariant; 10] = [
 #[derive(Clone, Debug, Default)]
 struct Ghost {
     up: bool,
+    has_unpolled: bool,
     leads: bool,
     term: u64,
     commit: u64,
@@ -154,6 +155,9 @@ impl Checker {
             self.nodes[place].leads = false;
             return;
         };
+        if self.nodes[place].has_unpolled {
+            return;
+        }
         let (hard, last) = (node.hard_state(), node.last());
         let ghost = &mut self.nodes[place];
         let before = core::mem::replace(&mut ghost.commit, hard.commit);
@@ -187,6 +191,7 @@ impl Checker {
             Fact::Started { start, log, vote } => {
                 self.nodes[place] = Ghost {
                     up: true,
+                    has_unpolled: false,
                     leads: false,
                     term: vote.term,
                     commit: vote.commit,
@@ -204,6 +209,12 @@ impl Checker {
             Fact::Applied { index, entry, state } => self.check_applied(id, *index, *entry, *state),
             Fact::Loaded { index, state } => self.check_loaded(id, *index, *state),
             Fact::Configured { index, applied, config } => self.check_config(id, *index, *applied, config),
+            Fact::StaleMembers { term } => {
+                let text =
+                    format!("node {id} stands in term {term} with two membership changes that it has not applied");
+                self.violate(Invariant::ConfigurationSafety, &[id], *term, 0, text);
+            }
+            Fact::Unpolled(has_unpolled) => self.nodes[place].has_unpolled = *has_unpolled,
             Fact::Broken(text) => {
                 let text = format!("node {id}: {text}");
                 self.violate(Invariant::Fence, &[id], 0, 0, text);
@@ -257,6 +268,10 @@ impl Checker {
 
     /// Election safety and leader completeness.
     fn check_leader(&mut self, id: u64, place: usize, term: u64) {
+        if self.leaders.get(&term) == Some(&id) {
+            let text = format!("node {id} was elected twice in term {term}");
+            self.violate(Invariant::ElectionSafety, &[id], term, 0, text);
+        }
         let first = *self.leaders.entry(term).or_insert(id);
         if first != id {
             let text = format!("nodes {first} and {id} were both elected in term {term}");

@@ -5,6 +5,7 @@ mod client;
 pub(crate) mod config;
 mod disk;
 pub(crate) mod drawing;
+mod driver;
 pub(crate) mod explore;
 mod group;
 pub(crate) mod invariants;
@@ -12,13 +13,14 @@ pub(crate) mod payload;
 pub(crate) mod questions;
 mod reasons;
 mod registers;
+mod restart;
 mod store;
 pub(crate) mod storm;
 pub(crate) mod view;
 mod world;
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -26,8 +28,8 @@ use core::fmt::{self, Write as _};
 
 use quorate::raft::{
     ConfChangeKind, ConfChangeSingle, ConfChangeTransition, ConfChangeV2, ConfState, Data, Entry, EntryKind,
-    Error as RaftError, HardState, Membership, Message, MessageKind, Node, Output, ReadOnly, Role, Snapshot,
-    SnapshotMetadata, SoftState, Stored, wire,
+    Error as RaftError, HardState, Membership, Message, MessageKind, Node, ReadOnly, Role, Snapshot, SnapshotMetadata,
+    SoftState, wire,
 };
 
 use crate::error::Error;
@@ -35,10 +37,10 @@ use crate::event::What;
 use crate::hash::Hasher;
 use crate::network::Address;
 use crate::payload::Effects;
-use crate::random::Random;
 use action::RaftAction;
-use config::{RaftConfig, Reads};
-use disk::{Disk, Write};
+use config::{Driver, RaftConfig, Reads};
+use disk::Disk;
+use driver::{Pace, Worst};
 pub(crate) use group::Group;
 use payload::Payload;
 use registers::Registers;
@@ -128,6 +130,10 @@ pub(crate) enum Fact {
         applied: bool,
         config: Membership,
     },
+    /// The node stands for election although its log has two membership changes that it has not applied.
+    StaleMembers { term: u64 },
+    /// Whether the node has outputs that were not polled. Until they are, its log and commit index are not compared.
+    Unpolled(bool),
     /// The node takes nothing more, or read something else than was written.
     Broken(String),
 }
@@ -162,8 +168,11 @@ pub(crate) struct RaftMachine<S = Registers> {
     disk: Disk,
     state: S,
     applied: u64,
-    /// Reads that wait for an index to be applied.
-    reads: Vec<(u64, Data)>,
+    /// The members as of `applied`.
+    members: ConfState,
+    /// Entries that were handed out and are not applied yet.
+    applies: VecDeque<Entry>,
+    pace: Pace,
     /// How often it started: each life draws other timeouts.
     lives: u64,
     soft_state: SoftState,
@@ -178,10 +187,15 @@ impl<S: Replicated> RaftMachine<S> {
             seed,
             config: config.clone(),
             node: None,
-            disk: Disk::new(first_stored(id, config)),
+            disk: restart::first_disk(id, config),
             state,
             applied: 0,
-            reads: Vec::new(),
+            members: ConfState::default(),
+            applies: VecDeque::new(),
+            pace: match config.driver {
+                Driver::Prompt => Pace::Prompt,
+                Driver::Worst => Pace::Worst(Box::new(Worst::new(seed, id))),
+            },
             lives: 0,
             soft_state: SoftState::default(),
             hard_state: HardState::default(),
@@ -217,51 +231,6 @@ impl<S: Replicated> RaftMachine<S> {
     }
 
     // ---- inputs
-
-    pub(crate) fn start(&mut self, effects: &mut Effects) -> Result<(), Error> {
-        #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
-        let mut stored = self.disk.stored();
-        #[cfg(feature = "broken-rules")]
-        if self.config.broken.contains(&config::Broken::ForgetVote) {
-            stored.hard_state.vote = 0;
-        }
-        let log = stored.entries.iter().map(Logged::of).collect();
-        let metadata = stored.snapshot.metadata.clone();
-        let (snapshot, vote) = (stored.snapshot.data.clone(), stored.hard_state);
-        let cannot_start = |error: RaftError| Error::CannotStart {
-            node: self.id,
-            reason: error.to_string(),
-        };
-        #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
-        let mut node = Node::new(self.node_config(effects.watched), stored).map_err(cannot_start)?;
-        #[cfg(feature = "broken-rules")]
-        for broken in &self.config.broken {
-            if let config::Broken::Node(rule) = broken {
-                node.break_rule(*rule, true);
-            }
-        }
-        self.lives += 1;
-        self.applied = metadata.index;
-        self.state.load(&snapshot);
-        self.soft_state = node.soft_state();
-        self.hard_state = node.hard_state();
-        effects.see(|| What::Started { node: self.id });
-        effects.raft.push(Fact::Started {
-            start: (metadata.index, metadata.term),
-            log,
-            vote,
-        });
-        self.loaded(&metadata.conf_state, effects);
-        if *node.membership() != membership(&metadata.conf_state) {
-            let (read, config) = (node.membership(), membership(&metadata.conf_state));
-            effects
-                .raft
-                .push(Fact::Broken(format!("kept the members {config}, read {read}")));
-        }
-        self.node = Some(node);
-        self.drain(effects);
-        Ok(())
-    }
 
     /// The state machine has the state of a snapshot. The node itself may be ahead of it, with another snapshot on its way to the disk.
     fn loaded(&self, members: &ConfState, effects: &mut Effects) {
@@ -299,21 +268,6 @@ impl<S: Replicated> RaftMachine<S> {
         }
     }
 
-    pub(crate) fn crash(&mut self, random: &mut Random, torn: bool, effects: &mut Effects) {
-        self.disk.crash(random, torn);
-        self.node = None;
-        self.state.crash();
-        self.applied = 0;
-        self.reads.clear();
-        effects.see(|| What::Crashed { node: self.id });
-        let HardState { term, vote, .. } = self.disk.stored().hard_state;
-        effects.raft.push(Fact::Voted { term, vote });
-    }
-
-    pub(crate) fn wipe(&mut self) {
-        self.disk = Disk::new(first_stored(self.id, &self.config));
-    }
-
     pub(crate) fn tick(&mut self, effects: &mut Effects) {
         let Some(node) = &mut self.node else {
             return;
@@ -324,6 +278,7 @@ impl<S: Replicated> RaftMachine<S> {
             self.note(result, effects);
             self.drain(effects);
         }
+        self.catch_up(effects);
     }
 
     /// Another machine says something.
@@ -370,35 +325,10 @@ impl<S: Replicated> RaftMachine<S> {
         taken
     }
 
-    pub(crate) fn durable(&mut self, effects: &mut Effects) {
-        let Some(write) = self.disk.complete() else {
-            return;
-        };
-        effects.see(|| What::Durable { node: self.id });
-        if let Some(HardState { term, vote, .. }) = write.hard_state {
-            effects.raft.push(Fact::Voted { term, vote });
-        }
-        let Some(mut node) = self.node.take() else {
-            return;
-        };
-        if let Some(snapshot) = &write.snapshot {
-            self.state.load(&snapshot.data);
-            self.applied = snapshot.metadata.index;
-            let (node, index) = (self.id, self.applied);
-            effects.see(|| What::Snapshot { node, index });
-        }
-        let result = node.persisted(write.ticket);
-        if let Some(snapshot) = &write.snapshot {
-            self.loaded(&snapshot.metadata.conf_state, effects);
-        }
-        self.node = Some(node);
-        self.note(result, effects);
-        self.answer_reads(effects);
-        self.drain(effects);
-    }
-
     pub(crate) fn report(&mut self, peer: u64, ok: bool, effects: &mut Effects) {
-        if let Some(node) = &mut self.node {
+        if let Some(node) = &mut self.node
+            && self.pace.reports_snapshots()
+        {
             let result = node.report_snapshot(peer, ok);
             self.note(result, effects);
         }
@@ -412,13 +342,7 @@ impl<S: Replicated> RaftMachine<S> {
         let result = match command {
             Command::Campaign => node.campaign(),
             Command::Propose(data) => node.propose(data.as_slice()).map(drop),
-            Command::Change { transition, changes } => node
-                .propose_conf_change(&ConfChangeV2 {
-                    transition: *transition,
-                    changes: changes.clone(),
-                    context: Vec::new(),
-                })
-                .map(drop),
+            Command::Change { transition, changes } => propose_change(node, *transition, changes),
             Command::Transfer(to) => node.transfer_leader(*to),
             Command::ForgetLeader => node.forget_leader(),
             Command::Snapshot => {
@@ -446,55 +370,6 @@ impl<S: Replicated> RaftMachine<S> {
         }
     }
 
-    // ---- outputs
-
-    /// Does what the node says, until it says nothing.
-    fn drain(&mut self, effects: &mut Effects) {
-        while let Some(output) = self.node.as_mut().and_then(Node::poll) {
-            match output {
-                Output::Send(message) => {
-                    let to = Address::Node(message.to);
-                    send(to, Payload::Message(Box::new(message)), effects);
-                }
-                Output::Persist {
-                    ticket,
-                    hard_state,
-                    snapshot,
-                    entries,
-                    must_sync,
-                } => {
-                    if let Some(SnapshotMetadata { index, term, .. }) = snapshot.as_ref().map(|it| &it.metadata) {
-                        effects.raft.push(Fact::Restored {
-                            index: *index,
-                            term: *term,
-                        });
-                    }
-                    if let Some(first) = entries.first().map(|entry| entry.index) {
-                        let entries = entries.iter().map(Logged::of).collect();
-                        effects.raft.push(Fact::Logged { first, entries });
-                    }
-                    effects.writes += 1;
-                    self.disk.write(Write {
-                        ticket,
-                        hard_state,
-                        snapshot,
-                        entries,
-                        must_sync,
-                    });
-                }
-                Output::Apply(entries) => self.apply(&entries, effects),
-                Output::ReadReady { index, context } => {
-                    self.reads.push((index, context));
-                    self.answer_reads(effects);
-                }
-                Output::Fetch { .. } => self.take_snapshot(effects),
-                Output::Trace(trace) => reasons::explain(self.id, &trace, effects),
-                _ => {}
-            }
-        }
-        self.see_changes(effects);
-    }
-
     fn see_changes(&mut self, effects: &mut Effects) {
         let Some(node) = &self.node else {
             return;
@@ -509,6 +384,13 @@ impl<S: Replicated> RaftMachine<S> {
                 lead: soft_state.lead,
             });
         }
+        let stands = matches!(soft_state.role, Role::PreCandidate | Role::Candidate);
+        if stands && (soft_state.role, hard_state.term) != (self.soft_state.role, self.hard_state.term) {
+            let unapplied = node.entries(self.applied + 1, node.last().index + 1);
+            if unapplied.iter().filter(|entry| entry.kind != EntryKind::Normal).count() > 1 {
+                effects.raft.push(Fact::StaleMembers { term: hard_state.term });
+            }
+        }
         if hard_state.commit != self.hard_state.commit {
             let index = hard_state.commit;
             effects.see(|| What::Committed { node: id, index });
@@ -516,71 +398,15 @@ impl<S: Replicated> RaftMachine<S> {
         (self.soft_state, self.hard_state) = (soft_state, hard_state);
     }
 
-    fn apply(&mut self, entries: &[Entry], effects: &mut Effects) {
-        let node_id = self.id;
-        for entry in entries {
-            self.applied = entry.index;
-            effects.see(|| What::Applied {
-                node: node_id,
-                index: entry.index,
-                text: describe_entry(entry),
-            });
-            if entry.kind == EntryKind::Normal {
-                if !entry.data.is_empty() {
-                    self.state.apply(entry.index, &entry.data, effects);
-                }
-            } else if let (Ok(Some(change)), Some(node)) = (entry.conf_change(), &mut self.node)
-                // What cannot be applied changes nothing, and that on every node alike.
-                && node.apply_conf_change(&change).is_ok()
-            {
-                let (index, config) = (entry.index, node.membership().clone());
-                effects.see(|| What::Configured {
-                    node: node_id,
-                    index,
-                    text: config.to_string(),
-                });
-                effects.raft.push(Fact::Configured {
-                    index,
-                    applied: true,
-                    config,
-                });
-            }
-            effects.raft.push(Fact::Applied {
-                index: entry.index,
-                entry: Logged::of(entry),
-                state: self.state.hash_at(entry.index),
-            });
-        }
-        if let Some(node) = &mut self.node {
-            let result = node.applied(self.applied);
-            self.note(result, effects);
-        }
-        self.answer_reads(effects);
-        let every = self.config.snapshot_every;
-        if every != 0 && self.applied >= self.disk.snapshot_index() + every {
-            self.take_snapshot(effects);
-        }
-    }
-
-    /// Reads whose index is applied take place.
-    fn answer_reads(&mut self, effects: &mut Effects) {
-        let applied = self.applied;
-        let (ready, waiting) = core::mem::take(&mut self.reads)
-            .into_iter()
-            .partition(|(index, _)| *index <= applied);
-        self.reads = waiting;
-        let ready: Vec<(u64, Data)> = ready;
-        for (_, context) in ready {
-            self.state.read(&context, effects);
-        }
-    }
-
     fn take_snapshot(&mut self, effects: &mut Effects) {
         let Some(node) = &mut self.node else {
             return;
         };
         let index = self.applied;
-        let Some(term) = node.term_at(index).filter(|_| index > self.disk.snapshot_index()) else {
+        let Some(term) = node
+            .term_at(index)
+            .filter(|_| index > self.disk.snapshot_index().max(1))
+        else {
             return;
         };
         let snapshot = Snapshot {
@@ -591,7 +417,11 @@ impl<S: Replicated> RaftMachine<S> {
                 term,
             },
         };
-        if node.snapshot_taken(snapshot.clone()).is_ok() {
+        let taken = node.snapshot_taken(snapshot.clone());
+        if let Err(error @ RaftError::InvalidSnapshot { .. }) = &taken {
+            effects.raft.push(Fact::Broken(error.to_string()));
+        }
+        if taken.is_ok() {
             self.disk.keep_snapshot(snapshot);
             // An index that is compacted already is no loss.
             let _ = node.compact(index.saturating_sub(self.config.snapshot_keep));
@@ -614,6 +444,14 @@ impl<S: Replicated> RaftMachine<S> {
         status.votes.sort_unstable();
         let entries = node.entries(status.first_index, status.last.index + 1);
         let _ = write!(into, "{status:?} {entries:?}");
+        if matches!(self.pace, Pace::Stepped) {
+            let _ = write!(into, "{:?}", self.applies);
+            self.disk.describe_future(into);
+            // The messages that wait for the writes.
+            if self.disk.is_writing() {
+                into.u64(node.state_hash());
+            }
+        }
     }
 
     /// What is worth comparing, as text.
@@ -639,6 +477,28 @@ impl<S: Replicated> RaftMachine<S> {
     }
 }
 
+/// Proposes a change as a forwarded one arrives. One that cannot be made then leaves an empty entry, as in etcd, which lessons show.
+fn propose_change(
+    node: &mut Node,
+    transition: ConfChangeTransition,
+    changes: &[ConfChangeSingle],
+) -> Result<(), RaftError> {
+    let change = ConfChangeV2 {
+        transition,
+        changes: changes.to_vec(),
+        context: Vec::new(),
+    };
+    let entry = Entry {
+        kind: EntryKind::ConfChangeV2,
+        ..Entry::normal(wire::encode_change_v2(&change))
+    };
+    node.step(Message {
+        from: node.id(),
+        entries: Vec::from([entry]),
+        ..Message::new(MessageKind::Prop)
+    })
+}
+
 fn membership(state: &ConfState) -> Membership {
     Membership {
         incoming: state.voters.iter().copied().collect(),
@@ -646,37 +506,6 @@ fn membership(state: &ConfState) -> Membership {
         learners: state.learners.iter().copied().collect(),
         learners_next: state.learners_next.iter().copied().collect(),
         auto_leave: state.auto_leave,
-    }
-}
-
-fn first_stored(id: u64, config: &RaftConfig) -> Stored {
-    match id <= config.nodes {
-        true => founding(config.nodes),
-        false => Stored::default(),
-    }
-}
-
-/// What the first members start from: they are the group as of the entry at index 1, of term 1, which nobody wrote. It is a
-/// snapshot, so that whoever joins later learns of them.
-fn founding(nodes: u64) -> Stored {
-    let snapshot = Snapshot {
-        data: Data::from([]),
-        metadata: SnapshotMetadata {
-            conf_state: ConfState {
-                voters: (1..=nodes).collect(),
-                ..Default::default()
-            },
-            index: 1,
-            term: 1,
-        },
-    };
-    Stored {
-        hard_state: HardState {
-            term: 1,
-            vote: 0,
-            commit: 1,
-        },
-        ..Stored::snapshot(snapshot)
     }
 }
 

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use quorate::raft::{ConfChangeKind, ConfChangeSingle, ConfChangeTransition};
 
 use super::action::RaftAction;
-use super::config::{RaftConfig, Reads};
+use super::config::{Driver, RaftConfig, Reads};
 use crate::action::Action;
 use crate::config::Config;
 use crate::kind::Setup;
@@ -23,13 +23,18 @@ pub(crate) const LASTS: Time = 2 * SECOND;
 /// How long it may take in the calm until everything is right.
 pub(crate) const PATIENCE: Time = 10 * SECOND;
 
-/// The storm of a seed. One in eight is a whirl.
+/// Returns the storm of a seed. Of eight seeds, one changes leaders rapidly, one reboots candidates, one changes members all the time,
+/// and five mix all faults. The reboots, the changes and two of the mixed ones have the worst driver.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
-    if seed.is_multiple_of(8) {
-        return whirl(&mut draw, seed);
-    }
-    let config = config(&mut draw, seed);
+    let driver = match seed % 8 {
+        0 => return whirl(&mut draw, seed),
+        2 => return reboots(&mut draw, seed),
+        4 => return reconfigurations(&mut draw, seed),
+        3 | 6 => Driver::Worst,
+        _ => Driver::Prompt,
+    };
+    let config = config(&mut draw, seed, driver);
     let pace = Pace {
         lasts: LASTS,
         calm: [40, 100, 200],
@@ -81,6 +86,128 @@ fn whirl(draw: &mut Draw, seed: u64) -> Storm {
     Storm { config, actions }
 }
 
+/// A machine whose disk hangs stands for election, crashes, and stands again at once, while messages of its earlier life are late.
+fn reboots(draw: &mut Draw, seed: u64) -> Storm {
+    let group = RaftConfig {
+        nodes: 3,
+        driver: Driver::Worst,
+        ..RaftConfig::default()
+    };
+    let config = Config {
+        seed,
+        jitter: draw.pick(&[MILLISECOND, 20 * MILLISECOND]),
+        loss: draw.pick(&[0, 100_000]),
+        duplicates: draw.pick(&[0, 100_000]),
+        reordering: draw.pick(&[0, 200_000]),
+        clients: 2,
+        think: 20 * MILLISECOND,
+        ..group.into()
+    };
+    let mut actions = Vec::new();
+    let mut at = 200 * MILLISECOND;
+    while at < LASTS - 600 * MILLISECOND {
+        let node = draw.node(&config);
+        let kind = MessageKind::named(draw.pick(&["App", "Vote", "VoteResp"]));
+        let (from, to) = (Vec::from([Address::Node(draw.node(&config))]), Vec::new());
+        let release = Action::Release {
+            kind,
+            from: from.clone(),
+            to: to.clone(),
+        };
+        let rule = Rule::Delay(draw.below(200 * MILLISECOND));
+        let slow_disk = |by| Action::SlowDisk { node, by };
+        let steps = [
+            (0, slow_disk(300 * MILLISECOND)),
+            (0, Action::Rule { rule, kind, from, to }),
+            (80, RaftAction::Timeout(node).into()),
+            (80, Action::Crash(node)),
+            (0, slow_disk(0)),
+            (10, Action::Restart(node)),
+            (0, RaftAction::Timeout(node).into()),
+            (50, release),
+        ];
+        push_steps(draw, &mut at, steps, &mut actions);
+        at += draw.below(300 * MILLISECOND);
+    }
+    Storm { config, actions }
+}
+
+/// Members change all the time, while logs are compacted early and machines fall behind.
+fn reconfigurations(draw: &mut Draw, seed: u64) -> Storm {
+    let group = RaftConfig {
+        nodes: draw.pick(&[2, 3]),
+        spares: 2,
+        prevote: true,
+        check_quorum: draw.one_in(2),
+        step_down_on_removal: draw.one_in(2),
+        max_message_size: draw.pick(&[1 << 20, 1 << 20, 64, 0]),
+        snapshot_every: draw.pick(&[0, 1, 3]),
+        snapshot_keep: 0,
+        driver: Driver::Worst,
+        ..RaftConfig::default()
+    };
+    let config = Config {
+        seed,
+        loss: draw.pick(&[0, 50_000]),
+        disk: draw.pick(&[MILLISECOND, 10 * MILLISECOND]),
+        clients: 2,
+        think: 20 * MILLISECOND,
+        ..group.into()
+    };
+    let pace = Pace {
+        lasts: LASTS,
+        calm: [5, 10, 20],
+        fault: 400 * MILLISECOND,
+    };
+    let mut actions = draw.faults(&config, pace, |draw, config| {
+        let node = draw.node(config);
+        match draw.below(20) {
+            0 => (Vec::from([Action::Crash(node)]), Some(Action::Restart(node))),
+            1 => fault(draw, config),
+            _ => (change(draw, config), None),
+        }
+    });
+    // One machine after the other falls behind, and often crashes while it catches up.
+    let mut at = 400 * MILLISECOND;
+    while at < LASTS - 800 * MILLISECOND {
+        let node = draw.node(&config);
+        let (kind, from, to) = (MessageKind::named("App"), Vec::new(), Vec::from([Address::Node(node)]));
+        let release = Action::Release {
+            kind,
+            from: from.clone(),
+            to: to.clone(),
+        };
+        let rule = Rule::Drop;
+        let mut steps = Vec::from([(0, Action::Rule { rule, kind, from, to }), (600, release)]);
+        if draw.one_in(2) {
+            let slow_disk = |by| Action::SlowDisk { node, by };
+            steps.extend([
+                (0, slow_disk(100 * MILLISECOND)),
+                (150, Action::Crash(node)),
+                (0, slow_disk(0)),
+                (0, Action::Restart(node)),
+                (0, RaftAction::Timeout(node).into()),
+            ]);
+        }
+        push_steps(draw, &mut at, steps, &mut actions);
+    }
+    actions.sort_by_key(|(at, _)| *at);
+    Storm { config, actions }
+}
+
+/// Appends actions, each after a random pause of at most its number of milliseconds.
+fn push_steps(
+    draw: &mut Draw,
+    at: &mut Time,
+    steps: impl IntoIterator<Item = (u64, Action)>,
+    actions: &mut Vec<(Time, Action)>,
+) {
+    for (longest_pause, action) in steps {
+        *at += draw.below(longest_pause * MILLISECOND + 1);
+        actions.push((*at, action));
+    }
+}
+
 /// What a machine appends reaches nobody, or does again.
 fn silence(node: u64, rule: Option<Rule>) -> Action {
     let (kind, from, to) = (MessageKind::named("App"), Vec::from([Address::Node(node)]), Vec::new());
@@ -90,7 +217,7 @@ fn silence(node: u64, rule: Option<Rule>) -> Action {
     }
 }
 
-fn config(draw: &mut Draw, seed: u64) -> Config {
+fn config(draw: &mut Draw, seed: u64, driver: Driver) -> Config {
     let nodes = draw.pick(&[3, 5]);
     let reads = draw.pick(&[Reads::Index, Reads::Index, Reads::Log]);
     let spares = draw.pick(&[0, 0, 0, 2]);
@@ -109,6 +236,7 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         max_inflight: draw.pick(&[256, 256, 4, 1]),
         snapshot_every: draw.pick(&[0, 0, 5, 20]),
         snapshot_keep: draw.pick(&[0, 2, 10]),
+        driver,
         ..RaftConfig::default()
     };
     let world = Config {

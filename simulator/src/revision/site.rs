@@ -254,6 +254,8 @@ impl Scene for Site {
     fn stop_clients(&mut self) {
         self.clients.iter_mut().for_each(Client::stop);
         self.checker.stop_clients(self.now);
+        // From here on, every client must be served in time.
+        self.machines.iter_mut().for_each(RaftMachine::stop_stalling);
     }
 
     fn check(&self, deed: &Deed) -> Result<(), Error> {

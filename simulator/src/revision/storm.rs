@@ -11,7 +11,7 @@ use crate::config::Config;
 use crate::network::{Address, Rule};
 use crate::payload::MessageKind;
 use crate::raft::action::RaftAction;
-use crate::raft::config::RaftConfig;
+use crate::raft::config::{Driver, RaftConfig};
 use crate::storm::{Draw, Fault, Pace, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
@@ -43,6 +43,8 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         forwarding: !draw.one_in(3),
         snapshot_every: draw.pick(&[0, 20, 50]),
         snapshot_keep: draw.pick(&[0, 5]),
+        // The members are the disks of the id workers too.
+        driver: if seed % 3 == 2 { Driver::Worst } else { Driver::Prompt },
         ..defaults.raft.clone()
     };
     let settings = RevisionConfig {

@@ -35,6 +35,8 @@ struct Member {
     state: Snapshot,
     append_work: VecDeque<Message>,
     apply_work: VecDeque<Message>,
+    /// The last one that was handed out.
+    hard_state: quorate::raft::HardState,
 }
 
 /// What the current command prints.
@@ -398,7 +400,14 @@ impl Group {
 
     fn process_ready(&mut self, id: NodeId) -> Result<(), Refusal> {
         let (member, output) = self.member(id)?;
-        let ready = member.node.ready();
+        let mut ready = member.node.ready();
+        // etcd does not ask for a snapshot to be synced, and we do (rule 23). Its scripts print its own answer.
+        let (before, after) = (member.hard_state, ready.hard_state.unwrap_or(member.hard_state));
+        member.hard_state = after;
+        if ready.snapshot.is_some() {
+            assert!(ready.must_sync, "a snapshot must be synced");
+            ready.must_sync = !ready.entries.is_empty() || (before.term, before.vote) != (after.term, after.vote);
+        }
         output.write(&describe::ready(&ready));
         if !member.asynchronous {
             member.storage.write(ready.snapshot.as_ref(), &ready.entries)?;
@@ -532,6 +541,7 @@ impl Member {
         let node = ReadyNode::new(config, stored, asynchronous).map_err(|error| error.to_string())?;
         Ok(Self {
             id,
+            hard_state: node.status().hard_state,
             node,
             storage: Storage::new(snapshot.metadata.index),
             asynchronous,

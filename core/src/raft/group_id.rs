@@ -1,0 +1,51 @@
+//! Group ids. `raftpb` and the stored types have no field for one, so it is kept in the terms, which every disk and message has.
+
+use super::config::{ConfigError, Stored};
+use super::error::Error;
+use super::message::{Message, MessageKind};
+
+/// Group `n` uses the terms from `n` times this number on, so that people can read the id in a term.
+const TERMS_PER_GROUP: u64 = 1_000_000_000;
+
+/// The greatest group id. Its terms are below 2^53, so JavaScript's numbers hold them.
+pub const MAX_GROUP_ID: u64 = 9_000_000;
+
+/// Moves a new group or an empty disk into the group's terms, and refuses a disk of another group.
+pub(super) fn claim(stored: &mut Stored, group_id: u64) -> Result<(), Error> {
+    if !(1..=MAX_GROUP_ID).contains(&group_id) {
+        return Err(Error::Config(ConfigError::GroupId));
+    }
+    let first_term = group_id * TERMS_PER_GROUP;
+    if stored.is_new_group() {
+        (stored.hard_state.term, stored.snapshot.metadata.term) = (first_term + 1, first_term + 1);
+    } else if stored.hard_state.is_empty() && stored.last().index == 0 {
+        stored.hard_state.term = first_term;
+    }
+    let terms = [
+        stored.hard_state.term,
+        stored.snapshot.metadata.term,
+        stored.last().term,
+    ];
+    match terms
+        .iter()
+        .all(|&term| term == 0 || term / TERMS_PER_GROUP == group_id)
+        && terms != [0; 3]
+    {
+        true => Ok(()),
+        false => Err(Error::Stored(
+            "it belongs to a group with another id, or with none; start this member from an empty disk, under a new node id",
+        )),
+    }
+}
+
+/// Refuses a message of another group. Proposals and reads have no term, but go only to a leader whose messages were accepted.
+pub(super) fn check(message: &Message, group_id: u64) -> Result<(), Error> {
+    let has_term = message.term != 0 || message.kind == MessageKind::PreVoteResp;
+    match has_term && message.term / TERMS_PER_GROUP != group_id {
+        true => Err(Error::InvalidMessage(
+            message.kind,
+            "it is from a group with another id",
+        )),
+        false => Ok(()),
+    }
+}

@@ -1,0 +1,321 @@
+//! The driver of a simulated node: when it polls, applies, and reports writes and applied entries.
+
+use alloc::boxed::Box;
+use alloc::string::ToString;
+use alloc::vec::Vec;
+
+use quorate::raft::{Entry, EntryKind, HardState, Node, Output, Snapshot, SnapshotMetadata, Ticket};
+
+use super::disk::Write;
+use super::payload::Payload;
+use super::restart::DurableState;
+use super::{Fact, Logged, RaftMachine, Replicated, describe_entry, reasons, send};
+use crate::event::What;
+use crate::network::Address;
+use crate::payload::Effects;
+use crate::random::Random;
+
+/// The longest time for which the worst driver's state machine stands still, in ticks.
+const LONGEST_STALL: u64 = 50;
+
+/// When a driver does its work.
+#[derive(Clone, Debug)]
+pub(super) enum Pace {
+    Prompt,
+    /// It applies only when the exhaustive search says so.
+    Stepped,
+    Worst(Box<Worst>),
+}
+
+/// A driver that uses all the freedom of its contract, at random.
+#[derive(Clone, Debug)]
+pub(super) struct Worst {
+    pub(super) random: Random,
+    /// What its state machine kept in the last crash, if it has a disk of its own.
+    pub(super) durable_state: Option<DurableState>,
+    stalls: bool,
+    life: Life,
+}
+
+/// What the worst driver forgets in a crash.
+#[derive(Clone, Debug, Default)]
+struct Life {
+    reports_snapshots: bool,
+    stalled_ticks: u64,
+    has_unpolled: bool,
+    unreported_write: Option<Ticket>,
+    unreported_apply: Option<u64>,
+}
+
+impl Worst {
+    pub(super) fn new(seed: u64, node: u64) -> Self {
+        Self {
+            random: Random::new(seed, 0xd0 << 32 | node),
+            durable_state: None,
+            stalls: true,
+            life: Life::default(),
+        }
+    }
+
+    pub(super) fn restart(&mut self) {
+        self.life = Life {
+            reports_snapshots: self.random.below(4) != 0,
+            ..Life::default()
+        };
+    }
+}
+
+impl Pace {
+    pub(super) fn reports_snapshots(&self) -> bool {
+        !matches!(self, Self::Worst(worst) if !worst.life.reports_snapshots)
+    }
+
+    pub(super) fn worst(&mut self) -> Option<&mut Worst> {
+        match self {
+            Self::Worst(worst) => Some(worst),
+            Self::Prompt | Self::Stepped => None,
+        }
+    }
+
+    /// Returns the worst driver's state once in `times`, when it puts something off.
+    fn delays(&mut self, times: u64) -> Option<&mut Life> {
+        let worst = self.worst()?;
+        (worst.random.below(times) == 0).then_some(&mut worst.life)
+    }
+
+    /// Returns how many of the waiting entries to apply now.
+    fn entries_to_apply(&mut self, waiting: usize) -> usize {
+        match self {
+            Self::Prompt => waiting,
+            Self::Stepped => 0,
+            Self::Worst(worst) if worst.life.stalled_ticks > 0 => 0,
+            Self::Worst(worst) => (worst.random.below(2 * waiting as u64 + 1) as usize).min(waiting),
+        }
+    }
+}
+
+impl<S: Replicated> RaftMachine<S> {
+    /// Handles the node's outputs after an input. The worst driver may first let more inputs come.
+    pub(super) fn drain(&mut self, effects: &mut Effects) {
+        match self.pace.delays(6) {
+            Some(life) => {
+                life.has_unpolled = true;
+                effects.raft.push(Fact::Unpolled(true));
+            }
+            None => self.drain_now(effects),
+        }
+    }
+
+    pub(super) fn drain_now(&mut self, effects: &mut Effects) {
+        if self
+            .pace
+            .worst()
+            .is_some_and(|worst| core::mem::take(&mut worst.life.has_unpolled))
+        {
+            effects.raft.push(Fact::Unpolled(false));
+        }
+        while let Some(output) = self.node.as_mut().and_then(Node::poll) {
+            self.handle(output, effects);
+        }
+        self.see_changes(effects);
+    }
+
+    fn handle(&mut self, output: Output, effects: &mut Effects) {
+        match output {
+            Output::Send(message) => send(Address::Node(message.to), Payload::Message(Box::new(message)), effects),
+            Output::Persist {
+                ticket,
+                hard_state,
+                snapshot,
+                entries,
+                must_sync,
+            } => {
+                if let Some(&SnapshotMetadata { index, term, .. }) = snapshot.as_ref().map(|it| &it.metadata) {
+                    effects.raft.push(Fact::Restored { index, term });
+                }
+                if let Some(first) = entries.first().map(|entry| entry.index) {
+                    let entries = entries.iter().map(Logged::of).collect();
+                    effects.raft.push(Fact::Logged { first, entries });
+                }
+                effects.writes += 1;
+                self.disk.write(Write {
+                    ticket,
+                    hard_state,
+                    snapshot,
+                    entries,
+                    must_sync,
+                });
+            }
+            Output::Apply(entries) => {
+                self.applies.extend(entries);
+                let count = self.pace.entries_to_apply(self.applies.len());
+                self.apply(count, effects);
+            }
+            Output::ReadReady { context, .. } => self.state.read(&context, effects),
+            Output::Fetch { .. } => self.take_snapshot(effects),
+            Output::Trace(trace) => reasons::explain(self.id, &trace, effects),
+            _ => {}
+        }
+    }
+
+    /// Ends the worst driver's long stalls, which no short lease survives.
+    pub(crate) fn stop_stalling(&mut self) {
+        if let Some(worst) = self.pace.worst() {
+            worst.stalls = false;
+        }
+    }
+
+    /// On each tick, the worst driver does some of what it has put off.
+    pub(super) fn catch_up(&mut self, effects: &mut Effects) {
+        let Some(Worst {
+            random, life, stalls, ..
+        }) = self.pace.worst()
+        else {
+            return;
+        };
+        life.stalled_ticks = match life.stalled_ticks {
+            0 if *stalls && random.below(30) == 0 => random.below(LONGEST_STALL),
+            ticks => ticks.saturating_sub(1),
+        };
+        let (write, apply) = (life.unreported_write.take(), life.unreported_apply.take());
+        if let Some(index) = apply {
+            self.tell(|node| node.applied(index), effects);
+        }
+        if let Some(ticket) = write {
+            self.tell(|node| node.persisted(ticket), effects);
+        }
+        let count = self.pace.entries_to_apply(self.applies.len());
+        self.apply(count, effects);
+        self.drain_now(effects);
+    }
+
+    /// Reports something that the contract allows, so any error is the node's fault.
+    fn tell(&mut self, input: impl FnOnce(&mut Node) -> Result<(), quorate::raft::Error>, effects: &mut Effects) {
+        if let Some(Err(error)) = self.node.as_mut().map(input) {
+            effects.raft.push(Fact::Broken(error.to_string()));
+        }
+    }
+
+    /// The oldest write has reached the disk.
+    pub(crate) fn durable(&mut self, effects: &mut Effects) {
+        let Some(write) = self.disk.complete() else {
+            return;
+        };
+        effects.see(|| What::Durable { node: self.id });
+        if let Some(HardState { term, vote, .. }) = write.hard_state {
+            effects.raft.push(Fact::Voted { term, vote });
+        }
+        let skipped = write.snapshot.as_ref().map(|snapshot| self.load(snapshot, effects));
+        if let Some(life) = self.pace.delays(4) {
+            life.unreported_write = Some(write.ticket);
+        } else {
+            // This ticket stands for the earlier ones too.
+            self.pace.worst().and_then(|worst| worst.life.unreported_write.take());
+            self.tell(|node| node.persisted(write.ticket), effects);
+        }
+        if let Some(skipped) = skipped {
+            self.report_skipped(&skipped, effects);
+            self.loaded(&self.members, effects);
+        }
+        self.drain(effects);
+    }
+
+    /// Loads a snapshot into the state machine. The entries that it has overtaken are applied first, or skipped and returned.
+    fn load(&mut self, snapshot: &Snapshot, effects: &mut Effects) -> Vec<Entry> {
+        if self.pace.delays(2).is_none() {
+            self.apply(self.applies.len(), effects);
+        }
+        self.state.load(&snapshot.data);
+        (self.applied, self.members) = (snapshot.metadata.index, snapshot.metadata.conf_state.clone());
+        let (node, index) = (self.id, self.applied);
+        effects.see(|| What::Snapshot { node, index });
+        self.applies.drain(..).collect()
+    }
+
+    /// A driver that skips overtaken entries may still pass them to the node, or say nothing.
+    fn report_skipped(&mut self, skipped: &[Entry], effects: &mut Effects) {
+        let Some(last) = skipped.last().filter(|_| self.pace.delays(2).is_some()) else {
+            return;
+        };
+        for change in skipped.iter().filter_map(|entry| entry.conf_change().ok()?) {
+            let _ = self.node.as_mut().map(|node| node.apply_conf_change(&change));
+        }
+        self.report_applied(last.index, effects);
+        self.compare_members(effects);
+    }
+
+    /// Applies the oldest `count` of the waiting entries.
+    pub(super) fn apply(&mut self, count: usize, effects: &mut Effects) {
+        if count == 0 {
+            return;
+        }
+        for _ in 0..count {
+            if let Some(entry) = self.applies.pop_front() {
+                self.apply_entry(&entry, effects);
+            }
+        }
+        self.report_applied(self.applied, effects);
+        self.compare_members(effects);
+        let every = self.config.snapshot_every;
+        if every != 0 && self.applied >= self.disk.snapshot_index() + every {
+            self.take_snapshot(effects);
+        }
+    }
+
+    fn report_applied(&mut self, index: u64, effects: &mut Effects) {
+        if let Some(life) = self.pace.delays(4) {
+            life.unreported_apply = Some(index);
+        } else {
+            self.pace.worst().and_then(|worst| worst.life.unreported_apply.take());
+            self.tell(|node| node.applied(index), effects);
+        }
+    }
+
+    fn apply_entry(&mut self, entry: &Entry, effects: &mut Effects) {
+        let (id, index) = (self.id, entry.index);
+        self.applied = index;
+        effects.see(|| What::Applied {
+            node: id,
+            index,
+            text: describe_entry(entry),
+        });
+        if entry.kind == EntryKind::Normal {
+            if !entry.data.is_empty() {
+                self.state.apply(index, &entry.data, effects);
+            }
+        } else if let (Ok(Some(change)), Some(node)) = (entry.conf_change(), &mut self.node)
+            // What cannot be applied changes nothing, and that on every node alike.
+            && let Ok(members) = node.apply_conf_change(&change)
+        {
+            let config = super::membership(&members);
+            self.members = members;
+            effects.see(|| What::Configured {
+                node: id,
+                index,
+                text: config.to_string(),
+            });
+            effects.raft.push(Fact::Configured {
+                index,
+                applied: true,
+                config,
+            });
+        }
+        effects.raft.push(Fact::Applied {
+            index,
+            entry: Logged::of(entry),
+            state: self.state.hash_at(index),
+        });
+    }
+
+    /// Unless a snapshot has overtaken the state machine, the node's members must be those of the last applied entry.
+    fn compare_members(&self, effects: &mut Effects) {
+        let node = self.node.as_ref().filter(|_| !matches!(self.pace, Pace::Prompt));
+        if let Some(node) = node.filter(|node| node.term_at(self.applied).is_some()) {
+            effects.raft.push(Fact::Configured {
+                index: self.applied,
+                applied: false,
+                config: node.membership().clone(),
+            });
+        }
+    }
+}

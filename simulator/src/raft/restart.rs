@@ -1,0 +1,155 @@
+//! Starting and crashing a simulated node.
+
+use alloc::format;
+use alloc::string::ToString;
+use alloc::vec::Vec;
+
+use quorate::raft::{ConfState, Error as RaftError, HardState, Node, Stored};
+
+use super::config::{Driver, RaftConfig};
+use super::disk::Disk;
+use super::{Fact, Logged, RaftMachine, Replicated, membership};
+use crate::error::Error;
+use crate::event::What;
+use crate::payload::Effects;
+use crate::random::Random;
+
+/// What a state machine with a disk of its own keeps in a crash.
+#[derive(Clone, Debug)]
+pub(super) struct DurableState {
+    data: Vec<u8>,
+    applied: u64,
+    members: ConfState,
+}
+
+/// Returns a new machine's disk. The worst driver stores only what its node hands out.
+pub(super) fn first_disk(id: u64, config: &RaftConfig) -> Disk {
+    Disk::new(match config.driver {
+        Driver::Prompt => first_stored(id, config),
+        Driver::Worst => Stored::default(),
+    })
+}
+
+fn first_stored(id: u64, config: &RaftConfig) -> Stored {
+    match id <= config.nodes {
+        true => Stored::group(&Vec::from_iter(1..=config.nodes)),
+        false => Stored::default(),
+    }
+}
+
+impl<S: Replicated> RaftMachine<S> {
+    pub(crate) fn start(&mut self, effects: &mut Effects) -> Result<(), Error> {
+        let (stored, state) = self.read_disks();
+        let (start, vote) = (
+            (stored.snapshot.metadata.index, stored.snapshot.metadata.term),
+            stored.hard_state,
+        );
+        let node = self
+            .new_node(stored, effects.watched)
+            .map_err(|error| Error::CannotStart {
+                node: self.id,
+                reason: error.to_string(),
+            })?;
+        self.lives += 1;
+        self.state.load(&state.data);
+        (self.applied, self.members) = (state.applied, state.members);
+        (self.soft_state, self.hard_state) = (node.soft_state(), node.hard_state());
+        effects.see(|| What::Started { node: self.id });
+        let log = node
+            .entries(start.0 + 1, node.last().index + 1)
+            .iter()
+            .map(Logged::of)
+            .collect();
+        effects.raft.push(Fact::Started { start, log, vote });
+        self.loaded(&self.members, effects);
+        let (read, kept) = (node.membership(), membership(&self.members));
+        if *read != kept {
+            effects
+                .raft
+                .push(Fact::Broken(format!("kept the members {kept}, read {read}")));
+        }
+        self.node = Some(node);
+        self.drain_now(effects);
+        Ok(())
+    }
+
+    /// Returns what the node is started with, and what the state machine starts from.
+    fn read_disks(&mut self) -> (Stored, DurableState) {
+        let mut stored = match self.pace.worst() {
+            // Without `applied`, the node takes the group's first snapshot as stored.
+            None => Stored {
+                applied: 0,
+                ..self.disk.stored()
+            },
+            Some(_) if self.disk.is_blank() => first_stored(self.id, &self.config),
+            Some(_) => self.disk.written(),
+        };
+        let metadata = &stored.snapshot.metadata;
+        let mut state = DurableState {
+            data: stored.snapshot.data.to_vec(),
+            applied: metadata.index,
+            members: metadata.conf_state.clone(),
+        };
+        let Some(worst) = self.pace.worst() else {
+            return (stored, state);
+        };
+        worst.restart();
+        if let Some(kept) = worst.durable_state.clone().filter(|kept| kept.applied > 1) {
+            (stored.applied, stored.conf_state) = (kept.applied, kept.members.clone());
+            if kept.applied > state.applied {
+                state = kept;
+            }
+        }
+        (stored, state)
+    }
+
+    #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
+    fn new_node(&self, mut stored: Stored, trace: bool) -> Result<Node, RaftError> {
+        let config = self.node_config(trace);
+        #[cfg(not(feature = "broken-rules"))]
+        let mut node = Node::new(config, stored)?;
+        #[cfg(feature = "broken-rules")]
+        let mut node = {
+            let mut rules = Vec::new();
+            for broken in &self.config.broken {
+                match broken {
+                    super::config::Broken::Node(rule) => rules.push(*rule),
+                    super::config::Broken::ForgetVote => stored.hard_state.vote = 0,
+                }
+            }
+            Node::with_broken_rules(config, stored, &rules)?
+        };
+        if self.config.driver == Driver::Prompt {
+            node.repeat_reads();
+        }
+        Ok(node)
+    }
+
+    pub(crate) fn crash(&mut self, random: &mut Random, torn: bool, effects: &mut Effects) {
+        match self.pace.worst() {
+            None => self.disk.crash(random, torn),
+            Some(worst) => {
+                self.disk.lose_power(&mut worst.random);
+                worst.durable_state = (worst.random.below(2) == 0).then(|| DurableState {
+                    data: self.state.encode(),
+                    applied: self.applied,
+                    members: self.members.clone(),
+                });
+            }
+        }
+        self.node = None;
+        self.state.crash();
+        self.applied = 0;
+        self.applies.clear();
+        effects.see(|| What::Crashed { node: self.id });
+        let HardState { term, vote, .. } = self.disk.stored().hard_state;
+        effects.raft.push(Fact::Voted { term, vote });
+    }
+
+    pub(crate) fn wipe(&mut self) {
+        self.disk = first_disk(self.id, &self.config);
+        if let Some(worst) = self.pace.worst() {
+            worst.durable_state = None;
+        }
+    }
+}

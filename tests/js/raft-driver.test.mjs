@@ -1,0 +1,73 @@
+// The mistakes of a driver that a node corrects or refuses, as JavaScript sees them. tests/core/raft_driver.rs has the rules.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ConfChangeSkipped, HardState, Node, ReadyNode, Stored } from "quorate/raft";
+
+const CONFIG = { id: 1, seed: 1 };
+const adding = (nodeId) => ({ changes: [{ kind: "add_node", nodeId }] });
+
+/** Handles a node's writes, and returns its other outputs. */
+function run(node, disk) {
+  const others = [];
+  for (let output; (output = node.poll()); ) {
+    if (output.kind === "persist") {
+      disk.snapshot = output.snapshot ?? disk.snapshot;
+      disk.entries = [...(disk.entries ?? []), ...output.entries];
+      disk.hardState = output.hardState ?? disk.hardState;
+      node.persisted(output.ticket);
+    } else {
+      others.push(output);
+    }
+  }
+  return others;
+}
+
+function leader(disk, options) {
+  const node = new Node(CONFIG, Stored.group([1]), options);
+  node.campaign();
+  run(node, disk);
+  return node;
+}
+
+test("a node restarts from what it persisted, in its own group only", () => {
+  const disk = {};
+  leader(disk, { groupId: 9_000_000 });
+  const again = new Node(CONFIG, disk, { groupId: 9_000_000 });
+  assert.deepEqual([again.term, again.confState.voters], [9_000_000_000_000_002, [1]]);
+  assert.throws(() => new Node(CONFIG, disk, { groupId: 8 }), { name: "StoredError" });
+  assert.throws(() => leader({}, { groupId: 0 }), { name: "ConfigError" });
+  assert.throws(() => leader({}, { group_id: 7 }), /options\.group_id is unknown/);
+});
+
+test("a misnamed or mistyped field of Stored is refused", () => {
+  const disk = {};
+  leader(disk);
+  const { hardState, snapshot, entries } = disk;
+  for (const Class of [Node, ReadyNode]) {
+    for (const [stored, message] of [
+      [{ snapshot, entries, hard_state: hardState }, /stored\.hard_state is unknown/],
+      [{ ...disk, conf_state: { voters: [2] } }, /stored\.conf_state is unknown/],
+      [{ ...disk, hardState: HardState.encode(hardState) }, /stored\.hardState must be an object/],
+      [{ ...disk, hardState: { term: 2, votedFor: 1, commit: 2 } }, /stored\.hardState\.votedFor is unknown/],
+      [{ ...disk, hardState: Promise.resolve(hardState) }, /stored\.hardState must be an object/],
+      [{ ...disk, snapshot: { metadata: snapshot } }, /stored\.snapshot\.metadata is unknown/],
+      [{ ...disk, confState: [1, 2] }, /stored\.confState must be an object/],
+      [{ ...disk, entries: [new Uint8Array(3)] }, /stored\.entries\[0\] must be an object/],
+      [Promise.resolve(disk), /await a promise/],
+    ]) {
+      assert.throws(() => new Class(CONFIG, stored), message);
+    }
+  }
+  assert.equal(new Node(CONFIG, { ...disk, hardState: { ...hardState, rowid: 1 } }).hardState.vote, 1);
+});
+
+test("dropped and skipped changes and wrong snapshots throw", () => {
+  const disk = {};
+  const node = leader(disk);
+  node.applied(2);
+  assert.throws(() => node.snapshotTaken({ index: 2, term: 3, confState: node.confState }), { name: "UselessSnapshot", index: 2 });
+  node.proposeConfChange(adding(2));
+  assert.throws(() => node.proposeConfChange(adding(3)), { name: "ProposalDropped", reason: "conf_change_pending" });
+  run(node, disk);
+  assert.throws(() => node.applied(3), (error) => error instanceof ConfChangeSkipped && error.index === 3);
+});
