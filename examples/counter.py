@@ -154,20 +154,20 @@ class Member:
             while (line := await reader.readline()).endswith(b"\n"):
                 try:
                     if line.startswith(b"raft "):
-                        self.step(bytes.fromhex(line[5:].decode()))
+                        self.step(line[5:])
                     else:
-                        writer.write(f"{await self.answer(line.decode().split())}\n".encode())
+                        writer.write(f"{await self.answer(line.decode(errors='replace').split())}\n".encode())
                 except (raft.RaftError, OSError) as error:
                     if isinstance(error, ConnectionError):
                         raise
                     sys.exit(str(error))  # Never go on after a failed write or a corrupt log.
 
-    def step(self, data: bytes) -> None:
+    def step(self, digits: bytes) -> None:
         try:
-            self.node.step(raft.Message.decode(data))
+            self.node.step(raft.Message.decode(bytes.fromhex(digits.decode())))
         except (raft.ProposalDropped, raft.ReadDropped, raft.UnknownPeer):
             pass
-        except (raft.WireError, raft.InvalidMessage, raft.LocalMessage) as error:
+        except (ValueError, raft.WireError, raft.InvalidMessage, raft.LocalMessage) as error:
             print(error, file=sys.stderr)
         self.work()
 
@@ -179,7 +179,7 @@ class Member:
                     self.node.read_index(key := os.urandom(16))
                 case ["incr"]:
                     key = position(self.node.propose(b"incr"))
-                case ["add", id] if id.isdecimal() and 1 <= int(id) <= len(self.ports):
+                case ["add", id] if id in map(str, range(1, len(self.ports) + 1)):
                     key = position(self.node.propose_conf_change(raft.ConfChange().add_node(int(id))))
                 case _:
                     return "error expected get, incr or add ID"

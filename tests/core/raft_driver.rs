@@ -622,3 +622,28 @@ fn a_group_id_keeps_other_disks_and_messages_out() {
         );
     }
 }
+
+#[test]
+fn a_read_ends_when_the_leader_becomes_the_only_voter() {
+    let mut group = Group::led_by_1();
+    group.change(ConfChangeKind::RemoveNode, 3);
+    group.loses = |message| message.kind == MessageKind::Heartbeat;
+    group.node(1).read_index(*b"r").unwrap();
+    group.change(ConfChangeKind::RemoveNode, 2);
+    assert!(matches!(group.at(1).reads[..], [Output::ReadReady { index: 3, .. }]));
+}
+
+#[test]
+fn a_member_that_lacks_the_group_id_says_so_and_does_not_answer() {
+    let mut member = Member::new(Node::new(Config::new(3, 3), Stored::group(&[1, 2, 3])).unwrap());
+    let append = Message {
+        from: 1,
+        term: 7_000_000_002,
+        index: 1,
+        log_term: 7_000_000_001,
+        ..Message::to(MessageKind::App, 3)
+    };
+    let refused = member.node.step(append).unwrap_err();
+    assert!(refused.to_string().contains("group id"), "{refused}");
+    assert_eq!(member.work(), []);
+}

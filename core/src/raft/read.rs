@@ -141,6 +141,11 @@ impl Raft {
             return;
         }
         self.reads.answer(message.from, round);
+        self.answer_confirmed_reads();
+    }
+
+    /// Answers the reads whose round a quorum has acknowledged.
+    pub(super) fn answer_confirmed_reads(&mut self) {
         let confirmed = self.members.config.committed(|id| self.reads.answered(id));
         while let Some(read) = self
             .reads

@@ -510,6 +510,13 @@ impl Raft {
             term: self.log.term(previous.index).unwrap_or(0),
             index: previous.index,
         };
+        // The leader disagrees with the snapshot. It would answer a rejection with the same message, without end.
+        if previous.index + 1 == self.log.first_index() && previous.index > 0 {
+            return Err(Error::InvalidMessage(
+                MessageKind::App,
+                "it contradicts the snapshot; check that both members have the same group id and belong to one group",
+            ));
+        }
         self.tracer.emit(|| Trace::AppendRejected {
             from: to,
             ours,

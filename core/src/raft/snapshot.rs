@@ -309,6 +309,11 @@ impl Raft {
                 raft.maybe_send_append(peer, false);
             });
         }
+        // No other voter is left whose acknowledgement would end the waiting reads.
+        if self.members.config.is_singleton() {
+            self.release_postponed_reads();
+            self.answer_confirmed_reads();
+        }
         if self.transferee != NONE && !self.members.config.is_voter(self.transferee) {
             self.transferee = NONE;
         }

@@ -33,7 +33,8 @@ pub(super) struct Worst {
     pub(super) random: Random,
     /// What its state machine kept in the last crash, if it has a disk of its own.
     pub(super) durable_state: Option<DurableState>,
-    stalls: bool,
+    /// Whether it has stopped putting work off.
+    is_calm: bool,
     life: Life,
 }
 
@@ -52,7 +53,7 @@ impl Worst {
         Self {
             random: Random::new(seed, 0xd0 << 32 | node),
             durable_state: None,
-            stalls: true,
+            is_calm: false,
             life: Life::default(),
         }
     }
@@ -80,7 +81,7 @@ impl Pace {
     /// Returns the worst driver's state once in `times`, when it puts something off.
     fn delays(&mut self, times: u64) -> Option<&mut Life> {
         let worst = self.worst()?;
-        (worst.random.below(times) == 0).then_some(&mut worst.life)
+        (!worst.is_calm && worst.random.below(times) == 0).then_some(&mut worst.life)
     }
 
     /// Returns how many of the waiting entries to apply now.
@@ -88,6 +89,7 @@ impl Pace {
         match self {
             Self::Prompt => waiting,
             Self::Stepped => 0,
+            Self::Worst(worst) if worst.is_calm => waiting,
             Self::Worst(worst) if worst.life.stalled_ticks > 0 => 0,
             Self::Worst(worst) => (worst.random.below(2 * waiting as u64 + 1) as usize).min(waiting),
         }
@@ -158,23 +160,20 @@ impl<S: Replicated> RaftMachine<S> {
         }
     }
 
-    /// Ends the worst driver's long stalls, which no short lease survives.
-    pub(crate) fn stop_stalling(&mut self) {
+    /// Ends the worst driver's delays, which are too long for short leases and timeouts.
+    pub(crate) fn stop_delaying(&mut self) {
         if let Some(worst) = self.pace.worst() {
-            worst.stalls = false;
+            worst.is_calm = true;
         }
     }
 
     /// On each tick, the worst driver does some of what it has put off.
     pub(super) fn catch_up(&mut self, effects: &mut Effects) {
-        let Some(Worst {
-            random, life, stalls, ..
-        }) = self.pace.worst()
-        else {
+        let Some(Worst { random, life, .. }) = self.pace.worst() else {
             return;
         };
         life.stalled_ticks = match life.stalled_ticks {
-            0 if *stalls && random.below(30) == 0 => random.below(LONGEST_STALL),
+            0 if random.below(30) == 0 => random.below(LONGEST_STALL),
             ticks => ticks.saturating_sub(1),
         };
         let (write, apply) = (life.unreported_write.take(), life.unreported_apply.take());

@@ -255,7 +255,7 @@ impl Scene for Site {
         self.clients.iter_mut().for_each(Client::stop);
         self.checker.stop_clients(self.now);
         // From here on, every client must be served in time.
-        self.machines.iter_mut().for_each(RaftMachine::stop_stalling);
+        self.machines.iter_mut().for_each(RaftMachine::stop_delaying);
     }
 
     fn check(&self, deed: &Deed) -> Result<(), Error> {

@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from sentinels import free_port
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -43,8 +44,7 @@ class Group:
         self.folder, self.languages, self.processes = folder, languages, {}
         (folder / "node_modules").symlink_to(ROOT / "tests/node_modules")
         shutil.copy(ROOT / "examples/counter.mjs", folder)
-        with contextlib.ExitStack() as stack:
-            self.ports = [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(5)]
+        self.ports = [free_port() for _ in range(5)]
 
     def command(self, id, mode, group=7):
         python = self.languages[id - 1] == "p"
@@ -141,6 +141,9 @@ def test_snapshot_join_recovery_and_foreign_disk(group):
         value = group.until_ok("incr")
     group.start(3)
     assert group.until_ok("get", 3) >= value
+    with socket.create_connection(("127.0.0.1", group.ports[2]), timeout=10) as connection, connection.makefile() as file:
+        connection.sendall(b"raft zz\n\xff\xfe\nadd " + b"9" * 5000 + b"\n")
+        assert [file.readline().split()[0] for _ in range(2)] == ["error", "error"]
     group.start(4, mode="join")
     group.until_ok("add 4")
     value = group.until_ok("get", 4)
