@@ -471,7 +471,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_NOT_COMPACTABLE = -516,
     /**
-     * A snapshot is older than the last, or newer than what is applied.
+     * A snapshot is too old, is not applied yet, or has the wrong term or members.
      */
     QUORATE_ERR_USELESS_SNAPSHOT = -517,
     /**
@@ -486,6 +486,10 @@ typedef enum quorate_status {
      * Bytes are not the state of such a node, or of a later release.
      */
     QUORATE_ERR_INVALID_STATE = -520,
+    /**
+     * A membership change was reported as applied, but was not passed to the node.
+     */
+    QUORATE_ERR_CONF_CHANGE_SKIPPED = -521,
     /**
      * There is no setting of that name.
      */
@@ -2184,11 +2188,15 @@ typedef enum quorate_cluster_step_kind {
     QUORATE_CLUSTER_STEP_UNLISTED = 0,
     /**
      * Send `wire` to `node`. The reply must be no error.
+     * One error is harmless: "Please use SETSLOT only with ...", from a node that the command does not name. That node gave away
+     * its last slot and became a replica. Go on with the next step.
      */
     QUORATE_CLUSTER_STEP_COMMAND = 1,
     /**
      * Move all keys of `slot` from `node` to `to`, in database 0: ask `node` for CLUSTER GETKEYSINSLOT slot 10, send it MIGRATE with them,
      * until it has none left.
+     * BUSYKEY means that an earlier MIGRATE timed out and left a key on both nodes. Keep the copy that clients see. Ask the
+     * sender EXISTS key. On 1, migrate that key with REPLACE. On MOVED, send it ASKING and DEL key.
      */
     QUORATE_CLUSTER_STEP_MIGRATE_KEYS = 2,
     /**
@@ -7625,15 +7633,15 @@ typedef enum quorate_raft_output_kind {
     /**
      * `as.apply`: apply these committed entries, at least one and without a gap, to the state machine, then call
      * quorate_raft_node_applied with the index of the last. One that is not QUORATE_RAFT_ENTRY_NORMAL goes to
-     * quorate_raft_node_apply_entry, unless the application refuses the change.
+     * quorate_raft_node_apply_entry before that.
      */
     QUORATE_RAFT_OUTPUT_APPLY = 3,
     /**
-     * `as.read_ready`: the read of that context may take place once everything up to `index` is applied.
+     * `as.read_ready`: serve the read of that context now, or later. It is linearizable.
      */
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
     /**
-     * `as.read_lost`: the read of that context will not be answered: leadership ended. Ask again.
+     * `as.read_lost`: the read of that context will not be answered: the leader changed, or did not answer in time. Ask again.
      */
     QUORATE_RAFT_OUTPUT_READ_LOST = 5,
     /**
@@ -8190,7 +8198,7 @@ typedef struct quorate_raft_stored {
      */
     struct quorate_raft_hard_state hard_state;
     /**
-     * The members as of what is applied: what quorate_raft_node_apply_conf_change gave last.
+     * The members as of `applied`. Leave it empty to take them from the snapshot.
      */
     struct quorate_raft_conf_state conf_state;
     /**
@@ -8198,11 +8206,11 @@ typedef struct quorate_raft_stored {
      */
     struct quorate_raft_snapshot snapshot;
     /**
-     * The durable entries that follow it.
+     * The durable entries, in order. Those that the snapshot covers are ignored.
      */
     struct quorate_raft_entries entries;
     /**
-     * How far the state machine is; at least the snapshot.
+     * The last entry that a durable state machine has applied; 0 if the state machine starts from the snapshot.
      */
     uint64_t applied;
 } quorate_raft_stored;
@@ -8368,7 +8376,7 @@ typedef struct quorate_raft_persist {
      */
     const struct quorate_raft_hard_state *hard_state;
     /**
-     * A snapshot from the leader, or NULL. It also goes to the state machine.
+     * A snapshot from the leader, a new group's empty one, or NULL. Load it into the state machine before the write is reported.
      */
     const struct quorate_raft_snapshot *snapshot;
     /**
@@ -8386,7 +8394,7 @@ typedef struct quorate_raft_persist {
  */
 typedef struct quorate_raft_read_state {
     /**
-     * From here on the read is linearizable.
+     * The entry that must be applied before the read.
      */
     uint64_t index;
     /**
@@ -8698,7 +8706,7 @@ typedef struct quorate_raft_status {
 typedef struct quorate_raft_error {
     /**
      * Of QUORATE_ERR_PROPOSAL_DROPPED: "no_leader", "not_forwarded", "removed", "transferring", "uncommitted_limit" or "empty".
-     * Never NULL, valid for ever.
+     * For a membership change also "conf_change_pending", "joint" or "not_joint". Never NULL, valid for ever.
      */
     const char *reason;
     /**
@@ -8962,6 +8970,18 @@ enum quorate_status quorate_raft_node_new(const struct quorate_raft_config *conf
                                           size_t cap);
 
 /**
+ * As quorate_raft_node_new, for a group with an id from 1 to 9,000,000. Give it to every member at every start.
+ *
+ * The disk of another group is QUORATE_ERR_INVALID_STORED, and its messages are QUORATE_ERR_INVALID_MESSAGE.
+ */
+enum quorate_status quorate_raft_node_with_group_id(const struct quorate_raft_config *config,
+                                                    const struct quorate_raft_stored *stored,
+                                                    uint64_t group_id,
+                                                    struct quorate_raft_node **node,
+                                                    char *error,
+                                                    size_t cap);
+
+/**
  * Frees the node and with it every view that it handed out. NULL is ignored.
  */
 void quorate_raft_node_free(struct quorate_raft_node *node);
@@ -9091,8 +9111,8 @@ enum quorate_status quorate_raft_node_propose_entries(struct quorate_raft_node *
                                                       struct quorate_raft_proposed *proposed);
 
 /**
- * Proposes a change of membership. An empty one leaves a joint configuration. One that cannot be made now leaves an empty entry
- * in its place.
+ * Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it is
+ * applied. A leader answers QUORATE_ERR_PROPOSAL_DROPPED if it cannot make it now, or an error of membership.
  *
  * QUORATE_ERR_PROPOSAL_DROPPED; QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
  */
@@ -9119,9 +9139,8 @@ enum quorate_status quorate_raft_node_apply_entry(struct quorate_raft_node *node
                                                   struct quorate_raft_conf_state *members);
 
 /**
- * Asks for an index from which a read is linearizable: an output of QUORATE_RAFT_OUTPUT_READ_READY or
- * QUORATE_RAFT_OUTPUT_READ_LOST answers with the `len` bytes at `context`. A read that was sent on to a leader may also be lost
- * on the way: ask again after a while.
+ * Starts a linearizable read. It ends with one QUORATE_RAFT_OUTPUT_READ_READY or QUORATE_RAFT_OUTPUT_READ_LOST that has the `len`
+ * bytes at `context`.
  *
  * QUORATE_ERR_READ_DROPPED: nobody leads.
  */
@@ -9150,14 +9169,16 @@ enum quorate_status quorate_raft_node_forget_leader(struct quorate_raft_node *no
 enum quorate_status quorate_raft_node_report_unreachable(struct quorate_raft_node *node, uint64_t peer);
 
 /**
- * The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it.
+ * The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
  */
-enum quorate_status quorate_raft_node_report_snapshot(struct quorate_raft_node *node, uint64_t peer, bool ok);
+enum quorate_status quorate_raft_node_report_snapshot(struct quorate_raft_node *node,
+                                                      uint64_t peer,
+                                                      bool ok);
 
 /**
  * The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
  *
- * QUORATE_ERR_USELESS_SNAPSHOT if it is older than the last, or newer than what is applied.
+ * QUORATE_ERR_USELESS_SNAPSHOT if it is older than the last, is not applied yet, or has the wrong term or members.
  */
 enum quorate_status quorate_raft_node_snapshot_taken(struct quorate_raft_node *node,
                                                      const struct quorate_raft_snapshot *snapshot);

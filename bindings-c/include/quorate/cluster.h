@@ -427,11 +427,15 @@ typedef enum quorate_cluster_step_kind {
     QUORATE_CLUSTER_STEP_UNLISTED = 0,
     /**
      * Send `wire` to `node`. The reply must be no error.
+     * One error is harmless: "Please use SETSLOT only with ...", from a node that the command does not name. That node gave away
+     * its last slot and became a replica. Go on with the next step.
      */
     QUORATE_CLUSTER_STEP_COMMAND = 1,
     /**
      * Move all keys of `slot` from `node` to `to`, in database 0: ask `node` for CLUSTER GETKEYSINSLOT slot 10, send it MIGRATE with them,
      * until it has none left.
+     * BUSYKEY means that an earlier MIGRATE timed out and left a key on both nodes. Keep the copy that clients see. Ask the
+     * sender EXISTS key. On 1, migrate that key with REPLACE. On MOVED, send it ASKING and DEL key.
      */
     QUORATE_CLUSTER_STEP_MIGRATE_KEYS = 2,
     /**

@@ -454,7 +454,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_NOT_COMPACTABLE = -516,
     /**
-     * A snapshot is older than the last, or newer than what is applied.
+     * A snapshot is too old, is not applied yet, or has the wrong term or members.
      */
     QUORATE_ERR_USELESS_SNAPSHOT = -517,
     /**
@@ -469,6 +469,10 @@ typedef enum quorate_status {
      * Bytes are not the state of such a node, or of a later release.
      */
     QUORATE_ERR_INVALID_STATE = -520,
+    /**
+     * A membership change was reported as applied, but was not passed to the node.
+     */
+    QUORATE_ERR_CONF_CHANGE_SKIPPED = -521,
     /**
      * There is no setting of that name.
      */

@@ -33,6 +33,7 @@
  *
  * The node.
  *     quorate_raft_node_new - Makes a node.
+ *     quorate_raft_node_with_group_id - As quorate_raft_node_new, for a group with an id from 1 to 9,000,000.
  *     quorate_raft_node_free - Frees the node and with it every view that it handed out.
  *     quorate_raft_node_clone - A node in the same state, which goes its own way from here.
  *     quorate_raft_node_state - Appends all that the node knows to `buffer`: outputs that wait to be polled and
@@ -56,8 +57,7 @@
  *     quorate_raft_node_propose_conf_change - Proposes a change of membership.
  *     quorate_raft_node_apply_conf_change - Applies a change of membership that was handed out to be applied.
  *     quorate_raft_node_apply_entry - As quorate_raft_node_apply_conf_change, for the change that an entry holds.
- *     quorate_raft_node_read_index - Asks for an index from which a read is linearizable: an output of
- *         QUORATE_RAFT_OUTPUT_READ_READY or QUORATE_RAFT_OUTPUT_READ_LOST answers with the `len` bytes at `context`.
+ *     quorate_raft_node_read_index - Starts a linearizable read.
  *     quorate_raft_node_transfer_leader - Hands leadership over to `to`.
  *     quorate_raft_node_campaign - Stands for election now.
  *     quorate_raft_node_forget_leader - Forgets who leads, so that the node may vote for another at once.
@@ -209,15 +209,15 @@ typedef enum quorate_raft_output_kind {
     /**
      * `as.apply`: apply these committed entries, at least one and without a gap, to the state machine, then call
      * quorate_raft_node_applied with the index of the last. One that is not QUORATE_RAFT_ENTRY_NORMAL goes to
-     * quorate_raft_node_apply_entry, unless the application refuses the change.
+     * quorate_raft_node_apply_entry before that.
      */
     QUORATE_RAFT_OUTPUT_APPLY = 3,
     /**
-     * `as.read_ready`: the read of that context may take place once everything up to `index` is applied.
+     * `as.read_ready`: serve the read of that context now, or later. It is linearizable.
      */
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
     /**
-     * `as.read_lost`: the read of that context will not be answered: leadership ended. Ask again.
+     * `as.read_lost`: the read of that context will not be answered: the leader changed, or did not answer in time. Ask again.
      */
     QUORATE_RAFT_OUTPUT_READ_LOST = 5,
     /**
@@ -774,7 +774,7 @@ typedef struct quorate_raft_stored {
      */
     struct quorate_raft_hard_state hard_state;
     /**
-     * The members as of what is applied: what quorate_raft_node_apply_conf_change gave last.
+     * The members as of `applied`. Leave it empty to take them from the snapshot.
      */
     struct quorate_raft_conf_state conf_state;
     /**
@@ -782,11 +782,11 @@ typedef struct quorate_raft_stored {
      */
     struct quorate_raft_snapshot snapshot;
     /**
-     * The durable entries that follow it.
+     * The durable entries, in order. Those that the snapshot covers are ignored.
      */
     struct quorate_raft_entries entries;
     /**
-     * How far the state machine is; at least the snapshot.
+     * The last entry that a durable state machine has applied; 0 if the state machine starts from the snapshot.
      */
     uint64_t applied;
 } quorate_raft_stored;
@@ -952,7 +952,7 @@ typedef struct quorate_raft_persist {
      */
     const struct quorate_raft_hard_state *hard_state;
     /**
-     * A snapshot from the leader, or NULL. It also goes to the state machine.
+     * A snapshot from the leader, a new group's empty one, or NULL. Load it into the state machine before the write is reported.
      */
     const struct quorate_raft_snapshot *snapshot;
     /**
@@ -970,7 +970,7 @@ typedef struct quorate_raft_persist {
  */
 typedef struct quorate_raft_read_state {
     /**
-     * From here on the read is linearizable.
+     * The entry that must be applied before the read.
      */
     uint64_t index;
     /**
@@ -1282,7 +1282,7 @@ typedef struct quorate_raft_status {
 typedef struct quorate_raft_error {
     /**
      * Of QUORATE_ERR_PROPOSAL_DROPPED: "no_leader", "not_forwarded", "removed", "transferring", "uncommitted_limit" or "empty".
-     * Never NULL, valid for ever.
+     * For a membership change also "conf_change_pending", "joint" or "not_joint". Never NULL, valid for ever.
      */
     const char *reason;
     /**
@@ -1546,6 +1546,18 @@ enum quorate_status quorate_raft_node_new(const struct quorate_raft_config *conf
                                           size_t cap);
 
 /**
+ * As quorate_raft_node_new, for a group with an id from 1 to 9,000,000. Give it to every member at every start.
+ *
+ * The disk of another group is QUORATE_ERR_INVALID_STORED, and its messages are QUORATE_ERR_INVALID_MESSAGE.
+ */
+enum quorate_status quorate_raft_node_with_group_id(const struct quorate_raft_config *config,
+                                                    const struct quorate_raft_stored *stored,
+                                                    uint64_t group_id,
+                                                    struct quorate_raft_node **node,
+                                                    char *error,
+                                                    size_t cap);
+
+/**
  * Frees the node and with it every view that it handed out. NULL is ignored.
  */
 void quorate_raft_node_free(struct quorate_raft_node *node);
@@ -1675,8 +1687,8 @@ enum quorate_status quorate_raft_node_propose_entries(struct quorate_raft_node *
                                                       struct quorate_raft_proposed *proposed);
 
 /**
- * Proposes a change of membership. An empty one leaves a joint configuration. One that cannot be made now leaves an empty entry
- * in its place.
+ * Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it is
+ * applied. A leader answers QUORATE_ERR_PROPOSAL_DROPPED if it cannot make it now, or an error of membership.
  *
  * QUORATE_ERR_PROPOSAL_DROPPED; QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
  */
@@ -1703,9 +1715,8 @@ enum quorate_status quorate_raft_node_apply_entry(struct quorate_raft_node *node
                                                   struct quorate_raft_conf_state *members);
 
 /**
- * Asks for an index from which a read is linearizable: an output of QUORATE_RAFT_OUTPUT_READ_READY or
- * QUORATE_RAFT_OUTPUT_READ_LOST answers with the `len` bytes at `context`. A read that was sent on to a leader may also be lost
- * on the way: ask again after a while.
+ * Starts a linearizable read. It ends with one QUORATE_RAFT_OUTPUT_READ_READY or QUORATE_RAFT_OUTPUT_READ_LOST that has the `len`
+ * bytes at `context`.
  *
  * QUORATE_ERR_READ_DROPPED: nobody leads.
  */
@@ -1734,14 +1745,16 @@ enum quorate_status quorate_raft_node_forget_leader(struct quorate_raft_node *no
 enum quorate_status quorate_raft_node_report_unreachable(struct quorate_raft_node *node, uint64_t peer);
 
 /**
- * The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it.
+ * The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
  */
-enum quorate_status quorate_raft_node_report_snapshot(struct quorate_raft_node *node, uint64_t peer, bool ok);
+enum quorate_status quorate_raft_node_report_snapshot(struct quorate_raft_node *node,
+                                                      uint64_t peer,
+                                                      bool ok);
 
 /**
  * The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
  *
- * QUORATE_ERR_USELESS_SNAPSHOT if it is older than the last, or newer than what is applied.
+ * QUORATE_ERR_USELESS_SNAPSHOT if it is older than the last, is not applied yet, or has the wrong term or members.
  */
 enum quorate_status quorate_raft_node_snapshot_taken(struct quorate_raft_node *node,
                                                      const struct quorate_raft_snapshot *snapshot);

@@ -1376,6 +1376,7 @@ class Node:
     - `config`: its settings.
     - `stored`: what it finds. `Stored.group` for the first members of a new group, and what was persisted for one that starts
       again; see `Stored` for one that is added later.
+    - `group_id`: from 1 to 9,000,000, the same for every member at every start. The disks and messages of other groups are refused.
 
     Raises `ConfigError`, `StoredError` or `MembershipError`. Every method that tells it something raises `Corrupt` once something
     came in that contradicts what is committed.
@@ -1401,12 +1402,12 @@ class Node:
         A node in the same state, which goes its own way from here.
         """
     def __deepcopy__(self, memo: Any, /) -> Node: ...
-    def __new__(cls, /, config: Config3, stored: Stored) -> Node: ...
+    def __new__(cls, /, config: Config3, stored: Stored, *, group_id: SupportsIndex | None = None) -> Node: ...
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def __repr__(self, /) -> str: ...
     def applied(self, /, index: SupportsIndex) -> None:
         """
-        The state machine has applied everything up to `index`. Raises `NotApplying`.
+        The state machine has applied everything up to `index`. Raises `NotApplying` or `ConfChangeSkipped`.
         """
     def apply_conf_change(self, /, change: ConfChange) -> ConfState:
         """
@@ -1491,8 +1492,8 @@ class Node:
         """
     def propose_conf_change(self, /, change: ConfChange) -> ProposalResult:
         """
-        Proposes a change of membership. An empty one leaves a joint configuration. One that cannot be made now leaves an empty
-        entry in its place. Raises `ProposalDropped`.
+        Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when
+        it is applied. Raises `ProposalDropped`, also on a leader that cannot make it now, or `MembershipError`.
         """
     def propose_entries(self, /, entries: Iterable[Entry]) -> ProposalResult:
         """
@@ -1508,15 +1509,15 @@ class Node:
         """
     def read_index(self, /, context: Buffer | str) -> None:
         """
-        Asks for an index from which a read is linearizable: a `ReadReady` or a `ReadLost` answers with `context`.
+        Starts a linearizable read. It ends with one `ReadReady` or `ReadLost` that has `context`.
 
         No two reads of a node may have the same context, in whichever of its lives: the answer to an earlier one, perhaps from
-        before a restart, would be taken for that to a later. A counter behind something that each start draws anew will do. A
-        read that was sent on to a leader may also be lost on the way: ask again after a while. Raises `ReadDropped`.
+        before a restart, would be taken for that to a later. A counter behind something that each start draws anew will do.
+        Raises `ReadDropped`.
         """
     def report_snapshot(self, /, peer: SupportsIndex, *, ok: bool) -> None:
         """
-        The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it.
+        The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
         """
     def report_unreachable(self, /, peer: SupportsIndex) -> None:
         """
@@ -1542,7 +1543,7 @@ class Node:
         """
         The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
 
-        Raises `UselessSnapshot`.
+        Its term is `term_at` its index, and its members are those as of that index. Raises `UselessSnapshot`.
         """
     def state(self, /) -> bytes:
         """
@@ -1871,7 +1872,7 @@ class ReadyNode:
         """
     def report_snapshot(self, /, peer: SupportsIndex, *, ok: bool) -> None:
         """
-        The snapshot for `peer` was sent, or could not be. Until one of the two is said nothing else is sent to it.
+        The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
         """
     def report_unreachable(self, /, peer: SupportsIndex) -> None:
         """
@@ -3211,8 +3212,9 @@ class World:
     def __copy__(self, /) -> World: ...
     def __deepcopy__(self, memo: Any, /) -> World: ...
     def __new__(cls, /, kind: str = "raft", **settings: "bool | int | float | str") -> World: ...
-    def __reduce__(self, /) -> tuple[Any, tuple[str]]: ...
+    def __reduce__(self, /) -> tuple[Any, tuple[str], tuple[str, int] | None]: ...
     def __repr__(self, /) -> str: ...
+    def __setstate__(self, /, state: tuple[str, SupportsIndex]) -> None: ...
     def act(self, /, action: str) -> None:
         """
         Does something to the world, now: ``"crash 3"``, ``"partition 1 2 | 3 4 5"``, ``"ask c1 x=1"``. See `docs/simulator.md`.
@@ -3340,7 +3342,9 @@ class World:
         """
     def to_script(self, /) -> str:
         """
-        The script that leads to this moment in any world of this version. A pickled world is this script.
+        The script that leads to this moment in any world of this version.
+
+        A world that was made from a script and has not moved since returns that script.
         """
     def until(self, /, predicate: str, within: SupportsIndex = ...) -> bool:
         """
