@@ -116,7 +116,7 @@ class Driver:
         connection, decoder = self.connections.pop(node)
         replies: list[Any] = []
         try:
-            connection.sendall(encode_pipeline(commands))
+            connection.sendall(encode_pipeline(map(tuple, commands)))
             while len(replies) < len(commands):
                 if (reply := decoder.poll()) is not NEED_MORE:
                     replies.append(reply)

@@ -106,6 +106,8 @@ def work(node: Node) -> list[bytes]:
                         case Entry(term, index, "normal", data):
                             assert_type((term, index, data), tuple[int, int, bytes])
                             applied.append(data)
+                    if change := entry.conf_change():
+                        node.apply_conf_change(change)
                 node.applied(entries[-1].index)
             case ReadReady(index, context):
                 assert_type((index, context), tuple[int, bytes])

@@ -120,7 +120,7 @@ impl quorate_raft_error {
                     (error.reason, error.node_id) = (reason.as_ptr(), node_id);
                 }
                 E::ConfChangeDropped(raft::ConfChangeRefusal::Pending { .. }) => {
-                    error.reason = c"conf_change_pending".as_ptr()
+                    error.reason = c"conf_change_pending".as_ptr();
                 }
                 E::ConfChangeDropped(raft::ConfChangeRefusal::Joint) => error.reason = c"joint".as_ptr(),
                 E::ConfChangeDropped(raft::ConfChangeRefusal::NotJoint) => error.reason = c"not_joint".as_ptr(),
