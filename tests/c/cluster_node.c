@@ -372,6 +372,9 @@ static void fix(network *net) {
     CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
     run_step(net, &step);
     CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
+    CHECK(strstr(step.text, "127.0.0.1:7002 CLUSTER SETSLOT 6000 IMPORTING ") == step.text); /* it may hold keys that it does not count */
+    run_step(net, &step);
+    CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
     CHECK_TEXT(step.text, "127.0.0.1:7001 CLUSTER SETSLOT 6000 STABLE"); /* nobody takes it over: it stays */
     run_step(net, &step);
     run_steps(net, steps);

@@ -80,7 +80,7 @@ static void candidate(void) {
         } else if (output.kind == QUORATE_RAFT_OUTPUT_PERSIST) {
             ticket = output.as.persist.ticket;
             CHECK(output.as.persist.must_sync);
-            CHECK(output.as.persist.snapshot == NULL);
+            CHECK(output.as.persist.snapshot != NULL && output.as.persist.snapshot->index == 1); /* the group's first */
             CHECK_INT(output.as.persist.entries.len, 0);
             CHECK_INT(output.as.persist.hard_state->term, 2);
             CHECK_INT(output.as.persist.hard_state->vote, 1);
