@@ -647,3 +647,16 @@ fn a_member_that_lacks_the_group_id_says_so_and_does_not_answer() {
     assert!(refused.to_string().contains("group id"), "{refused}");
     assert_eq!(member.work(), []);
 }
+
+#[test]
+fn a_removed_leader_commits_what_the_remaining_voters_have() {
+    let mut group = Group::led_by_1();
+    group.change(ConfChangeKind::RemoveNode, 3);
+    group.at(1).slow_apply = true;
+    group.change(ConfChangeKind::RemoveNode, 1);
+    group.at(1).slow_disk = true;
+    group.put(b"a");
+    group.at(1).slow_apply = false;
+    group.settle();
+    assert_eq!(group.node(2).hard_state().commit, 5);
+}

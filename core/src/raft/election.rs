@@ -206,6 +206,7 @@ impl Raft {
     }
 
     /// Rule 39: learns the commit index from a member that refused a vote and is no longer a voter.
+    #[cold]
     pub(super) fn learn_from_removed_member(&mut self, message: &Message) {
         if matches!(message.kind, MessageKind::VoteResp | MessageKind::PreVoteResp) && self.role != Role::Leader {
             self.learn_commit(EntryId {

@@ -247,12 +247,15 @@ impl Node {
 
     /// Turns what the node has to say into outputs. Says whether it had anything to say.
     fn collect(&mut self) -> bool {
-        for trace in self.raft.tracer.events.drain(..) {
-            self.outputs.push_back(Output::Trace(trace));
+        // Setting up a drain costs more than these checks, and most calls find nothing.
+        if !self.raft.tracer.events.is_empty() {
+            self.outputs
+                .extend(self.raft.tracer.events.drain(..).map(Output::Trace));
         }
         self.lose_reads_of_old_leader();
-        for context in self.raft.reads.lost.drain(..) {
-            self.outputs.push_back(Output::ReadLost { context });
+        if !self.raft.reads.lost.is_empty() {
+            let lost = self.raft.reads.lost.drain(..);
+            self.outputs.extend(lost.map(|context| Output::ReadLost { context }));
         }
         while let Some(to) = self.raft.fetches.pop_front() {
             if let Some((previous, end)) = self.raft.missing(to) {
@@ -268,6 +271,7 @@ impl Node {
         ready
     }
 
+    #[inline]
     fn lose_reads_of_old_leader(&mut self) {
         let leader = (self.raft.term, self.raft.lead);
         self.reads.check_leader(leader, &mut self.raft.reads.lost);
@@ -296,7 +300,8 @@ impl Node {
     /// A hard state goes ahead of the first entries that follow a snapshot. So a restart can tell a forgotten hard state from a torn
     /// write.
     #[cold]
-    fn prepare_first_write(&mut self, ready: &mut Ready, first_snapshot: Option<Snapshot>, stored: HardState) {
+    fn prepare_first_write(&mut self, ready: &mut Ready, lacks_snapshot: bool, stored: HardState) {
+        let first_snapshot = self.raft.log.sendable_snapshot().filter(|_| lacks_snapshot).cloned();
         let lacks_hard_state = core::mem::take(&mut self.lacks_hard_state);
         self.has_stored_first_snapshot = false;
         ready.must_sync |= first_snapshot.is_some();
@@ -325,15 +330,30 @@ impl Node {
     }
 
     /// Returns the ticket of a write that `held` waits for.
+    #[inline]
     fn open_ticket(&mut self, held: Vec<Message>) -> Ticket {
         self.tickets.push_back((self.next_ticket, held));
         self.next_ticket += 1;
         self.next_ticket - 1
     }
 
+    fn hand_out_reads(&mut self, reads: &mut Vec<ReadState>) {
+        for read in reads.drain(..) {
+            if read.index <= self.raft.log.applied || self.raft.rules.broken(BrokenRule::ReadBeforeApplied) {
+                let ReadState { index, context } = read;
+                self.outputs.push_back(Output::ReadReady { index, context });
+            } else {
+                self.reads.hold(read);
+            }
+        }
+        // The room for reads is used again.
+        self.raft.read_states = core::mem::take(reads);
+    }
+
     fn hand_out(&mut self, mut ready: Ready, stored: HardState) {
         let response = self.raft.append_response(&ready);
-        let first_write = (self.next_ticket == 1).then(|| self.unstored_snapshot(stored).cloned());
+        let is_first_write = self.next_ticket == 1;
+        let lacks_snapshot = is_first_write && self.unstored_snapshot(stored).is_some();
         let mut held = core::mem::take(&mut self.raft.after_append);
         self.raft.accept(&ready, false);
         if let Some(soft) = ready.soft_state {
@@ -343,13 +363,8 @@ impl Node {
                 term: self.raft.term,
             });
         }
-        for read in core::mem::take(&mut ready.read_states) {
-            if read.index <= self.raft.log.applied || self.raft.rules.broken(BrokenRule::ReadBeforeApplied) {
-                let ReadState { index, context } = read;
-                self.outputs.push_back(Output::ReadReady { index, context });
-            } else {
-                self.reads.hold(read);
-            }
+        if !ready.read_states.is_empty() {
+            self.hand_out_reads(&mut ready.read_states);
         }
         let mut messages = core::mem::take(&mut ready.messages);
         for message in messages.drain(..) {
@@ -358,8 +373,8 @@ impl Node {
         // The room for messages is used again.
         self.raft.messages = messages;
         if ready.hard_state.is_some() || ready.snapshot.is_some() || !ready.entries.is_empty() {
-            if let Some(first_snapshot) = first_write {
-                self.prepare_first_write(&mut ready, first_snapshot, stored);
+            if is_first_write {
+                self.prepare_first_write(&mut ready, lacks_snapshot, stored);
             }
             held.extend(response);
             let ticket = self.open_ticket(held);
@@ -404,7 +419,7 @@ impl Node {
     /// [`Error::Corrupt`].
     pub fn tick(&mut self) -> Result<(), Error> {
         self.raft.check_fence()?;
-        self.reads.expire(1, &mut self.raft.reads.lost);
+        self.reads.tick(&mut self.raft.reads.lost);
         self.raft.tick()
     }
 
@@ -419,6 +434,7 @@ impl Node {
     ///   leadership changes, and whoever asked asks again.
     /// - [`Error::LocalMessage`], [`Error::InvalidMessage`], [`Error::Membership`]: no member sends such a message. Something
     ///   is wrong with the sender or with the way to it, and worth a line in a log.
+    #[inline]
     pub fn step(&mut self, message: Message) -> Result<(), Error> {
         if self.group_id != 0 {
             self.raft.check_fence()?;
@@ -431,6 +447,7 @@ impl Node {
     }
 
     /// Rule 38: a read ends once, however often its messages arrive.
+    #[inline(never)]
     fn step_read(&mut self, message: Message) -> Result<(), Error> {
         // Its own request has come back. That needs a change of leader, so the read was lost.
         if message.kind == MessageKind::ReadIndex && message.from == self.id() && !self.repeats_reads {
@@ -582,9 +599,10 @@ impl Node {
     pub fn read_index(&mut self, context: impl Into<Data>) -> Result<(), Error> {
         let context: Data = context.into();
         let mut message = Message::new(MessageKind::ReadIndex);
-        message.entries = Vec::from([Entry::normal(context.clone())]);
+        let forwarded = (self.raft.role != Role::Leader).then(|| context.clone());
+        message.entries = Vec::from([Entry::normal(context)]);
         self.raft.step(message)?;
-        if self.raft.role != Role::Leader {
+        if let Some(context) = forwarded {
             self.lose_reads_of_old_leader();
             let ticks = 2 * self.raft.config.election_tick;
             self.reads.forward(context, (self.raft.term, self.raft.lead), ticks);

@@ -78,6 +78,7 @@ impl Raft {
     }
 
     /// Call this when the driver reports entries as applied.
+    #[inline]
     pub(super) fn forget_overtaken_entries(&mut self, applied: u64) {
         self.overtaken.take_if(|overtaken| applied >= overtaken.last_index);
     }

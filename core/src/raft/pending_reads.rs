@@ -52,8 +52,16 @@ impl PendingReads {
         }
     }
 
-    /// Lets `ticks` pass, and moves the forwarded reads that have timed out to `lost`.
-    pub(super) fn expire(&mut self, ticks: u64, lost: &mut Vec<Data>) {
+    /// Moves the forwarded reads that time out with this tick to `lost`.
+    #[inline]
+    pub(super) fn tick(&mut self, lost: &mut Vec<Data>) {
+        if self.leader.is_some() {
+            self.expire(1, lost);
+        }
+    }
+
+    #[inline(never)]
+    fn expire(&mut self, ticks: u64, lost: &mut Vec<Data>) {
         self.forwarded.retain(|context, read| {
             read.ticks_left = read.ticks_left.saturating_sub(ticks);
             if read.ticks_left == 0 {

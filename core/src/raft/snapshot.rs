@@ -295,6 +295,9 @@ impl Raft {
         if demoted {
             if self.config.step_down_on_removal {
                 self.become_follower(self.term, NONE);
+            } else if self.maybe_commit() {
+                // It takes nothing new, so no later acknowledgement would commit what the remaining voters already have.
+                self.broadcast_append();
             }
             return;
         }
