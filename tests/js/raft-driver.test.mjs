@@ -67,7 +67,7 @@ test("dropped and skipped changes and wrong snapshots throw", () => {
   node.applied(2);
   assert.throws(() => node.snapshotTaken({ index: 2, term: 3, confState: node.confState }), { name: "UselessSnapshot", index: 2 });
   node.proposeConfChange(adding(2));
-  assert.throws(() => node.proposeConfChange(adding(3)), { name: "ProposalDropped", reason: "conf_change_pending" });
+  assert.throws(() => node.proposeConfChange(adding(3)), { name: "ProposalDropped", reason: "empty", confChange: "conf_change_pending" });
   run(node, disk);
   assert.throws(() => node.applied(3), (error) => error instanceof ConfChangeSkipped && error.index === 3);
 });

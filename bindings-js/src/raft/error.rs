@@ -59,7 +59,10 @@ fn details(error: &Error) -> String {
             };
             format!("{{\"reason\":\"{reason}\",\"nodeId\":{}}}", json::text(&node, ""))
         }
-        Error::ConfChangeDropped(reason) => format!("{{\"reason\":\"{}\",\"nodeId\":0}}", reason.code()),
+        Error::ConfChangeDropped(reason) => format!(
+            "{{\"reason\":\"empty\",\"confChange\":\"{}\",\"nodeId\":0}}",
+            reason.code()
+        ),
         Error::LocalMessage(kind) | Error::InvalidMessage(kind, _) => {
             format!("{{\"messageKind\":{}}}", json::text(kind, ""))
         }

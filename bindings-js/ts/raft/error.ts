@@ -14,7 +14,9 @@ export class StoredError extends RaftError {}
 /** A proposal was refused. It may be made again, perhaps elsewhere. `code` is `proposal_dropped`. */
 export class ProposalDropped extends RaftError {
   /** Why. */
-  declare readonly reason: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty" | "conf_change_pending" | "joint" | "not_joint";
+  declare readonly reason: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty";
+  /** Why a leader cannot make a membership change now. `reason` is then `empty`, because its released type cannot grow. */
+  declare readonly confChange?: "conf_change_pending" | "joint" | "not_joint";
   /** Who leads (`not_forwarded`) or is to lead (`transferring`); 0 otherwise. */
   declare readonly nodeId: NodeId;
 }
