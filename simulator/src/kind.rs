@@ -195,6 +195,8 @@ pub enum Setup {
     RevisionExtras(RevisionExtras),
     /// One of those with servers, whose clients are whole ones: the setting `client`.
     WholeClients(Box<Setup>),
+    /// Any other, whose machines delay and lose all that their contract allows: `driver worst` or `worst-disk on`.
+    WorstDriver(Box<Setup>),
 }
 
 /// The same for settings, of which one kind has more.
@@ -212,6 +214,7 @@ macro_rules! of_any_setup {
             Self::RevisionExtras($own) => $does,
             #[cfg(feature = "all-kinds")]
             Self::WholeClients($own) => $does,
+            Self::WorstDriver($own) => $does,
             #[cfg(not(feature = "all-kinds"))]
             _ => $otherwise,
         }
@@ -247,11 +250,54 @@ impl Setup {
             Self::Sentinel(_) => Kind::Sentinel,
             Self::Cluster(_) => Kind::Cluster,
             Self::Revision(_) | Self::RevisionExtras(_) => Kind::Revision,
-            Self::WholeClients(setup) => setup.kind(),
+            Self::WholeClients(setup) | Self::WorstDriver(setup) => setup.kind(),
         }
     }
 
+    /// Returns the name of the setting that chooses the worst driver, and its values for off and on.
+    fn worst_driver_setting(&self) -> (&'static str, [&'static str; 2]) {
+        match self.has_servers() {
+            true => ("worst-disk", ["off", "on"]),
+            false => ("driver", ["prompt", "worst"]),
+        }
+    }
+
+    pub(crate) fn has_worst_driver(&self) -> bool {
+        matches!(self, Self::WorstDriver(_))
+    }
+
+    fn without_worst_driver(&self) -> &Self {
+        match self {
+            Self::WorstDriver(setup) => setup.without_worst_driver(),
+            setup => setup,
+        }
+    }
+
+    pub(crate) fn set_worst_driver(&mut self, is_worst: bool) {
+        let setup = self.without_worst_driver().clone();
+        *self = if is_worst {
+            Self::WorstDriver(setup.into())
+        } else {
+            setup
+        };
+    }
+
     pub(crate) fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
+        let (setting, values) = self.worst_driver_setting();
+        if name == setting {
+            let position = values
+                .iter()
+                .position(|known| *known == value)
+                .ok_or_else(|| Error::InvalidValue {
+                    name: setting.into(),
+                    value: value.into(),
+                })?;
+            self.set_worst_driver(position == 1);
+            return Ok(());
+        }
+        if let Self::WorstDriver(setup) = self {
+            return setup.set(name, value);
+        }
         if name == CLIENT && self.has_servers() {
             return self.set_client(value);
         }
@@ -264,7 +310,7 @@ impl Setup {
     }
 
     pub(crate) fn all(&self) -> Vec<(&'static str, String)> {
-        let (setup, client) = match self {
+        let (setup, client) = match self.without_worst_driver() {
             Self::WholeClients(setup) => (&**setup, "whole"),
             setup => (setup, "parts"),
         };
@@ -272,6 +318,8 @@ impl Setup {
         if self.has_servers() {
             all.push((CLIENT, client.into()));
         }
+        let (setting, values) = self.worst_driver_setting();
+        all.push((setting, values[usize::from(self.has_worst_driver())].into()));
         all
     }
 
@@ -292,7 +340,7 @@ impl Setup {
             Self::Cluster(config) => config.machines(),
             Self::Revision(config) => config.raft.machines(),
             Self::RevisionExtras(extras) => extras.raft.machines(),
-            Self::WholeClients(setup) => setup.machines(),
+            Self::WholeClients(setup) | Self::WorstDriver(setup) => setup.machines(),
         }
     }
 
@@ -301,6 +349,7 @@ impl Setup {
         match self {
             Self::Revision(config) => config.consumers + config.watchers,
             Self::RevisionExtras(extras) => extras.companions(),
+            Self::WorstDriver(setup) => setup.companions(),
             _ => 0,
         }
     }
@@ -316,7 +365,7 @@ impl Setup {
 
 /// The machines and clients of a world. `setup` is valid, so that its kind is one that this build has.
 pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
-    match &config.setup {
+    match config.setup.without_worst_driver() {
         Setup::Raft(group) => Box::new(raft::Group::new(config, group)),
         #[cfg(feature = "all-kinds")]
         Setup::Sentinel(settings) => Box::new(sentinel::Site::new(config, settings, false)),
@@ -336,7 +385,6 @@ pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
                 ..config.clone()
             }),
         },
-        #[cfg(not(feature = "all-kinds"))]
         _ => Box::new(raft::Group::new(config, &RaftConfig::default())),
     }
 }

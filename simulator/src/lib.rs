@@ -133,7 +133,7 @@ pub use payload::MessageKind;
 pub use raft::action::RaftAction;
 #[cfg(feature = "broken-rules")]
 pub use raft::config::Broken;
-pub use raft::config::{Driver, RaftConfig, Reads};
+pub use raft::config::{RaftConfig, Reads};
 pub use raft::explore::{Exploration, Explored, Pending};
 pub use raft::view::{EntryView, MembersView, ProgressView, RaftView, VoteView, WriteView};
 pub use redis::view::{ReplicaView, ServerView, WrittenView};

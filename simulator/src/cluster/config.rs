@@ -90,9 +90,6 @@ settings! {
         "sync-delay" sync_delay: Time, time = 5 * SECOND;
         /// How often clients send a command elsewhere before they give it up.
         "max-redirects" max_redirects: u64, number = 16;
-        /// Nodes hear late and in batches that writes are durable, lose writes without `fsync` in a crash, and may crash and restart
-        /// right after they run for election, vote or win.
-        "worst-disk" worst_disk: bool, switch = false;
     }
     and {
         /// The rules that are broken. None of them.

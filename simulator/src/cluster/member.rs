@@ -87,7 +87,7 @@ pub(crate) struct Member {
 pub(super) const GAP: Time = 300 * MILLISECOND;
 
 impl Member {
-    pub(super) fn new(id: u64, config: &ClusterConfig, seed: u64) -> Self {
+    pub(super) fn new(id: u64, config: &ClusterConfig, seed: u64, has_worst_disk: bool) -> Self {
         Self {
             id,
             config: config.clone(),
@@ -104,7 +104,7 @@ impl Member {
             ordered: false,
             won: 0,
             claimed: (0, SlotSet::new()),
-            worst_disk: config.worst_disk.then(|| WorstDisk::new(seed, id)),
+            worst_disk: has_worst_disk.then(|| WorstDisk::new(seed, id)),
             voted: 0,
             asked: 0,
         }

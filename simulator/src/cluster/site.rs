@@ -54,7 +54,9 @@ impl Site {
                 .clone()
                 .map(|id| Redis::new(id, settings.server(id, config.seed)))
                 .collect(),
-            members: machines.map(|id| Member::new(id, settings, config.seed)).collect(),
+            members: machines
+                .map(|id| Member::new(id, settings, config.seed, config.setup.has_worst_driver()))
+                .collect(),
             clients: (1..=clients)
                 .map(|id| match whole {
                     true => Either::Whole(Whole::new(id, config, super::client::seeds(id, settings)).into()),

@@ -29,7 +29,7 @@ pub(crate) const PATIENCE: Time = 90 * SECOND;
 /// The storm of a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
-    let config = config(&mut draw, seed);
+    let mut config = config(&mut draw, seed);
     let pace = Pace {
         lasts: LASTS - CALM,
         calm: [300, 600, 1_500],
@@ -37,10 +37,16 @@ pub(crate) fn draw(seed: u64) -> Storm {
     };
     let actions = draw.faults(&config, pace, fault);
     let actions = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
+    // Not drawn, so that the other seeds keep their storms.
+    config.setup.set_worst_driver(has_worst_disk(seed));
     Storm { config, actions }
 }
 
 /// Nodes of storms lose their patience a few times sooner than real ones, so that much happens in little time.
+fn has_worst_disk(seed: u64) -> bool {
+    seed.is_multiple_of(6)
+}
+
 fn config(draw: &mut Draw, seed: u64) -> Config {
     let masters = draw.pick(&[3, 3, 3, 4, 5]);
     let settings = ClusterConfig {
@@ -53,8 +59,6 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         repl_ping_period: draw.pick(&[1, 2]) * SECOND,
         save_every: draw.pick(&[100 * MILLISECOND, SECOND]),
         sync_delay: draw.pick(&[0, SECOND]),
-        // Not drawn, so that the other seeds keep their storms.
-        worst_disk: seed.is_multiple_of(6),
         ..ClusterConfig::default()
     };
     Config {
@@ -158,7 +162,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             (Vec::from([ClusterAction::Machine(command).into()]), None)
         }
         // Redis saves `CLUSTER SETSLOT` without `fsync`, so no invariant about moved slots holds on a disk that loses such writes.
-        27.. if settings.worst_disk => (Vec::from([Action::Crash(master)]), Some(Action::Restart(master))),
+        27.. if has_worst_disk(config.seed) => (Vec::from([Action::Crash(master)]), Some(Action::Restart(master))),
         27..29 => {
             let slot = draw.below(config.keys) + 1;
             let slot = quorate::cluster::key_slot(alloc::format!("k{slot}").as_bytes());

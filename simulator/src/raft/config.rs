@@ -21,16 +21,6 @@ pub enum Reads {
     Local,
 }
 
-/// How a machine drives its node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
-pub enum Driver {
-    /// It handles every output at once. Only its disk may be slow.
-    Prompt,
-    /// It delays, batches and loses all that the driver's contract in `docs/raft.md` allows.
-    Worst,
-}
-
 /// A rule that can be broken, to see which invariant it keeps.
 #[cfg(feature = "broken-rules")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -119,8 +109,6 @@ settings! {
         "wire" wire: bool, switch = false;
         /// Machines know a request that they have seen (§6.3).
         "sessions" sessions: bool, switch = true;
-        /// How machines drive their nodes.
-        "driver" driver: Driver, driver = Driver::Prompt;
     }
     and {
         /// The rules that are broken. None of them.
@@ -219,22 +207,5 @@ mod reads {
     pub(super) fn print(value: &Reads) -> String {
         let name = NAMES.iter().find(|(_, reads)| reads == value);
         name.map_or("index", |(name, _)| name).to_string()
-    }
-}
-
-mod driver {
-    use super::*;
-
-    pub(super) fn parse(text: &str) -> Option<Driver> {
-        [Driver::Prompt, Driver::Worst]
-            .into_iter()
-            .find(|driver| print(driver) == text)
-    }
-
-    pub(super) fn print(value: &Driver) -> String {
-        match value {
-            Driver::Prompt => "prompt".to_string(),
-            Driver::Worst => "worst".to_string(),
-        }
     }
 }

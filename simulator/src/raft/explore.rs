@@ -13,7 +13,7 @@ use core::fmt::Write as _;
 
 use quorate::raft::Role;
 
-use super::config::{Driver, RaftConfig};
+use super::config::RaftConfig;
 use super::driver::Pace;
 use super::invariants::Checker;
 use super::payload::Payload;
@@ -167,11 +167,6 @@ impl Exploration {
     }
 
     fn first(&self, pending: Pending) -> Result<State, Error> {
-        if self.config.driver != Driver::Prompt {
-            return Err(Error::InvalidConfig(
-                "the search chooses the driver's steps itself; use run_with",
-            ));
-        }
         let config = RaftConfig {
             timers: false,
             // One tick of a leader's clock sends heartbeats.

@@ -47,7 +47,9 @@ impl Group {
         let machines = 1..=group.machines();
         let clients = 1..=config.clients.max(CLIENTS);
         Self {
-            machines: machines.map(|id| RaftMachine::new(id, config.seed, group)).collect(),
+            machines: machines
+                .map(|id| RaftMachine::new(id, config.seed, group).with_driver_of(config))
+                .collect(),
             clients: clients.map(|id| Client::new(id, config, group)).collect(),
             history: History::default(),
             checker: Checker::new(group.machines()),

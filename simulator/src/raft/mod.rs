@@ -19,7 +19,6 @@ pub(crate) mod storm;
 pub(crate) mod view;
 mod world;
 
-use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -38,9 +37,9 @@ use crate::hash::Hasher;
 use crate::network::Address;
 use crate::payload::Effects;
 use action::RaftAction;
-use config::{Driver, RaftConfig, Reads};
+use config::{RaftConfig, Reads};
 use disk::Disk;
-use driver::{Pace, Worst};
+use driver::Pace;
 pub(crate) use group::Group;
 use payload::Payload;
 use registers::Registers;
@@ -187,15 +186,12 @@ impl<S: Replicated> RaftMachine<S> {
             seed,
             config: config.clone(),
             node: None,
-            disk: restart::first_disk(id, config),
+            disk: Disk::new(restart::first_stored(id, config)),
             state,
             applied: 0,
             members: ConfState::default(),
             applies: VecDeque::new(),
-            pace: match config.driver {
-                Driver::Prompt => Pace::Prompt,
-                Driver::Worst => Pace::Worst(Box::new(Worst::new(seed, id))),
-            },
+            pace: Pace::Prompt,
             lives: 0,
             soft_state: SoftState::default(),
             hard_state: HardState::default(),

@@ -6,8 +6,9 @@ use alloc::vec::Vec;
 
 use quorate::raft::{ConfState, Error as RaftError, HardState, Node, Stored};
 
-use super::config::{Driver, RaftConfig};
+use super::config::RaftConfig;
 use super::disk::Disk;
+use super::driver::{Pace, Worst};
 use super::{Fact, Logged, RaftMachine, Replicated, membership};
 use crate::error::Error;
 use crate::event::What;
@@ -22,15 +23,7 @@ pub(super) struct DurableState {
     members: ConfState,
 }
 
-/// Returns a new machine's disk. The worst driver stores only what its node hands out.
-pub(super) fn first_disk(id: u64, config: &RaftConfig) -> Disk {
-    Disk::new(match config.driver {
-        Driver::Prompt => first_stored(id, config),
-        Driver::Worst => Stored::default(),
-    })
-}
-
-fn first_stored(id: u64, config: &RaftConfig) -> Stored {
+pub(super) fn first_stored(id: u64, config: &RaftConfig) -> Stored {
     match id <= config.nodes {
         true => Stored::group(&Vec::from_iter(1..=config.nodes)),
         false => Stored::default(),
@@ -38,6 +31,15 @@ fn first_stored(id: u64, config: &RaftConfig) -> Stored {
 }
 
 impl<S: Replicated> RaftMachine<S> {
+    /// Gives a new machine the driver that the world's settings ask for.
+    pub(crate) fn with_driver_of(mut self, world: &crate::config::Config) -> Self {
+        if world.setup.has_worst_driver() {
+            self.pace = Pace::Worst(Worst::new(self.seed, self.id).into());
+            self.wipe();
+        }
+        self
+    }
+
     pub(crate) fn start(&mut self, effects: &mut Effects) -> Result<(), Error> {
         let (stored, state) = self.read_disks();
         let (start, vote) = (
@@ -119,7 +121,7 @@ impl<S: Replicated> RaftMachine<S> {
             }
             Node::with_broken_rules(config, stored, &rules)?
         };
-        if self.config.driver == Driver::Prompt {
+        if !matches!(self.pace, Pace::Worst(_)) {
             node.repeat_reads();
         }
         Ok(node)
@@ -147,9 +149,13 @@ impl<S: Replicated> RaftMachine<S> {
     }
 
     pub(crate) fn wipe(&mut self) {
-        self.disk = first_disk(self.id, &self.config);
-        if let Some(worst) = self.pace.worst() {
-            worst.durable_state = None;
-        }
+        self.disk = Disk::new(match self.pace.worst() {
+            // It stores only what its node hands out.
+            Some(worst) => {
+                worst.durable_state = None;
+                Stored::default()
+            }
+            None => first_stored(self.id, &self.config),
+        });
     }
 }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use quorate::raft::{ConfChangeKind, ConfChangeSingle, ConfChangeTransition};
 
 use super::action::RaftAction;
-use super::config::{Driver, RaftConfig, Reads};
+use super::config::{RaftConfig, Reads};
 use crate::action::Action;
 use crate::config::Config;
 use crate::kind::Setup;
@@ -27,14 +27,18 @@ pub(crate) const PATIENCE: Time = 10 * SECOND;
 /// and five mix all faults. The reboots, the changes and two of the mixed ones have the worst driver.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
-    let driver = match seed % 8 {
-        0 => return whirl(&mut draw, seed),
-        2 => return reboots(&mut draw, seed),
-        4 => return reconfigurations(&mut draw, seed),
-        3 | 6 => Driver::Worst,
-        _ => Driver::Prompt,
+    let mut storm = match seed % 8 {
+        0 => whirl(&mut draw, seed),
+        2 => reboots(&mut draw, seed),
+        4 => reconfigurations(&mut draw, seed),
+        _ => mixed(&mut draw, seed),
     };
-    let config = config(&mut draw, seed, driver);
+    storm.config.setup.set_worst_driver(matches!(seed % 8, 2 | 3 | 4 | 6));
+    storm
+}
+
+fn mixed(draw: &mut Draw, seed: u64) -> Storm {
+    let config = config(draw, seed);
     let pace = Pace {
         lasts: LASTS,
         calm: [40, 100, 200],
@@ -90,7 +94,6 @@ fn whirl(draw: &mut Draw, seed: u64) -> Storm {
 fn reboots(draw: &mut Draw, seed: u64) -> Storm {
     let group = RaftConfig {
         nodes: 3,
-        driver: Driver::Worst,
         ..RaftConfig::default()
     };
     let config = Config {
@@ -143,7 +146,6 @@ fn reconfigurations(draw: &mut Draw, seed: u64) -> Storm {
         max_message_size: draw.pick(&[1 << 20, 1 << 20, 64, 0]),
         snapshot_every: draw.pick(&[0, 1, 3]),
         snapshot_keep: 0,
-        driver: Driver::Worst,
         ..RaftConfig::default()
     };
     let config = Config {
@@ -217,7 +219,7 @@ fn silence(node: u64, rule: Option<Rule>) -> Action {
     }
 }
 
-fn config(draw: &mut Draw, seed: u64, driver: Driver) -> Config {
+fn config(draw: &mut Draw, seed: u64) -> Config {
     let nodes = draw.pick(&[3, 5]);
     let reads = draw.pick(&[Reads::Index, Reads::Index, Reads::Log]);
     let spares = draw.pick(&[0, 0, 0, 2]);
@@ -236,7 +238,6 @@ fn config(draw: &mut Draw, seed: u64, driver: Driver) -> Config {
         max_inflight: draw.pick(&[256, 256, 4, 1]),
         snapshot_every: draw.pick(&[0, 0, 5, 20]),
         snapshot_keep: draw.pick(&[0, 2, 10]),
-        driver,
         ..RaftConfig::default()
     };
     let world = Config {

@@ -49,7 +49,7 @@ impl Site {
         Self {
             machines: machines
                 .clone()
-                .map(|id| RaftMachine::with(Keys::new(id), id, config.seed, &settings.raft))
+                .map(|id| RaftMachine::with(Keys::new(id), id, config.seed, &settings.raft).with_driver_of(config))
                 .collect(),
             members: machines.map(|id| Member::new(id, config, settings)).collect(),
             clients: clients.map(|id| Client::new(id, config, settings)).collect(),

@@ -11,7 +11,7 @@ use crate::config::Config;
 use crate::network::{Address, Rule};
 use crate::payload::MessageKind;
 use crate::raft::action::RaftAction;
-use crate::raft::config::{Driver, RaftConfig};
+use crate::raft::config::RaftConfig;
 use crate::storm::{Draw, Fault, Pace, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
@@ -24,13 +24,15 @@ pub(crate) const PATIENCE: Time = 40 * SECOND;
 /// The storm of a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
-    let config = config(&mut draw, seed);
+    let mut config = config(&mut draw, seed);
     let pace = Pace {
         lasts: LASTS,
         calm: [200, 400, 1_000],
         fault: 4 * SECOND,
     };
     let actions = draw.faults(&config, pace, fault);
+    // The members are the disks of the id workers too.
+    config.setup.set_worst_driver(seed % 3 == 2);
     Storm { config, actions }
 }
 
@@ -43,8 +45,6 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         forwarding: !draw.one_in(3),
         snapshot_every: draw.pick(&[0, 20, 50]),
         snapshot_keep: draw.pick(&[0, 5]),
-        // The members are the disks of the id workers too.
-        driver: if seed % 3 == 2 { Driver::Worst } else { Driver::Prompt },
         ..defaults.raft.clone()
     };
     let settings = RevisionConfig {

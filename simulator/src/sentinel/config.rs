@@ -9,7 +9,7 @@ use crate::config::Config;
 use crate::error::Error;
 use crate::kind::Setup;
 use crate::redis::Settings;
-use crate::settings::{number, settings, switch, time};
+use crate::settings::{number, settings, time};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// A rule of the machines of a world of Sentinel that can be broken, to see which invariant it keeps.
@@ -86,8 +86,6 @@ settings! {
         "tilt-trigger" tilt_trigger: Time, time = 2 * SECOND;
         /// `tilt-period` of sentinels.
         "tilt-period" tilt_period: Time, time = 30 * SECOND;
-        /// Sentinels hear late that a write is durable, and may crash and restart right after they run for election, vote or win.
-        "worst-disk" worst_disk: bool, switch = false;
     }
     and {
         /// The rules that are broken. None of them.

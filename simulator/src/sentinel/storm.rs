@@ -28,7 +28,7 @@ pub(crate) const PATIENCE: Time = 90 * SECOND;
 /// The storm of a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
-    let config = config(&mut draw, seed);
+    let mut config = config(&mut draw, seed);
     let pace = Pace {
         lasts: LASTS - CALM,
         calm: [300, 600, 1_500],
@@ -36,6 +36,8 @@ pub(crate) fn draw(seed: u64) -> Storm {
     };
     let actions = draw.faults(&config, pace, fault);
     let actions = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
+    // Not drawn, so that the other seeds keep their storms.
+    config.setup.set_worst_driver(seed.is_multiple_of(6));
     Storm { config, actions }
 }
 
@@ -65,8 +67,6 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         publish_period: draw.pick(&[400, 1_000]) * MILLISECOND,
         tilt_trigger: 2 * SECOND,
         tilt_period: draw.pick(&[1_000, 4_000]) * MILLISECOND,
-        // Not drawn, so that the other seeds keep their storms.
-        worst_disk: seed.is_multiple_of(6),
         ..SentinelConfig::default()
     };
     Config {

@@ -88,7 +88,7 @@ impl Watcher {
             life: None,
             lines: Vec::new(),
             writing: VecDeque::new(),
-            worst_disk: settings.worst_disk.then(|| WorstDisk::new(config.seed, id)),
+            worst_disk: config.setup.has_worst_driver().then(|| WorstDisk::new(config.seed, id)),
             voted: BTreeMap::new(),
             lives: 0,
             ahead_ms: 0,
