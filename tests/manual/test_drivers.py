@@ -134,7 +134,7 @@ def run(tmp_path_factory):
         env = {**os.environ, "PKG_CONFIG_PATH": f"{DIST}/c/lib/pkgconfig"}
         subprocess.run(["sh", "-c", f"{flags}; {line}"], cwd=folder, env=env, check=True)
 
-    def run(driver, url, *commands, trust=None, resolver=None):
+    def run(driver, url, *commands, trust=None, resolver=None, slow_reader=False):
         if driver in CALLS:
             language, first, call = CALLS[driver]
             code = re.search(rf"(?s)```{language}\n(.*?)```", PAGE)[1]
@@ -153,6 +153,8 @@ def run(tmp_path_factory):
         stdout = ""
         for arguments in [[]] if driver in CALLS else [[url, *command] for command in commands]:
             line = program[Path(driver).suffix] + arguments
+            if slow_reader:
+                line = ["bash", "-c", 'set -o pipefail; "$@" | (sleep 1; cat)', "-", *line]
             done = subprocess.run(line, cwd=folder, env=env, capture_output=True, text=True, timeout=120, check=False)
             stdout += done.stdout
             if done.returncode != 0:
@@ -204,7 +206,7 @@ def test_a_write_that_meets_a_reset_fails_and_is_not_repeated(driver, run, serve
 @pytest.mark.parametrize("driver", WITH_TLS + WITHOUT_TLS)
 def test_replies_are_whole_and_an_error_reply_fails(driver, run, server):
     commands = ["EVAL", "return string.rep('z', 200000)", "0"], ["HSET", "h", "field", "value"], ["HGETALL", "h"], ["INCR", "h"]
-    done = run(driver, url("redis", server.port), *commands)
+    done = run(driver, url("redis", server.port), *commands, slow_reader=True)
     assert (done.status, done.stdout.count("z")) == (1, 200_000), done.stderr
     assert re.search("field.*value", done.stdout)
     assert "WRONGTYPE" in done.stderr
