@@ -761,8 +761,6 @@ mod tests {
         for source in sources {
             let codes = source
                 .lines()
-                // What follows are the reasons of one error, not errors.
-                .take_while(|line| !line.starts_with("impl ConfChangeRefusal"))
                 .filter_map(|line| line.trim().strip_suffix("\",")?.split_once("=> \""));
             let codes: Vec<_> = codes.map(|(_, code)| code).filter(|code| !code.contains(' ')).collect();
             assert!(codes.len() >= 3);

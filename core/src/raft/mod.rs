@@ -47,10 +47,12 @@
 //! It does not panic. A message that contradicts what is committed fences the node ([`Error::Corrupt`]); anything else that is
 //! wrong is refused and changes nothing.
 
+mod conf_change_use;
 mod config;
 mod context;
 mod election;
 mod error;
+mod first_write;
 mod group_id;
 mod log;
 mod membership;

@@ -4,9 +4,11 @@ use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::conf_change_use::ConfChangeUse;
 use super::config::{Config, Stored};
 use super::context::without_contexts;
 use super::error::Error;
+use super::first_write::FirstWrite;
 use super::group_id;
 use super::log::{EntryId, LogSummary};
 use super::membership::Membership;
@@ -18,7 +20,7 @@ use super::progress::Progress;
 use super::read::ReadState;
 use super::ready::{Before, Ready};
 use super::rules::{BrokenRule, Rules};
-use super::saved::{Machine, Saved, Sink, Source, saved};
+use super::saved::{Machine, Source, saved};
 use super::state::{Raft, Role, SoftState};
 use super::trace::{Dropped, Trace};
 
@@ -110,40 +112,8 @@ pub struct Node {
     repeats_reads: bool,
     /// 0 for none.
     group_id: u64,
-    /// Whether the driver has stored the snapshot of a new group itself.
-    has_stored_first_snapshot: bool,
-    /// Whether the disk has a snapshot and no hard state yet.
-    lacks_hard_state: bool,
+    first_write: FirstWrite,
     conf_changes: ConfChangeUse,
-}
-
-/// What the driver has done with membership changes since the node started.
-///
-/// A driver may decline a change by not applying it, so a skipped change is an error only for one that proposes changes and has never
-/// applied any.
-#[derive(Clone, Copy, Debug, Default)]
-enum ConfChangeUse {
-    #[default]
-    None,
-    Proposed,
-    Applied,
-}
-
-/// It describes the driver and not the node, so it is neither compared nor saved.
-impl PartialEq for ConfChangeUse {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-impl Eq for ConfChangeUse {}
-
-impl Saved for ConfChangeUse {
-    fn save(&self, _: &mut impl Sink) {}
-
-    fn load(_: &mut Source<'_>) -> Result<Self, Error> {
-        Ok(Self::None)
-    }
 }
 
 impl Node {
@@ -187,15 +157,7 @@ impl Node {
     }
 
     fn start(config: Config, mut stored: Stored, group_id: Option<u64>, rules: Rules) -> Result<Self, Error> {
-        // `Stored::group` sets `applied`, which a driver that reads the same from its disk leaves out.
-        let must_be_stored = stored.is_new_group() && (stored.applied == 1 || group_id.is_some());
-        let lacks_hard_state = stored.hard_state.is_empty() && !stored.snapshot.is_empty();
-        // No crash leaves this: see `prepare_first_write`.
-        if lacks_hard_state && stored.last().index > stored.snapshot.metadata.index {
-            return Err(Error::Stored(
-                "there are entries but no hard state; pass the last hard state that was persisted",
-            ));
-        }
+        let mut first_write = FirstWrite::new(&stored, group_id.is_some())?;
         if let Some(group_id) = group_id {
             group_id::claim(&mut stored, group_id)?;
         }
@@ -204,7 +166,8 @@ impl Node {
             soft: raft.soft_state(),
             hard: raft.hard_state(),
         };
-        let mut node = Self {
+        first_write.started(&raft.log, before.hard);
+        Ok(Self {
             raft,
             before,
             outputs: VecDeque::new(),
@@ -213,29 +176,32 @@ impl Node {
             reads: PendingReads::default(),
             repeats_reads: false,
             group_id: group_id.unwrap_or(0),
-            has_stored_first_snapshot: false,
-            lacks_hard_state,
+            first_write,
             conf_changes: ConfChangeUse::None,
-        };
-        node.has_stored_first_snapshot = node.unstored_snapshot(node.before.hard).is_some() && !must_be_stored;
-        Ok(node)
+        })
     }
 
     /// The next thing to do, or `None` when there is nothing.
     pub fn poll(&mut self) -> Option<Output> {
-        let mut output = self.poll_with_contexts();
-        if let Some(Output::Apply(entries)) = &mut output {
+        self.fill_outputs();
+        // Edited in the queue, because an output is large and each move of it is a `memcpy`.
+        if let Some(Output::Apply(entries)) = self.outputs.front_mut() {
             without_contexts(entries);
         }
-        output
+        self.outputs.pop_front()
     }
 
     /// As [`poll`](Self::poll), for applications that want to know the contexts of the entries that they apply: ask each entry
     /// for its [`content`](Entry::content) and its [`context`](Entry::context).
     pub fn poll_with_contexts(&mut self) -> Option<Output> {
+        self.fill_outputs();
+        self.outputs.pop_front()
+    }
+
+    #[inline]
+    fn fill_outputs(&mut self) {
         // What is released at once may lead on to more.
         while self.outputs.is_empty() && self.collect() {}
-        self.outputs.pop_front()
     }
 
     /// Appends all outputs to `into`: one call for a loop of them.
@@ -246,6 +212,7 @@ impl Node {
     }
 
     /// Turns what the node has to say into outputs. Says whether it had anything to say.
+    #[inline(never)]
     fn collect(&mut self) -> bool {
         // Setting up a drain costs more than these checks, and most calls find nothing.
         if !self.raft.tracer.events.is_empty() {
@@ -287,48 +254,6 @@ impl Node {
         }
     }
 
-    /// Returns the snapshot of a new group, unless it is on the disk. `stored` is the hard state before the next write.
-    fn unstored_snapshot(&self, stored: HardState) -> Option<&Snapshot> {
-        let is_first_write = self.next_ticket == 1 && !self.has_stored_first_snapshot;
-        let is_new =
-            |snapshot: &&Snapshot| (stored.term, stored.vote, stored.commit) == (snapshot.metadata.term, NONE, 1);
-        self.raft.log.first_snapshot().filter(|_| is_first_write).filter(is_new)
-    }
-
-    /// Adds the group's first snapshot to the first write. `stored` is the hard state before that write.
-    ///
-    /// A hard state goes ahead of the first entries that follow a snapshot. So a restart can tell a forgotten hard state from a torn
-    /// write.
-    #[cold]
-    fn prepare_first_write(&mut self, ready: &mut Ready, lacks_snapshot: bool, stored: HardState) {
-        let first_snapshot = self.raft.log.sendable_snapshot().filter(|_| lacks_snapshot).cloned();
-        let lacks_hard_state = core::mem::take(&mut self.lacks_hard_state);
-        self.has_stored_first_snapshot = false;
-        ready.must_sync |= first_snapshot.is_some();
-        ready.snapshot = ready.snapshot.take().or(first_snapshot);
-        if lacks_hard_state {
-            ready.hard_state = Some(self.before.hard);
-        }
-        if ready.entries.is_empty() || !(lacks_hard_state || ready.snapshot.is_some()) {
-            return;
-        }
-        let snapshot = ready.snapshot.take();
-        let hard_state = HardState {
-            commit: snapshot
-                .as_ref()
-                .map_or(stored.commit, |snapshot| snapshot.metadata.index),
-            ..self.before.hard
-        };
-        let ticket = self.open_ticket(Vec::new());
-        self.outputs.push_back(Output::Persist {
-            ticket,
-            hard_state: Some(hard_state),
-            snapshot,
-            entries: Vec::new(),
-            must_sync: true,
-        });
-    }
-
     /// Returns the ticket of a write that `held` waits for.
     #[inline]
     fn open_ticket(&mut self, held: Vec<Message>) -> Ticket {
@@ -351,10 +276,16 @@ impl Node {
     }
 
     fn hand_out(&mut self, mut ready: Ready, stored: HardState) {
-        let response = self.raft.append_response(&ready);
-        let is_first_write = self.next_ticket == 1;
-        let lacks_snapshot = is_first_write && self.unstored_snapshot(stored).is_some();
+        let has_write = ready.hard_state.is_some() || ready.snapshot.is_some() || !ready.entries.is_empty();
         let mut held = core::mem::take(&mut self.raft.after_append);
+        let mut earlier_write = None;
+        if has_write {
+            held.extend(self.raft.append_response(&ready));
+            if self.next_ticket == 1 {
+                let first_write = core::mem::take(&mut self.first_write);
+                earlier_write = first_write.prepare(&mut ready, &self.raft.log, stored, self.before.hard);
+            }
+        }
         self.raft.accept(&ready, false);
         if let Some(soft) = ready.soft_state {
             self.outputs.push_back(Output::RoleChanged {
@@ -366,17 +297,22 @@ impl Node {
         if !ready.read_states.is_empty() {
             self.hand_out_reads(&mut ready.read_states);
         }
-        let mut messages = core::mem::take(&mut ready.messages);
-        for message in messages.drain(..) {
-            self.outputs.push_back(Output::Send(message));
+        if !ready.messages.is_empty() {
+            self.outputs.extend(ready.messages.drain(..).map(Output::Send));
         }
         // The room for messages is used again.
-        self.raft.messages = messages;
-        if ready.hard_state.is_some() || ready.snapshot.is_some() || !ready.entries.is_empty() {
-            if is_first_write {
-                self.prepare_first_write(&mut ready, lacks_snapshot, stored);
-            }
-            held.extend(response);
+        self.raft.messages = ready.messages;
+        if let Some((hard_state, snapshot)) = earlier_write {
+            let ticket = self.open_ticket(Vec::new());
+            self.outputs.push_back(Output::Persist {
+                ticket,
+                hard_state: Some(hard_state),
+                snapshot,
+                entries: Vec::new(),
+                must_sync: true,
+            });
+        }
+        if has_write {
             let ticket = self.open_ticket(held);
             self.outputs.push_back(Output::Persist {
                 ticket,
@@ -827,7 +763,7 @@ saved!(enum Output {
     7 => Trace(trace),
 });
 saved!(struct Node { raft, before, outputs, next_ticket, tickets } later {
-    reads, repeats_reads, group_id, has_stored_first_snapshot, lacks_hard_state, conf_changes
+    reads, repeats_reads, group_id, first_write, conf_changes
 });
 
 #[cfg(feature = "serde")]

@@ -172,6 +172,7 @@ impl Raft {
     /// Puts a message where it belongs: what promises something waits until that is durable.
     ///
     /// Rule 2: votes and acknowledgements, refusals included, and the node's own, which travel the same way.
+    #[inline]
     pub(super) fn send(&mut self, mut message: Message) {
         // What is forwarded keeps the name of who asked.
         if message.from == NONE {
@@ -184,10 +185,11 @@ impl Raft {
             MessageKind::Prop | MessageKind::ReadIndex => {}
             _ => message.term = self.term,
         }
-        match message.kind {
-            MessageKind::AppResp | MessageKind::VoteResp | MessageKind::PreVoteResp => self.after_append.push(message),
-            _ => self.messages.push(message),
-        }
+        let queue = match message.kind {
+            MessageKind::AppResp | MessageKind::VoteResp | MessageKind::PreVoteResp => &mut self.after_append,
+            _ => &mut self.messages,
+        };
+        queue.push(message);
     }
 
     /// Rule 12: what belongs to a term or a role ends with it.

@@ -263,6 +263,26 @@ pub enum ConfChangeRefusal {
     NotJoint,
 }
 
+impl ConfChangeRefusal {
+    /// Returns a stable name, the same in every binding.
+    pub fn code(self) -> &'static str {
+        match self {
+            Self::Pending { .. } => "conf_change_pending",
+            Self::Joint => "joint",
+            Self::NotJoint => "not_joint",
+        }
+    }
+
+    /// Returns the reason in words.
+    pub fn text(self) -> &'static str {
+        match self {
+            Self::Pending { .. } => "an earlier membership change may not be applied yet; try again later",
+            Self::Joint => "the configuration is joint; leave it first",
+            Self::NotJoint => "there is no joint configuration to leave",
+        }
+    }
+}
+
 /// Why a proposal was refused. It may be made again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]

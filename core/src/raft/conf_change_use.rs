@@ -1,0 +1,33 @@
+//! Detects a driver that proposes membership changes and forgets to apply them.
+
+use super::error::Error;
+use super::saved::{Saved, Sink, Source};
+
+/// What the driver has done with membership changes since the node started.
+///
+/// A driver may decline a change by not applying it, so a skipped change is an error only for one that proposes changes and has never
+/// applied any.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) enum ConfChangeUse {
+    #[default]
+    None,
+    Proposed,
+    Applied,
+}
+
+/// It describes the driver and not the node, so it is neither compared nor saved.
+impl PartialEq for ConfChangeUse {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for ConfChangeUse {}
+
+impl Saved for ConfChangeUse {
+    fn save(&self, _: &mut impl Sink) {}
+
+    fn load(_: &mut Source<'_>) -> Result<Self, Error> {
+        Ok(Self::None)
+    }
+}

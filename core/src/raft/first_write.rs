@@ -1,0 +1,78 @@
+//! The first write of a [`Node`](super::Node). It must leave a disk from which the node can restart, even if it is torn.
+
+use super::config::Stored;
+use super::error::Error;
+use super::log::Log;
+use super::message::{HardState, NONE, Snapshot};
+use super::ready::Ready;
+use super::saved::saved;
+
+/// What the disk holds before the first write. Both fields are false afterwards.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct FirstWrite {
+    /// Whether the driver has stored the snapshot of a new group itself.
+    has_stored_snapshot: bool,
+    /// Whether the disk has a snapshot and no hard state yet.
+    lacks_hard_state: bool,
+}
+
+impl FirstWrite {
+    /// Examines what the driver passed at the start. Call [`started`](Self::started) once the log is built from it.
+    pub(super) fn new(stored: &Stored, has_group_id: bool) -> Result<Self, Error> {
+        let lacks_hard_state = stored.hard_state.is_empty() && !stored.snapshot.is_empty();
+        // No crash leaves this: see `prepare`.
+        if lacks_hard_state && stored.last().index > stored.snapshot.metadata.index {
+            return Err(Error::Stored(
+                "there are entries but no hard state; pass the last hard state that was persisted",
+            ));
+        }
+        // `Stored::group` sets `applied`, which a driver that reads the same from its disk leaves out.
+        let must_be_stored = stored.is_new_group() && (stored.applied == 1 || has_group_id);
+        Ok(Self {
+            has_stored_snapshot: !must_be_stored,
+            lacks_hard_state,
+        })
+    }
+
+    /// Clears the snapshot flag for any group but a new one, so that its saved state keeps version 1.
+    pub(super) fn started(&mut self, log: &Log, hard_state: HardState) {
+        self.has_stored_snapshot &= is_new_group(log, hard_state);
+    }
+
+    /// Adds what the disk lacks to the first write. `stored` and `current` are the hard states before and after that write.
+    ///
+    /// Returns a write that must go ahead of it, if any: a hard state precedes the first entries that follow a snapshot. So a restart
+    /// can tell a forgotten hard state from a torn write.
+    #[cold]
+    pub(super) fn prepare(
+        self,
+        ready: &mut Ready,
+        log: &Log,
+        stored: HardState,
+        current: HardState,
+    ) -> Option<(HardState, Option<Snapshot>)> {
+        let lacks_snapshot = !self.has_stored_snapshot && is_new_group(log, stored);
+        let first_snapshot = log.sendable_snapshot().filter(|_| lacks_snapshot).cloned();
+        ready.must_sync |= first_snapshot.is_some();
+        ready.snapshot = ready.snapshot.take().or(first_snapshot);
+        if self.lacks_hard_state {
+            ready.hard_state = Some(current);
+        }
+        if ready.entries.is_empty() || !(self.lacks_hard_state || ready.snapshot.is_some()) {
+            return None;
+        }
+        let snapshot = ready.snapshot.take();
+        let commit = snapshot
+            .as_ref()
+            .map_or(stored.commit, |snapshot| snapshot.metadata.index);
+        Some((HardState { commit, ..current }, snapshot))
+    }
+}
+
+/// Returns whether the log starts with a new group's snapshot, and `stored` is the hard state that goes with it.
+fn is_new_group(log: &Log, stored: HardState) -> bool {
+    log.first_snapshot()
+        .is_some_and(|snapshot| (stored.term, stored.vote, stored.commit) == (snapshot.metadata.term, NONE, 1))
+}
+
+saved!(struct FirstWrite { has_stored_snapshot, lacks_hard_state });
