@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import runpy
 import signal
 from collections.abc import Iterable, Iterator
 from pathlib import Path
@@ -12,6 +13,19 @@ from client import Client
 from quorate.cluster import Address, SlotMap, planning
 from quorate.resp import ReplyError
 from sentinels import Process, eventually, free_port, redis_server
+
+EXAMPLE = str(Path(__file__).parents[3] / "examples" / "run_plan.py")
+Driver = runpy.run_path(EXAMPLE)["Driver"]
+
+
+class StrictDriver(Driver):
+    """The example's driver, without its recovery from refused steps."""
+
+    def run_command(self, node, argv):
+        self.call(node, argv)
+
+    def resolve_duplicate(self, key, source, migrate):
+        raise AssertionError(f"BUSYKEY for {key} in {migrate} from {source}")
 
 
 class Member(Process):
@@ -113,28 +127,8 @@ class Group:
 
     def run(self, steps: Iterable[planning.Step]) -> None:
         """Carries out steps of a plan, in order."""
-        for step in steps:
-            match step:
-                case planning.Command(node, argv):
-                    self.at(node).tell(*argv)
-                case planning.MigrateKeys(slot, from_, to):
-                    while self.migrate_some(slot, from_, to, 10):
-                        pass
-                case planning.MigrateKeysInDatabases(slot, databases, from_, to):
-                    for database in range(databases):
-                        while self.migrate_some(slot, from_, to, 10, database):
-                            pass
-                case planning.AwaitAgreement(nodes):
-                    members = [self.at(node) for node in nodes]
-                    eventually("they agree", lambda members=members: owners([member.view() for member in members]))
-                case planning.AwaitEpochs(nodes):
-                    members = [self.at(node) for node in nodes]
-                    eventually("all know all epochs", lambda members=members: epochs([member.view() for member in members]))
-                case planning.AwaitMigration(node, argv):
-                    asked = self.at(node)
-                    eventually("the slots moved", lambda asked=asked, argv=argv: planning.migration_over(asked.tell(*argv)))
-                case other:
-                    raise AssertionError(f"{other} is new")
+        with contextlib.closing(StrictDriver()) as driver:
+            driver.run(steps)
 
     def migrate_some(self, slot: int, from_: Address, to: Address, most: int, database: int = 0) -> int:
         """Moves some keys of a slot, and says how many."""
@@ -185,12 +179,6 @@ def owners(views: list[SlotMap]) -> bool:
         return len(view.nodes), found
 
     return all(shape(view) == shape(views[0]) for view in views)
-
-
-def epochs(views: list[SlotMap]) -> bool:
-    """Whether all know the same config epoch of each primary, and no two have the same."""
-    known = [{node.id: node.config_epoch for node in view.nodes if node.role == "primary"} for view in views]
-    return all(one == known[0] for one in known) and len(set(known[0].values())) == len(known[0])
 
 
 @contextlib.contextmanager

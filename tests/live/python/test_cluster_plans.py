@@ -1,19 +1,17 @@
 """Plans that are made without a number of databases, on servers that forbid scripts."""
 
 import contextlib
-import runpy
 import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from clusters import Group, cluster
+from clusters import EXAMPLE, Driver, Group, cluster
 from quorate.cluster import planning, tag_for_slot
 from quorate.resp import ReplyError
 from sentinels import eventually
 
-EXAMPLE = str(Path(__file__).parents[3] / "examples" / "run_plan.py")
 SLOT = 42
 KEYS = [f"{{{tag_for_slot(SLOT)}}}{number}" for number in range(25)]
 
@@ -29,7 +27,7 @@ def group(tmp_path: Path) -> Iterator[Group]:
 
 @pytest.fixture
 def driver():
-    with contextlib.closing(runpy.run_path(EXAMPLE)["Driver"]()) as driver:
+    with contextlib.closing(Driver()) as driver:
         yield driver
 
 

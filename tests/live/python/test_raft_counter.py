@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+import json
 import math
 import random
 import shutil
@@ -14,9 +15,21 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
+from quorate import raft
 from sentinels import free_port
 
 ROOT = Path(__file__).resolve().parents[3]
+
+# They start a member that kills itself after its first COUNT writes.
+CRASH_PY = """
+import itertools, os, pathlib, runpy, sys
+replace, writes = pathlib.Path.replace, itertools.count(1)
+pathlib.Path.replace = lambda *paths: (replace(*paths), next(writes) == COUNT and os.kill(os.getpid(), 9))
+del sys.argv[0]
+runpy.run_path(sys.argv[0], run_name="__main__")
+"""
+CRASH_JS = """data:text/javascript,import fs from "node:fs"; const rename = fs.renameSync; let writes = 0;
+fs.renameSync = (...paths) => (rename(...paths), ++writes === COUNT && process.kill(process.pid, "SIGKILL"));"""
 
 
 def linearizable(history):
@@ -50,6 +63,15 @@ class Group:
         python = self.languages[id - 1] == "p"
         program = [sys.executable, ROOT / "examples/counter.py"] if python else ["node", self.folder / "counter.mjs"]
         return [str(word) for word in (*program, self.folder / f"{id}.json", group, id, mode, *self.ports)]
+
+    def read_disk(self, id):
+        return json.loads((self.folder / f"{id}.json").read_text())
+
+    def log_range(self, id):
+        """Returns the indexes of the stored snapshot and of the last stored entry."""
+        disk = self.read_disk(id)
+        first = raft.Snapshot.decode(bytes.fromhex(disk["snapshot"])).index
+        return first, first + len(disk["entries"])
 
     def start(self, *ids, mode="first"):
         for id in ids:
@@ -114,11 +136,11 @@ def test_history_under_sigkill_is_linearizable(group):
             elif reply == "unknown" and line == "incr":
                 history.append((line, start, math.inf, None))
 
-    rng = random.Random(1)
+    rng = random.Random(group.languages)
     with ThreadPoolExecutor(4) as pool:
         clients = [pool.submit(client, seed) for seed in range(4)]
         try:
-            for victims in [*([id] for id in rng.sample([1, 2, 3], 3)), [1, 2, 3], []]:
+            for victims in [*([id] for id in rng.sample([1, 2, 3], 3)), rng.sample([1, 2, 3], 2), [1, 2, 3], []]:
                 count = len(history)
                 deadline = time.monotonic() + 30
                 while sum(op[0] == "incr" and op[3] is not None for op in history[count:]) < 10:
@@ -136,9 +158,12 @@ def test_history_under_sigkill_is_linearizable(group):
 
 
 def test_snapshot_join_recovery_and_foreign_disk(group):
+    group.until_ok("get", 3)
     group.kill(3)
     for _ in range(45):  # The leader compacts its log twice.
         value = group.until_ok("incr")
+    # Neither of the others has the entries that 3 lacks, so it needs a snapshot message.
+    assert group.log_range(3)[1] < min(group.log_range(1)[0], group.log_range(2)[0])
     group.start(3)
     assert group.until_ok("get", 3) >= value
     with socket.create_connection(("127.0.0.1", group.ports[2]), timeout=10) as connection, connection.makefile() as file:
@@ -171,3 +196,34 @@ def test_snapshot_join_recovery_and_foreign_disk(group):
     group.start(5, mode="join")
     group.until_ok("add 5", 2)
     assert group.until_ok("get", 5) >= value
+
+
+def test_recovery_survives_a_kill_after_any_write_and_declines_an_uncommitted_change(group):
+    for _ in range(3):
+        value = group.until_ok("incr")
+    assert group.until_ok("get", 2) >= value
+    group.kill(1, 2, 3)
+
+    # The leader had sent two more entries to 2 alone.
+    disk, (_, last) = group.read_disk(2), group.log_range(2)
+    term = raft.HardState.decode(bytes.fromhex(disk["hard"])).term
+    tail = [(raft.EntryKind.CONF_CHANGE_V2, raft.ConfChange().add_node(4).encode()), (raft.EntryKind.NORMAL, b"incr")]
+    for index, (kind, data) in enumerate(tail, last + 1):
+        disk["entries"].append(raft.Entry(index=index, term=term, kind=kind, data=data).encode().hex())
+    value = sum(raft.Entry.decode(bytes.fromhex(entry)).data == b"incr" for entry in disk["entries"])
+
+    program, *arguments = group.command(2, "recover")
+    flag, crash = ("--import", CRASH_JS) if program == "node" else ("-c", CRASH_PY)
+    for count in itertools.count(1):
+        (group.folder / "2.json").write_text(json.dumps(disk))
+        done = subprocess.run([program, flag, crash.replace("COUNT", str(count)), *arguments], timeout=30, check=False)
+        if done.returncode != 0:
+            assert done.returncode == -9
+            subprocess.run([program, *arguments], timeout=30, check=True)
+        assert list(raft.Snapshot.decode(bytes.fromhex(group.read_disk(2)["snapshot"])).conf_state.voters) == [2]
+        group.start(2, mode="join")
+        assert group.until_ok("incr") == value + 1
+        group.kill(2)
+        if done.returncode == 0:
+            break
+    assert count > 3
