@@ -195,7 +195,7 @@ pub enum Setup {
     RevisionExtras(RevisionExtras),
     /// One of those with servers, whose clients are whole ones: the setting `client`.
     WholeClients(Box<Setup>),
-    /// Any other, whose machines delay and lose all that their contract allows: `driver worst` or `worst-disk on`.
+    /// Any other, whose machines delay and lose all that their contract allows: `driver worst`.
     WorstDriver(Box<Setup>),
 }
 
@@ -224,6 +224,9 @@ macro_rules! of_any_setup {
 /// The setting that says what clients of servers are: `parts`, a router or a discovery with connections of the world's own, as in the first worlds; or
 /// `whole`, a [`quorate::client::Client`].
 const CLIENT: &str = "client";
+
+/// The setting that chooses between a prompt driver and the worst one that its contract allows.
+const DRIVER: &str = "driver";
 
 impl Setup {
     fn has_servers(&self) -> bool {
@@ -254,14 +257,6 @@ impl Setup {
         }
     }
 
-    /// Returns the name of the setting that chooses the worst driver, and its values for off and on.
-    fn worst_driver_setting(&self) -> (&'static str, [&'static str; 2]) {
-        match self.has_servers() {
-            true => ("worst-disk", ["off", "on"]),
-            false => ("driver", ["prompt", "worst"]),
-        }
-    }
-
     pub(crate) fn has_worst_driver(&self) -> bool {
         matches!(self, Self::WorstDriver(_))
     }
@@ -283,16 +278,18 @@ impl Setup {
     }
 
     pub(crate) fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
-        let (setting, values) = self.worst_driver_setting();
-        if name == setting {
-            let position = values
-                .iter()
-                .position(|known| *known == value)
-                .ok_or_else(|| Error::InvalidValue {
-                    name: setting.into(),
-                    value: value.into(),
-                })?;
-            self.set_worst_driver(position == 1);
+        if name == DRIVER {
+            let is_worst = match value {
+                "prompt" => false,
+                "worst" => true,
+                _ => {
+                    return Err(Error::InvalidValue {
+                        name: DRIVER.into(),
+                        value: value.into(),
+                    });
+                }
+            };
+            self.set_worst_driver(is_worst);
             return Ok(());
         }
         if let Self::WorstDriver(setup) = self {
@@ -318,8 +315,7 @@ impl Setup {
         if self.has_servers() {
             all.push((CLIENT, client.into()));
         }
-        let (setting, values) = self.worst_driver_setting();
-        all.push((setting, values[usize::from(self.has_worst_driver())].into()));
+        all.push((DRIVER, if self.has_worst_driver() { "worst" } else { "prompt" }.into()));
         all
     }
 

@@ -87,6 +87,7 @@ fn elected_twice(seed: u64) -> BTreeSet<Invariant> {
         restart 3
         restart 4
         restart 5
+        cut 6 7
         until told 7 asks >= 1 within 12s
         release Ping * 7
         release Pong * 7
@@ -154,7 +155,7 @@ fn each_invariant_is_seen_to_fail_and_each_rule_keeps_one() {
     assert_eq!(seen, BTreeSet::from_iter(Kind::Cluster.invariants().iter().copied()));
 }
 
-/// Every sixth storm has `worst-disk`.
+/// Every sixth storm has `driver worst`.
 #[test]
 fn storms_find_a_vote_that_left_before_it_was_durable() {
     let mut violations = (6..=120).step_by(6).flat_map(|seed| {
@@ -168,12 +169,12 @@ fn storms_find_a_vote_that_left_before_it_was_durable() {
 /// A node saves the flag FAIL without `fsync`.
 #[test]
 fn only_the_worst_disk_loses_an_unsynced_write_long_after_it_was_made() {
-    for (worst_disk, remembered) in [("off", "yes"), ("on", "no")] {
+    for (driver, remembered) in [("prompt", "yes"), ("worst", "no")] {
         let found = script(&format!(
             "cluster
             replicas 0
             torn-writes off
-            worst-disk {worst_disk}
+            driver {driver}
             until converged == yes within 5s
             crash 1
             until fail 2 1 == yes within 10s
@@ -192,7 +193,7 @@ fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
     let found = script(
         "cluster
         torn-writes off
-        worst-disk on
+        driver worst
         until converged == yes within 20s
         run 2s
         move-slot 5061 3
@@ -207,4 +208,24 @@ fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
         until violations != none within 2s",
     );
     assert_eq!(found, BTreeSet::from([Invariant::ReachesOwner]));
+}
+
+#[test]
+fn a_replica_that_was_master_a_moment_ago_does_not_win_with_its_old_votes() {
+    let found = script(
+        "cluster
+        until converged == yes within 20s
+        run 5s
+        command 4 cluster failover
+        until role 4 == master within 2s
+        run 200ms
+        command 1 cluster failover takeover
+        until role 4 == slave within 2s
+        run 200ms
+        crash 1
+        until told 4 wins == 2 within 30s
+        expect config-epoch 4 > 5
+        until owners 0 == 4 within 1s",
+    );
+    assert_eq!(found, BTreeSet::new());
 }

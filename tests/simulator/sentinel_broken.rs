@@ -111,7 +111,7 @@ fn each_rule_keeps_something() {
     }
 }
 
-/// Every sixth storm has `worst-disk`.
+/// Every sixth storm has `driver worst`.
 #[test]
 fn storms_find_a_vote_that_left_before_it_was_durable() {
     let mut violations = (6..=120).step_by(6).flat_map(|seed| {

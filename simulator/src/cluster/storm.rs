@@ -42,11 +42,11 @@ pub(crate) fn draw(seed: u64) -> Storm {
     Storm { config, actions }
 }
 
-/// Nodes of storms lose their patience a few times sooner than real ones, so that much happens in little time.
 fn has_worst_disk(seed: u64) -> bool {
     seed.is_multiple_of(6)
 }
 
+/// Nodes of storms lose their patience a few times sooner than real ones, so that much happens in little time.
 fn config(draw: &mut Draw, seed: u64) -> Config {
     let masters = draw.pick(&[3, 3, 3, 4, 5]);
     let settings = ClusterConfig {

@@ -1,4 +1,4 @@
-//! The setting `worst-disk`: a disk that delays and loses all that the contract of `Persist` allows.
+//! The disk of `driver worst`: it delays and loses all that the contract of `Persist` allows.
 
 use alloc::string::String;
 use alloc::vec::Vec;

@@ -69,6 +69,10 @@ impl Node {
         if self.election.votes < self.needed() {
             return self.cannot(CannotFailOver::WaitingVotes);
         }
+        // The votes predate a claim to these slots, by this node or by its present master. A claim with their epoch would lose.
+        if self.election.epoch <= self.myself().config_epoch.max(self.peers[master].config_epoch) {
+            return self.schedule();
+        }
         self.win();
     }
 
