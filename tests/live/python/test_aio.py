@@ -168,7 +168,7 @@ def test_who_asks_as_the_client_closes_is_told_and_opens_nothing(url: str) -> No
                 await asked
             assert caught.value.code == "closed"
             await asyncio.sleep(0.05)
-            assert (faults, redis._links, redis._opening) == ([], {}, set())
+            assert (faults, asyncio.all_tasks()) == ([], {asyncio.current_task()})
 
     asyncio.run(main())
 

@@ -1,0 +1,220 @@
+"""Non-blocking sockets for `quorate.blocking`: a `Lookup` feeds a `Connector`, whose socket becomes a `Connection`."""
+
+from __future__ import annotations
+
+import _thread
+import errno
+import os
+import socket
+import ssl
+import sys
+from collections.abc import Callable
+
+from . import sockets
+from .base import is_own_error
+from .poller import READ, WRITE, Poller
+
+_READ_SIZE = 1 << 16
+# A connection that never runs dry must not starve the others and the timers.
+_READS_PER_POLL = 64
+_WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
+
+
+def start_thread(function: Callable[[], object]) -> bool:
+    """Starts a daemon thread. Returns false if there are no more threads, as while the interpreter exits."""
+    if sys.is_finalizing():
+        return False
+    try:
+        # Unlike `threading.Thread.start`, this is one step that a signal handler cannot break in two.
+        _thread.start_new_thread(function, ())
+    except RuntimeError as error:
+        if not is_own_error(error):
+            raise
+        return False
+    return True
+
+
+class Lookup:
+    """Resolves a host name in a thread of its own, because getaddrinfo(3) blocks and has no timeout."""
+
+    def __init__(self, host: str, port: int, on_done: Callable[[], None]) -> None:
+        self.host, self.port = host, port
+        self.result: list[sockets.AddressInfo] | OSError | None = None
+        self._on_done = on_done
+        if address := sockets.numeric_address(host, port):
+            self.result = [address]
+        elif not start_thread(self._resolve):
+            self._resolve()
+
+    def _resolve(self) -> None:
+        try:
+            self.result = sockets.interleave(socket.getaddrinfo(self.host, self.port, type=socket.SOCK_STREAM))
+        except socket.gaierror as error:
+            self.result = error
+        except (OSError, UnicodeError) as error:
+            self.result = socket.gaierror(socket.EAI_FAIL, sockets.describe(error))
+        self._on_done()
+
+
+class Connector:
+    """Makes staggered attempts at a host's addresses (RFC 8305), then the TLS handshake on the first to succeed."""
+
+    def __init__(self, poller: Poller, lookup: Lookup, context: ssl.SSLContext | None, deadline: float) -> None:
+        self.sockets: list[socket.socket] = []
+        self.ready: list[int] = []
+        """The descriptors that the poller reported since the last `advance`."""
+        self.next_attempt_at = float("inf")
+        self._poller = poller
+        self._lookup = lookup
+        self._context = context
+        self._deadline = deadline
+        self._addresses: list[sockets.AddressInfo] | None = None
+        self._error = OSError(errno.EADDRNOTAVAIL, f"{lookup.host} has no address")
+        self._handshaking: ssl.SSLSocket | None = None
+
+    def advance(self, now: int) -> socket.socket | None:
+        """Returns the socket once it is established; it stays registered. Raises `OSError` if it never will be."""
+        ready, self.ready = self.ready, []
+        if self._handshaking:
+            return self._handshake(self._handshaking) if ready else None
+        if self._addresses is None:
+            result = self._lookup.result
+            if result is None:
+                return None
+            if isinstance(result, OSError):
+                raise result
+            self._addresses, self.next_attempt_at = list(result), now
+        for attempt in [one for one in self.sockets if one.fileno() in ready]:
+            code = attempt.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
+            if code == 0:
+                return self._keep(attempt)
+            self._fail(attempt, code)
+            self.next_attempt_at = now
+        while self._addresses and now >= self.next_attempt_at:
+            if self._attempt(self._addresses.pop(0)):
+                self.next_attempt_at = now + sockets.attempt_delay_ms(self._deadline - now, len(self._addresses) + 1)
+        if not self._addresses:
+            self.next_attempt_at = float("inf")
+        if not self.sockets:
+            raise self._error
+        return None
+
+    def close(self) -> None:
+        for attempt in self.sockets.copy():
+            self._drop(attempt)
+
+    def _attempt(self, address: sockets.AddressInfo) -> bool:
+        """Starts to connect to one address. Returns whether the attempt is in flight."""
+        try:
+            attempt = sockets.new_socket(address)
+        except OSError as error:
+            if not sockets.is_system_error(error):
+                raise
+            self._error = error
+            return False
+        self._watch(attempt, WRITE)
+        code = attempt.connect_ex(address[4])
+        if code in (0, errno.EINPROGRESS, errno.EWOULDBLOCK):
+            return True
+        self._fail(attempt, code)
+        return False
+
+    def _keep(self, winner: socket.socket) -> socket.socket | None:
+        self.next_attempt_at = float("inf")
+        for attempt in self.sockets.copy():
+            if attempt is not winner:
+                self._drop(attempt)
+        if self._context is None:
+            return winner
+        self._poller.forget(winner)
+        self.sockets.clear()
+        self._handshaking = self._context.wrap_socket(winner, server_hostname=self._lookup.host, do_handshake_on_connect=False)
+        sockets.track(self._handshaking)
+        self._watch(self._handshaking, READ)
+        return self._handshake(self._handshaking)
+
+    def _handshake(self, secured: ssl.SSLSocket) -> socket.socket | None:
+        try:
+            secured.do_handshake()
+        except ssl.SSLWantReadError:
+            self._poller.watch(secured, READ, self)
+        except ssl.SSLWantWriteError:
+            self._poller.watch(secured, WRITE, self)
+        else:
+            return secured
+        return None
+
+    def _watch(self, attempt: socket.socket, events: int) -> None:
+        self.sockets.append(attempt)
+        self._poller.watch(attempt, events, self)
+
+    def _fail(self, attempt: socket.socket, code: int) -> None:
+        self._error = OSError(code, f"{os.strerror(code)}: {self._lookup.host}:{self._lookup.port}")
+        self._drop(attempt)
+
+    def _drop(self, attempt: socket.socket) -> None:
+        self._poller.close_socket(attempt)
+        self.sockets.remove(attempt)
+
+
+class Connection:
+    """An established connection. Its methods never block, and record a failure in `is_lost` and `error`."""
+
+    def __init__(self, poller: Poller, link: int, established: socket.socket) -> None:
+        self.link = link
+        self.socket = established
+        self.is_lost = False
+        self.error: OSError | None = None
+        self._poller = poller
+        self._is_tls = hasattr(established, "do_handshake")
+        self._unsent = bytearray()
+        poller.watch(established, READ, self)
+
+    def write(self, data: bytes) -> None:
+        if self._unsent:
+            self._unsent += data
+        elif (sent := self._send(data)) < len(data):
+            self._unsent += memoryview(data)[sent:]
+            self._poller.watch(self.socket, READ | WRITE, self)
+
+    def write_unsent(self) -> None:
+        while self._unsent and (sent := self._send(self._unsent)):
+            del self._unsent[:sent]
+        if not self._unsent:
+            self._poller.watch(self.socket, READ, self)
+
+    def read(self) -> bytes:
+        """Returns the bytes that have arrived, also if the connection ends after them."""
+        chunks: list[bytes] = []
+        try:
+            while len(chunks) < _READS_PER_POLL:
+                data = self.socket.recv(_READ_SIZE)
+                if not data:
+                    self.is_lost = True
+                    break
+                chunks.append(data)
+                # TLS returns one record at a time, so a short read says nothing there.
+                if len(data) < _READ_SIZE and not self._is_tls:
+                    break
+        except _WOULD_BLOCK:
+            pass
+        except OSError as error:
+            self._fail(error)
+        return b"".join(chunks)
+
+    def close(self) -> None:
+        self._poller.close_socket(self.socket)
+
+    def _send(self, data: bytes | bytearray) -> int:
+        try:
+            return self.socket.send(data)
+        except _WOULD_BLOCK:
+            pass
+        except OSError as error:
+            self._fail(error)
+        return 0
+
+    def _fail(self, error: OSError) -> None:
+        if not sockets.is_system_error(error):
+            raise error
+        self.is_lost, self.error = True, error

@@ -1,0 +1,250 @@
+"""The driver of `quorate.aio`: connections and timers on an asyncio event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import socket
+import ssl
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Any, cast
+
+from . import sockets
+from .base import Driver, Settings, now_ms
+
+# The machine's deadline ends a handshake. asyncio's own, 60 s by default, must not end it earlier.
+_HANDSHAKE_SECONDS = 86_400
+_INTERRUPTED = "an exception interrupted the client, which closed its connections"
+
+
+class EventLoopDriver(Driver):
+    """A driver that belongs to one event loop."""
+
+    def __init__(self, settings: Settings, loop: asyncio.AbstractEventLoop) -> None:
+        super().__init__(settings)
+        self.loop = loop
+        self.tasks: set[asyncio.Task[Any]] = set()
+        # All connections share it, because each read is handled at once. Its first byte is zero between reads.
+        self.buffer = memoryview(bytearray(1 << 16))
+        self._opening: dict[int, asyncio.Task[None]] = {}
+        self._connections: dict[int, _Connection] = {}
+        self.is_flush_scheduled = False
+        self._polled_at = 0
+        self._timer: asyncio.TimerHandle | None = None
+        self._timer_at = 0
+
+    def is_usable(self) -> bool:
+        return not self.is_closed and self.process == os.getpid() and not self.loop.is_closed()
+
+    def abandon(self) -> None:
+        """Lets go of a driver that is not usable, without touching its event loop."""
+        if self.process == os.getpid() and not self.is_closed:
+            for connection in self._connections.values():
+                connection.socket.close()
+            for queue in self.queues():
+                queue._readers.clear()
+            self.pending, self._opening, self._connections = {}, {}, {}
+            self.close("the client's event loop was closed")
+
+    def stop_waiting(self, future: asyncio.Future[Any], requests: Sequence[int]) -> None:
+        """Cancels the requests of a task that was cancelled, unless their outcome came first."""
+        if (future.cancelled() or not future.done()) and self.is_usable():
+            self.cancel(future, requests)
+            self.schedule_flush(now_ms())
+
+    def schedule_flush(self, now: int) -> None:
+        """Flushes at the end of this turn of the loop, so that the commands of all tasks leave in one write."""
+        if self.is_flush_scheduled:
+            return
+        if now - self._polled_at > 1:
+            # The loop may have been blocked, or be starved by cache hits. A close or an invalidation may be waiting.
+            self.is_flush_scheduled = True
+            self._after_next_poll(self._flush_after_poll)
+        elif len(self.pending) == 1:
+            self.flush()
+        else:
+            self.is_flush_scheduled = True
+            self.loop.call_soon(self._scheduled_flush)
+
+    def flush(self) -> None:
+        try:
+            Driver.flush(self)
+        except BaseException as error:
+            # Outputs may be lost, and with them the order of replies.
+            self.close(_INTERRUPTED, error)
+            raise
+        due = self.machine.next_tick_ms
+        if due is not None and (self._timer is None or due < self._timer_at) and not self.is_closed:
+            if self._timer:
+                self._timer.cancel()
+            self._timer_at = due
+            self._timer = self.loop.call_later(max(0, due - now_ms()) / 1000, self._after_next_poll, self._tick)
+
+    def _after_next_poll(self, callback: Callable[[], None]) -> None:
+        # One `call_soon` would run before the I/O callbacks of the next turn.
+        self.loop.call_soon(self.loop.call_soon, callback)
+
+    def _flush_after_poll(self) -> None:
+        self._polled_at = now_ms()
+        self._scheduled_flush()
+
+    def _scheduled_flush(self) -> None:
+        self.is_flush_scheduled = False
+        self.flush()
+
+    def _tick(self) -> None:
+        if self._timer:
+            self._timer.cancel()
+            self._timer = None
+        if not self.is_closed:
+            self.machine.tick(now_ms())
+            self.flush()
+
+    # Events of connections.
+
+    def on_connected(self, connection: _Connection) -> None:
+        if self._opening.pop(connection.link, None) is None:
+            connection.transport.abort()
+            return
+        self._connections[connection.link] = connection
+        self.report(self.machine.connected, connection.link, now_ms())
+        self.flush()
+
+    def on_received(self, link: int, data: bytes | memoryview) -> None:
+        if link in self._connections:
+            now = self._polled_at = now_ms()
+            self.machine.received(link, data, now)
+            self.flush()
+
+    def on_closed(self, link: int, cause: BaseException | None) -> None:
+        if self._connections.pop(link, None) or self._opening.pop(link, None):
+            self.report_closed(link, cause)
+            self.flush()
+
+    # Outputs of the machine.
+
+    def _connect(self, link: int, host: str, port: int, context: ssl.SSLContext | None) -> None:
+        self._opening[link] = self._track(self.loop.create_task(self._open(link, host, port, context, self.connect_deadline())))
+
+    def _send(self, link: int, data: bytes) -> None:
+        # uvloop raises for a transport that is closing. Its `connection_lost` is about to be called.
+        if (connection := self._connections.get(link)) and not connection.transport.is_closing():
+            connection.transport.write(data)
+
+    def _disconnect(self, link: int) -> None:
+        if task := self._opening.pop(link, None):
+            task.cancel()
+        if connection := self._connections.pop(link, None):
+            connection.transport.abort()
+
+    def _disconnect_all(self) -> None:
+        for link in [*self._opening, *self._connections]:
+            self._disconnect(link)
+        if self._timer:
+            self._timer.cancel()
+
+    # Opening a connection.
+
+    def _track(self, task: asyncio.Task[None]) -> asyncio.Task[None]:
+        self.tasks.add(task)
+        task.add_done_callback(self.tasks.discard)
+        return task
+
+    async def _open(self, link: int, host: str, port: int, context: ssl.SSLContext | None, deadline: float) -> None:
+        try:
+            if numeric := sockets.numeric_address(host, port):
+                addresses = [numeric]
+            else:
+                addresses = sockets.interleave(await self.loop.getaddrinfo(host, port, type=socket.SOCK_STREAM))
+            connected = await self._first_to_connect(addresses, deadline)
+            if context is None:
+                await self.loop.create_connection(partial(_PlainConnection, self, link, connected), sock=connected)
+            else:
+                await self.loop.create_connection(
+                    partial(_TlsConnection, self, link, connected),
+                    sock=connected,
+                    ssl=context,
+                    server_hostname=host,
+                    ssl_handshake_timeout=_HANDSHAKE_SECONDS,
+                )
+        except Exception as error:
+            self.on_closed(link, error)
+
+    async def _first_to_connect(self, addresses: list[sockets.AddressInfo], deadline: float) -> socket.socket:
+        """Makes staggered attempts at the addresses (RFC 8305). uvloop lacks asyncio's ``happy_eyeballs_delay``."""
+        attempts: dict[asyncio.Task[None], socket.socket] = {}
+        error: BaseException = OSError("the host has no address")
+        try:
+            while addresses or attempts:
+                delay = None
+                if addresses:
+                    delay = sockets.attempt_delay_ms(deadline - now_ms(), len(addresses)) / 1000
+                    address = addresses.pop(0)
+                    try:
+                        attempt = sockets.new_socket(address)
+                    except OSError as refused:
+                        error = refused
+                        continue
+                    attempts[self._track(self.loop.create_task(self.loop.sock_connect(attempt, address[4])))] = attempt
+                done, _ = await asyncio.wait(attempts, timeout=delay, return_when=asyncio.FIRST_COMPLETED)
+                for task in done:
+                    failure = task.exception()
+                    if failure is None:
+                        return attempts.pop(task)
+                    error = failure
+                    attempts.pop(task).close()
+            raise error
+        finally:
+            for task, attempt in attempts.items():
+                task.cancel()
+                task.add_done_callback(partial(_close_attempt, attempt))
+
+
+def _close_attempt(attempt: socket.socket, task: asyncio.Task[None]) -> None:
+    # Only now has the loop stopped watching the socket.
+    attempt.close()
+    if not task.cancelled():
+        task.exception()
+
+
+class _Connection(asyncio.BaseProtocol):
+    transport: asyncio.Transport
+
+    def __init__(self, driver: EventLoopDriver, link: int, connected: socket.socket) -> None:
+        self.driver = driver
+        self.link = link
+        self.socket = connected
+
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        # uvloop's transports do not inherit from asyncio's.
+        self.transport = cast(asyncio.Transport, transport)
+        self.driver.on_connected(self)
+
+    def eof_received(self) -> None:
+        # `connection_lost` comes a turn later, after a flush that would write to this connection.
+        self.driver.on_closed(self.link, None)
+
+    def connection_lost(self, error: Exception | None) -> None:
+        self.driver.on_closed(self.link, error)
+
+
+class _PlainConnection(_Connection, asyncio.BufferedProtocol):
+    def get_buffer(self, sizehint: int) -> memoryview:
+        buffer = self.driver.buffer
+        if buffer[0]:
+            # A `KeyboardInterrupt` left the loop between an earlier read and its delivery.
+            self.driver.close(_INTERRUPTED)
+        return buffer
+
+    def buffer_updated(self, nbytes: int) -> None:
+        buffer = self.driver.buffer
+        self.driver.on_received(self.link, buffer[:nbytes])
+        buffer[0] = 0
+
+
+class _TlsConnection(_Connection, asyncio.Protocol):
+    """Not a `BufferedProtocol`: for those, asyncio drops what does not fit the buffer when the connection ends."""
+
+    def data_received(self, data: bytes) -> None:
+        self.driver.on_received(self.link, data)

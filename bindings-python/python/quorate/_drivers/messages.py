@@ -1,0 +1,111 @@
+"""The queue between a driver and the readers of a subscription or a monitor."""
+
+from __future__ import annotations
+
+import os
+from collections import deque
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Generic, TypeAlias, TypeVar
+
+from .._client import Message
+from .._errors import ClientError
+
+if TYPE_CHECKING:
+    from .base import Driver, Waiter
+
+Item = TypeVar("Item")
+Name: TypeAlias = str | bytes
+Channel: TypeAlias = tuple[bytes, bool, bool]
+"""A name, whether it is a pattern, and whether it is sharded."""
+
+_MAX_UNREAD_ERRORS = 16
+
+
+def channel_list(channels: Iterable[Name], patterns: Iterable[Name], sharded: Iterable[Name]) -> list[Channel]:
+    """Returns the distinct channels that the arguments of ``subscribe`` name."""
+    found: list[Channel] = []
+    for names, is_pattern, is_sharded in (channels, False, False), (patterns, True, False), (sharded, False, True):
+        for name in [names] if isinstance(names, str | bytes) else names:
+            if not isinstance(name, str | bytes):
+                raise TypeError(f"a channel name must be str or bytes, not {type(name).__name__}")
+            found.append((_encode(name, "utf-8"), is_pattern, is_sharded))
+    return list(dict.fromkeys(found))
+
+
+def channel_of(message: Message, encoding: str | None) -> Channel:
+    """Returns the subscribed channel that delivered a message, which was decoded with `encoding`."""
+    name = message.channel if message.pattern is None else message.pattern
+    return _encode(name, encoding or "utf-8"), message.pattern is not None, message.sharded
+
+
+def _encode(name: Name, encoding: str) -> bytes:
+    return name.encode(encoding, "surrogateescape") if isinstance(name, str) else name
+
+
+class MessageQueue(Generic[Item]):
+    """The base of both ``Messages`` classes. One driver adds items, and any number of readers take them, without a lock."""
+
+    def __init__(self, limit: int, channels: Iterable[Channel] = ()) -> None:
+        if not limit >= 1:
+            raise ClientError(f"limit must be at least 1, not {limit!r}", "invalid_argument")
+        self.missed = 0
+        """How many items were dropped because they were not read in time."""
+        self.interruptions = 0
+        """How many gaps there may be: messages that are published while the connection is down are lost."""
+        self._limit = limit
+        self._channels = list(channels)
+        self._driver: Driver | None = None
+        self._process = os.getpid()
+        self._items: deque[Item] = deque()
+        self._added = 0
+        # Each error, with the number of items that came before it.
+        self._errors: deque[tuple[int, Exception]] = deque(maxlen=_MAX_UNREAD_ERRORS)
+        self._current_errors: set[str] = set()
+        self._readers: set[Waiter] = set()
+        self._is_ended = False
+
+    def _take(self) -> Item | None:
+        """Returns the next item, or `None` if there is none yet. Raises an error whose turn has come."""
+        if self._process != os.getpid():
+            raise ClientError("the subscription was opened before a fork and belongs to the parent process", "closed")
+        try:
+            if not self._errors or self._errors[0][0] > self._added - len(self._items):
+                return self._items.popleft() if self._items else None
+            _, error = self._errors.popleft()
+        except IndexError:
+            # Another thread took it first.
+            return None
+        raise error
+
+    def _is_empty(self) -> bool:
+        return not self._items and not self._errors
+
+    def _add(self, item: Item) -> None:
+        if len(self._items) >= self._limit:
+            try:
+                self._items.popleft()
+                self.missed += 1
+            except IndexError:
+                pass
+        self._items.append(item)
+        self._added += 1
+        if self._readers:
+            self._wake_readers()
+
+    def _set_errors(self, errors: Iterable[Exception]) -> None:
+        """Takes the current reasons why channels cannot resume, and queues the new ones."""
+        current = {str(error): error for error in errors}
+        self._errors.extend((self._added, error) for text, error in current.items() if text not in self._current_errors)
+        self._current_errors = set(current)
+        self._wake_readers()
+
+    def _end(self, error: Exception | None = None) -> None:
+        if error is not None:
+            self._errors.append((self._added, error))
+        self._is_ended = True
+        self._wake_readers()
+
+    def _wake_readers(self) -> None:
+        for reader in self._readers.copy():
+            if not reader.done():
+                reader.set_result(None)

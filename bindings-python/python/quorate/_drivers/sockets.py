@@ -1,0 +1,112 @@
+"""Socket options, address order, the default TLS context and fork safety, for both drivers."""
+
+from __future__ import annotations
+
+import os
+import socket
+import ssl
+import weakref
+from collections.abc import Iterable
+from functools import lru_cache
+from itertools import zip_longest
+from typing import Any, TypeAlias
+
+AddressInfo: TypeAlias = tuple[Any, ...]
+"""An entry of `socket.getaddrinfo`."""
+
+# A silent peer is given up after 15 + 3 * 5 seconds. macOS calls the first option TCP_KEEPALIVE.
+_KEEPALIVE = {"TCP_KEEPIDLE": 15, "TCP_KEEPALIVE": 15, "TCP_KEEPINTVL": 5, "TCP_KEEPCNT": 3}
+
+# Not a `WeakSet`: its callback is Python code, in which an exception from a signal handler would be discarded.
+_tracked: set[weakref.ref[socket.socket]] = set()
+
+
+def is_system_error(error: OSError) -> bool:
+    """Returns whether a socket or TLS raised the error. A signal handler's `TimeoutError` is an `OSError` without a number."""
+    return error.errno is not None or isinstance(error, ssl.SSLError)
+
+
+def describe(error: BaseException) -> str:
+    """Returns the system's or TLS's message for an error."""
+    if isinstance(error, OSError) and error.errno and not isinstance(error, ssl.SSLError | socket.gaierror):
+        return os.strerror(error.errno)
+    return getattr(error, "strerror", None) or str(error) or type(error).__name__
+
+
+def numeric_address(host: str, port: int) -> AddressInfo | None:
+    """Returns the address if `host` is an IP address, which needs no lookup."""
+    family = socket.AF_INET6 if ":" in host else socket.AF_INET
+    try:
+        socket.inet_pton(family, host)
+    except OSError as error:
+        if error.__traceback__ and error.__traceback__.tb_next:
+            raise  # From a signal handler. The error of `inet_pton` has no number either.
+        return None
+    return family, socket.SOCK_STREAM, 0, "", (host, port)
+
+
+def interleave(addresses: Iterable[AddressInfo]) -> list[AddressInfo]:
+    """Alternates between address families, starting with the resolver's first choice (RFC 8305, section 4)."""
+    families: dict[int, list[AddressInfo]] = {}
+    for address in addresses:
+        families.setdefault(address[0], []).append(address)
+    return [address for row in zip_longest(*families.values()) for address in row if address]
+
+
+def attempt_delay_ms(time_left_ms: float, addresses: int) -> float:
+    """Returns the time between connection attempts: 250 ms (RFC 8305, section 5), or less so that every address gets a turn."""
+    return max(10, min(250, time_left_ms / max(1, addresses)))
+
+
+def new_socket(address: AddressInfo) -> socket.socket:
+    """Returns a non-blocking TCP socket with keepalive, not yet connected."""
+    new = socket.socket(*address[:3])
+    track(new)
+    new.setblocking(False)
+    options = [(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1), (socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)]
+    options += [
+        (socket.IPPROTO_TCP, getattr(socket, name), value) for name, value in _KEEPALIVE.items() if hasattr(socket, name)
+    ]
+    for option in options:
+        try:
+            new.setsockopt(*option)
+        except OSError as error:
+            # Some systems define an option and refuse it. The connection works without.
+            if not is_system_error(error):
+                raise
+    return new
+
+
+def default_tls_context() -> ssl.SSLContext:
+    """Returns a context that verifies servers. It is shared, because loading the system's certificates is slow."""
+    return _tls_context_for(os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR"))
+
+
+@lru_cache(maxsize=1)
+def _tls_context_for(file: str | None, directory: str | None) -> ssl.SSLContext:
+    # OpenSSL reads the two variables itself. They are the cache's key.
+    return ssl.create_default_context()
+
+
+def track(connection: socket.socket) -> None:
+    """Makes sure that a forked child can neither use a socket nor keep it open."""
+    _tracked.add(weakref.ref(connection, _tracked.discard))
+
+
+def _detach_inherited_sockets() -> None:
+    """Points each tracked descriptor at an unconnected socket.
+
+    The number stays valid for the objects that hold it. Whatever they do with it no longer reaches the parent's connection,
+    or its entry in a shared epoll set.
+    """
+    inherited = [one.fileno() for reference in _tracked.copy() if (one := reference()) and one.fileno() >= 0]
+    _tracked.clear()
+    if inherited:
+        with socket.socket() as unconnected:
+            unconnected.setblocking(False)
+            for descriptor in inherited:
+                os.dup2(unconnected.fileno(), descriptor, inheritable=False)
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_detach_inherited_sockets)

@@ -1,0 +1,130 @@
+"""The driver of `quorate.blocking`: connections and timers on poll(2)."""
+
+from __future__ import annotations
+
+import ssl
+from collections.abc import Sized
+
+from . import sockets
+from .base import Driver, SessionState, Settings, now_ms
+from .connection import Connection, Connector, Lookup
+from .poller import WRITE, Poller
+
+
+class PollingDriver(Driver):
+    """A driver that makes progress only inside `poll`. `quorate._drivers.dispatcher` decides which thread calls that."""
+
+    def __init__(self, settings: Settings) -> None:
+        super().__init__(settings)
+        self.poller = Poller()
+        self.is_polling = False
+        self.polled_at = 0
+        self._connections: dict[int, Connection] = {}
+        self._connectors: dict[int, Connector] = {}
+        self._lookups: dict[tuple[str, int], Lookup] = {}
+        # Connections that were written to since their last read: handshakes and pings need polling, too.
+        self._unanswered: set[int] = set()
+
+    def is_busy(self) -> bool:
+        """Returns whether anything waits for the network."""
+        return bool(self.pending or self.subscribers or self.monitors or self._unanswered or self._connectors)
+
+    def is_unused_but_for(self, session: SessionState | None) -> bool:
+        """Returns whether closing all connections would affect nothing but `session`."""
+        return not self.is_busy() and (not self.sessions or list(self.sessions.values()) == [session])
+
+    def catch_up(self) -> None:
+        """Reads what arrived while no thread polled. It takes two reads to see a close that follows data."""
+        if self.poll(0, ()):
+            self.poll(0, ())
+
+    def poll(self, until: float, new_calls: Sized) -> bool:
+        """Waits for a socket, a timer, the waker or the time `until`, and handles it. Returns whether a socket was ready.
+
+        It does not wait if there are `new_calls`. Whoever adds one checks `is_polling` afterwards, and uses the waker.
+        """
+        if self.is_closed:
+            return False
+        started, due = now_ms(), self.machine.next_tick_ms
+        if due is not None and due < until:
+            until = due
+        for connector in self._connectors.values():
+            until = min(until, connector.next_attempt_at)
+        self.is_polling = True
+        ready = self.poller.wait(0 if new_calls or until < started else until - started)
+        self.is_polling = False
+        now = self.polled_at = now_ms()
+        for descriptor, events in ready:
+            target = self.poller.handlers[descriptor]
+            if type(target) is Connection:
+                if events & WRITE:
+                    target.write_unsent()
+                self._read(target, now)
+            elif target is None:
+                self.poller.clear_waker()
+            else:
+                target.ready.append(descriptor)
+        if self._connectors:
+            for link in list(self._connectors):
+                self._advance(link)
+        # A timer fires only after a poll that began when it was due, so a reply that came in time is never called late.
+        if due is not None and due <= started:
+            self.machine.tick(now_ms())
+        self.flush()
+        return bool(ready)
+
+    def _read(self, connection: Connection, now: int) -> None:
+        link = connection.link
+        if data := connection.read():
+            self._unanswered.discard(link)
+            self.report(self.machine.received, link, data, now)
+        if connection.is_lost:
+            self._disconnect(link)
+            self.report_closed(link, connection.error)
+
+    def _advance(self, link: int) -> None:
+        try:
+            established = self._connectors[link].advance(now_ms())
+        except OSError as error:
+            if not sockets.is_system_error(error):
+                raise
+            self._disconnect(link)
+            self.report_closed(link, error)
+            return
+        if established:
+            self._connections[link] = Connection(self.poller, link, established)
+            del self._connectors[link]
+            self.report(self.machine.connected, link, now_ms())
+
+    def _connect(self, link: int, host: str, port: int, context: ssl.SSLContext | None) -> None:
+        # Connections share a lookup that is in flight, so a hung resolver costs one thread for each name.
+        self._lookups = {address: lookup for address, lookup in self._lookups.items() if lookup.result is None}
+        if (host, port) not in self._lookups:
+            self._lookups[host, port] = Lookup(host, port, self.poller.wake)
+        self._connectors[link] = Connector(self.poller, self._lookups[host, port], context, self.connect_deadline())
+        self._advance(link)
+
+    def _send(self, link: int, data: bytes) -> None:
+        if connection := self._connections.get(link):
+            self._unanswered.add(link)
+            connection.write(data)
+            if connection.is_lost:
+                # The server's last words, such as a TLS alert, say more than the failed write.
+                self._read(connection, now_ms())
+
+    def _disconnect(self, link: int) -> None:
+        self._unanswered.discard(link)
+        if target := self._connections.get(link) or self._connectors.get(link):
+            target.close()
+        self._connections.pop(link, None)
+        self._connectors.pop(link, None)
+
+    def _disconnect_all(self) -> None:
+        # An interrupt may have left the poller in any state, so nothing is unregistered.
+        self.poller.close()
+        for connection in self._connections.values():
+            connection.socket.close()
+        for connector in self._connectors.values():
+            for attempt in connector.sockets:
+                attempt.close()
+        self._connections, self._connectors, self._unanswered = {}, {}, set()
