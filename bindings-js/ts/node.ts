@@ -16,21 +16,29 @@
  *
  * @packageDocumentation
  */
-import { connect as dial, isIP, type Socket } from "node:net";
-import { connect as dialTls } from "node:tls";
 import { nextTick } from "node:process";
+import { setImmediate } from "node:timers";
 import "./client/inline.js";
 import type { CommandArgument } from "./argument.js";
-import { type Channels, Client, ClientError, type Connect, type Message, type Reply, ReplyError, type ReplyShape } from "./client/index.js";
-
+import { Connections, checkTls } from "./client/connections.js";
+import { type Channels, Client, ClientError, type ClientOutput, type Reply, ReplyError, type ReplyShape } from "./client/index.js";
+import { Messages } from "./client/messages.js";
+import { checkNoExtra, checkOptions, nonNegative } from "./client/options.js";
+import { Subscribers, type Topic } from "./client/subscribers.js";
+import { Timer } from "./client/timer.js";
+import { dataOf } from "./packed.js";
 import { Verbatim } from "./resp/value.js";
 
 export { ArgumentError, ClientError, type Message, QuorateError, type Reply, ReplyError, type ReplyShape } from "./client/index.js";
+export { Messages };
 export type { CommandArgument } from "./argument.js";
 
 /** Settings of {@link connect}: what replies are given out as, and how connections are encrypted. */
 export interface RedisOptions extends ReplyShape {
-  /** Options of `tls.connect`, as `ca`, `cert` and `key`. The server is verified unless they say otherwise. */
+  /**
+   * Options of `tls.connect`, as `ca`, `cert` and `key`. They turn TLS on, whatever the URL's scheme. The server is verified unless they say
+   * otherwise. They cannot change the host or the port.
+   */
   readonly tls?: object | undefined;
 }
 
@@ -41,8 +49,11 @@ export interface RedisOptions extends ReplyShape {
  * there is something to do.
  *
  * @throws {ClientError} `invalid_url`
+ * @throws {ArgumentError} for an unknown option or an extra argument, here and in every method of the client
  */
-export function connect(url = "redis://localhost", options: RedisOptions = {}): Redis {
+export function connect(url?: string, options?: RedisOptions): Redis;
+export function connect(url = "redis://localhost", options: RedisOptions = {}, ...extra: unknown[]): Redis {
+  checkNoExtra(extra, "connect(url, options)");
   return new Redis(url, options);
 }
 
@@ -56,13 +67,13 @@ export interface SubscribeOptions {
   readonly limit?: number;
 }
 
-/** How much is read at once. */
-const PIECE = 1 << 16;
-
-type Wanted = readonly [name: string, kind: Channels];
+/** How long a run of cache hits may keep the event loop from its timers and sockets. */
+const MAX_HIT_RUN_MS = 5;
 
 /** Who waits for requests. */
 interface Waiting {
+  /** All of them, if there are several. */
+  readonly requests?: readonly number[];
   answered(reply: Reply, request: number): void;
   readonly reject: (error: Error) => void;
 }
@@ -85,6 +96,7 @@ class Call implements Waiting {
 
 /** Who waits for several, whose numbers follow each other. */
 class Calls implements Waiting {
+  readonly requests: readonly number[];
   readonly #first: number;
   readonly #replies: Reply[];
   readonly #resolve: (replies: Reply[]) => void;
@@ -92,6 +104,7 @@ class Calls implements Waiting {
   #left: number;
 
   constructor(requests: readonly number[], resolve: (replies: Reply[]) => void, reject: (error: Error) => void) {
+    this.requests = requests;
     this.#first = requests[0]!;
     this.#left = requests.length;
     this.#replies = new Array<Reply>(requests.length);
@@ -109,23 +122,31 @@ class Calls implements Waiting {
 /** What {@link connect} gives. */
 export class Redis {
   readonly #client: Client;
-  readonly #tls: object | undefined;
-  readonly #sockets = new Map<number, Socket>();
+  readonly #connections: Connections;
+  readonly #timer = new Timer((now) => this.#handle(() => this.#client.tick(now)));
   readonly #waiting = new Map<number, Waiting>();
-  readonly #listeners = new Map<string, Set<Messages>>();
+  readonly #subscribers = new Subscribers();
   readonly #monitors = new Map<number, Messages<string | Uint8Array>>();
   #isDue = false;
   #isClosed = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #timerAt = 0;
-  /** Whether the timer keeps the process alive. */
-  #isHolding = false;
-  #cause: Error | undefined;
+  /** When the first cache hit since the event loop last ran was delivered. */
+  #firstHitAt: number | undefined;
 
   /** See {@link connect}. */
-  constructor(url: string, { tls, ...replies }: RedisOptions = {}) {
-    this.#client = new Client(url, replies);
-    this.#tls = tls;
+  constructor(url: string, options: RedisOptions = {}) {
+    checkOptions(options, ["tls", "strings", "maps", "sets"], "connect");
+    const { strings, maps, sets } = options;
+    const tls = checkTls(options.tls, url);
+    const client = new Client(url, { strings, maps, sets }, { tls: tls !== undefined });
+    this.#client = client;
+    this.#connections = new Connections(
+      {
+        connected: (link) => this.#handle(() => client.connected(link, this.#timer.now())),
+        received: (link, bytes) => this.#handle(() => client.received(link, bytes, this.#timer.now())),
+        closed: (link, cause) => this.#handle(() => client.closed(link, this.#timer.now(), cause)),
+      },
+      tls,
+    );
   }
 
   /**
@@ -135,13 +156,15 @@ export class Redis {
    * whether the command may have been carried out.
    */
   call<T = Reply>(...argv: CommandArgument[]): Promise<T> {
-    return this.#ask(() => this.#client.submit(argv, now()));
+    return this.#ask((now) => this.#client.submit(argv, now));
   }
 
   /** Sends commands in one write, and gives their replies, and errors of the server's, in their order. */
-  async pipeline(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]> {
+  pipeline(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
+  async pipeline(commands: Iterable<Iterable<CommandArgument>>, ...extra: unknown[]): Promise<Reply[]> {
+    checkNoExtra(extra, "pipeline(commands)");
     this.#check();
-    const requests = this.#client.submitAll(commands, now());
+    const requests = this.#client.submitAll(commands, this.#timer.now());
     if (requests.length === 0) return [];
     return new Promise((resolve, reject) => {
       const calls = new Calls(requests, resolve, reject);
@@ -151,18 +174,30 @@ export class Redis {
   }
 
   /** Carries out commands as one, without `MULTI` and `EXEC`, and gives their replies and single errors. */
-  transaction(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]> {
-    return this.#ask(() => this.#client.submitTransaction(commands, now()));
+  transaction(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
+  transaction(commands: Iterable<Iterable<CommandArgument>>, ...extra: unknown[]): Promise<Reply[]> {
+    return this.#ask((now) => {
+      checkNoExtra(extra, "transaction(commands)");
+      return this.#client.submitTransaction(commands, now);
+    });
   }
 
   /** The value of a key, or `null`. */
-  get(key: CommandArgument): Promise<string | null> {
-    return this.call("GET", key);
+  get(key: CommandArgument): Promise<string | null>;
+  get(key: CommandArgument, ...extra: unknown[]): Promise<string | null> {
+    return this.#ask((now) => {
+      checkNoExtra(extra, "get(key)");
+      return this.#client.submit(["GET", key], now);
+    });
   }
 
-  /** Sets a key; with `ex` it ends after so many seconds. */
-  async set(key: CommandArgument, value: CommandArgument, { ex }: { readonly ex?: number } = {}): Promise<void> {
-    await this.call("SET", key, value, ...(ex === undefined ? [] : ["PX", Math.round(ex * 1000)]));
+  /** Sets a key; with `ex` it ends after so many seconds. For other options, such as `NX`, use `call("SET", ...)`. */
+  set(key: CommandArgument, value: CommandArgument, options?: { readonly ex?: number }): Promise<void>;
+  async set(key: CommandArgument, value: CommandArgument, options: { readonly ex?: number } = {}, ...extra: unknown[]): Promise<void> {
+    checkNoExtra(extra, 'set(key, value, { ex }); for other options, use call("SET", ...)');
+    checkOptions(options, ["ex"], "set");
+    const { ex } = options;
+    await this.call("SET", key, value, ...(ex === undefined ? [] : ["PX", Math.round(nonNegative(ex, "ex") * 1000)]));
   }
 
   /** Deletes keys, and gives how many there were. */
@@ -175,64 +210,90 @@ export class Redis {
    *
    * Who reads too slowly misses the oldest messages beyond `limit`, and {@link Messages.missed} counts them.
    */
-  async subscribe(channels: string | readonly string[], { patterns = [], sharded = [], limit = 10_000 }: SubscribeOptions = {}): Promise<Messages> {
+  subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Messages>;
+  async subscribe(channels: string | readonly string[], options: SubscribeOptions = {}, ...extra: unknown[]): Promise<Messages> {
+    checkNoExtra(extra, "subscribe(channels, options)");
+    checkOptions(options, ["patterns", "sharded", "limit"], "subscribe");
+    const { patterns = [], sharded = [], limit = 10_000 } = options;
     const names = typeof channels === "string" ? [channels] : channels;
-    const of = (names: readonly string[], kind: Channels): Wanted[] => names.map((name) => [name, kind]);
-    const wanted = [...of(names, "channel"), ...of(patterns, "pattern"), ...of(sharded, "sharded")];
-    const messages = new Messages(limit, () => this.#leave(wanted, messages));
-    const begun = wanted.map(([name, kind]) => {
-      const key = channel(name, kind);
-      const listeners = this.#listeners.get(key) ?? new Set();
-      this.#listeners.set(key, listeners.add(messages));
-      return listeners.size > 1 ? undefined : this.#ask(() => this.#client.subscribe(name, now(), kind));
-    });
+    const of = (names: readonly string[], what: string, kind: Channels): Topic[] => dataOf(names, what).map((name) => ({ name, kind }));
+    const topics = [...of(names, "channels", "channel"), ...of(patterns, "patterns", "pattern"), ...of(sharded, "sharded", "sharded")];
+    const messages = new Messages(nonNegative(limit, "limit"), () => this.#leave(messages));
+    this.#check();
+    this.#subscribers.add(messages, topics);
+    const requests: number[] = [];
+    // Subscribing again is harmless, and gives each subscriber of a channel its own confirmation or error.
+    const begun = topics.map(({ name, kind }, index) => this.#ask((now) => (requests[index] = this.#client.subscribe(name, now, kind))));
     try {
       await Promise.all(begun);
     } catch (error) {
+      this.#cancel(requests);
       messages.close();
       throw error;
     }
     return messages;
   }
 
-  #leave(wanted: readonly Wanted[], messages: Messages): void {
-    for (const [name, kind] of wanted) {
-      const key = channel(name, kind);
-      const listeners = this.#listeners.get(key);
-      if (!listeners?.delete(messages) || listeners.size > 0) continue;
-      this.#listeners.delete(key);
-      if (!this.#isClosed) this.#client.unsubscribe(name, now(), kind);
-    }
+  #leave(messages: Messages): void {
+    const unused = this.#subscribers.remove(messages);
+    if (this.#isClosed) return;
+    for (const { name, kind } of unused) this.#client.unsubscribe(name, this.#timer.now(), kind);
     this.#soon();
   }
 
-  /** A connection of one's own, for `WATCH`, as long as `run` takes. What is watched is forgotten then. */
-  async session<T>(run: (own: Session) => Promise<T>): Promise<T> {
+  /** A connection of one's own, for `WATCH`, as long as `run` takes. What is watched is forgotten then, and calls that still wait are rejected. */
+  session<T>(run: (own: Session) => Promise<T>): Promise<T>;
+  async session<T>(run: (own: Session) => Promise<T>, ...extra: unknown[]): Promise<T> {
+    checkNoExtra(extra, "session(run)");
     this.#check();
     const number = this.#client.session();
+    const pending = new Map<number, Promise<unknown>>();
+    const call = <R>(...argv: CommandArgument[]): Promise<R> => {
+      let request = -1;
+      const reply = this.#ask<R>((now) => (request = this.#client.submitIn(number, argv, now)));
+      // Replies come in order, so the settled calls are the oldest.
+      for (const earlier of pending.keys()) {
+        if (this.#waiting.has(earlier)) break;
+        pending.delete(earlier);
+      }
+      pending.set(request, reply);
+      return reply;
+    };
     try {
-      return await run({ call: (...argv) => this.#ask(() => this.#client.submitIn(number, argv, now())) });
+      return await run({ call });
     } finally {
-      if (!this.#isClosed) {
-        this.#client.endSession(number, now());
-        this.#soon();
+      this.#endSession(number);
+      for (const [request, reply] of pending) {
+        const waiting = this.#take(request);
+        if (waiting === undefined) continue;
+        // A call that was deliberately not awaited must not end the process as an unhandled rejection.
+        reply.catch(() => {});
+        waiting.reject(new ClientError("closed", "the session ended before the reply arrived", true));
       }
     }
   }
 
+  #endSession(number: number): void {
+    if (this.#isClosed) return;
+    this.#client.endSession(number, this.#timer.now());
+    this.#soon();
+  }
+
   /** What a server is asked by anybody, line by line, until `close()`, until the `for await` over it ends, or until its connection is lost. */
-  async monitor({ limit = 10_000 }: { readonly limit?: number } = {}): Promise<Messages<string | Uint8Array>> {
+  monitor(options?: { readonly limit?: number }): Promise<Messages<string | Uint8Array>>;
+  async monitor(options: { readonly limit?: number } = {}, ...extra: unknown[]): Promise<Messages<string | Uint8Array>> {
+    checkNoExtra(extra, "monitor(options)");
+    checkOptions(options, ["limit"], "monitor");
+    const limit = nonNegative(options.limit ?? 10_000, "limit");
     this.#check();
     const number = this.#client.session();
     const lines = new Messages<string | Uint8Array>(limit, () => {
       this.#monitors.delete(number);
-      if (this.#isClosed) return;
-      this.#client.endSession(number, now());
-      this.#soon();
+      this.#endSession(number);
     });
     this.#monitors.set(number, lines);
     try {
-      await this.#ask(() => this.#client.submitIn(number, ["MONITOR"], now()));
+      await this.#ask((now) => this.#client.submitIn(number, ["MONITOR"], now));
     } catch (error) {
       lines.close();
       throw error;
@@ -241,24 +302,34 @@ export class Redis {
   }
 
   /** Says this from now on where connections log in, and to those that stand: tokens that run out are renewed in time. */
-  login(password: string, { username = "" }: { readonly username?: string } = {}): void {
+  login(password: string, options?: { readonly username?: string }): void;
+  login(password: string, options: { readonly username?: string } = {}, ...extra: unknown[]): void {
+    checkNoExtra(extra, "login(password, { username })");
+    checkOptions(options, ["username"], "login");
     this.#check();
-    this.#client.login(password, now(), username);
+    this.#client.login(password, this.#timer.now(), options.username);
     this.#soon();
   }
 
   /** Closes all connections. What waits for a reply is rejected (code `closed`). */
   close(): void {
+    this.#shutDown();
+  }
+
+  /** With a `failure`, subscribers get an error too. */
+  #shutDown(failure?: { readonly cause: unknown }): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    clearTimeout(this.#timer);
-    for (const socket of this.#sockets.values()) socket.destroy();
-    this.#sockets.clear();
-    for (const listeners of this.#listeners.values()) for (const messages of listeners) messages.close();
-    for (const lines of this.#monitors.values()) lines.close();
+    this.#timer.stop();
+    this.#connections.closeAll();
+    const message = failure ? `the client was closed by an internal error: ${String(failure.cause)}` : "the client was closed";
+    for (const messages of [...this.#subscribers.all(), ...this.#monitors.values()]) {
+      if (failure) messages.putError(new ClientError("closed", message, false, failure));
+      messages.close();
+    }
     const waiting = new Set(this.#waiting.values());
     this.#waiting.clear();
-    for (const { reject } of waiting) reject(new ClientError("closed", "the client was closed", true));
+    for (const { reject } of waiting) reject(new ClientError("closed", message, true, failure));
     this.#client.free();
   }
 
@@ -268,12 +339,12 @@ export class Redis {
     if (this.#isClosed) throw new ClientError("closed", "the client was closed");
   }
 
-  #ask<T>(submit: () => number): Promise<T> {
+  #ask<T>(submit: (now: number) => number): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#check();
-      this.#waiting.set(submit(), new Call(resolve, reject));
+      this.#waiting.set(submit(this.#timer.now()), new Call(resolve, reject));
       // If nobody else asks, it need not wait for the end of the turn.
-      if (this.#waiting.size === 1) this.#turn();
+      if (this.#waiting.size === 1) this.#flush();
       else this.#soon();
     });
   }
@@ -282,123 +353,108 @@ export class Redis {
   #soon(): void {
     if (this.#isDue || this.#isClosed) return;
     this.#isDue = true;
-    nextTick(() => this.#turn());
+    nextTick(() => this.#flush());
+  }
+
+  /** Acts on new requests. Cache hits resolve without I/O, so a loop of them is paused now and then, or it would starve the event loop. */
+  #flush(): void {
+    if (this.#firstHitAt !== undefined && this.#timer.now() - this.#firstHitAt >= MAX_HIT_RUN_MS) return;
+    const before = this.#waiting.size;
+    this.#turn();
+    if (this.#waiting.size === before || this.#firstHitAt !== undefined) return;
+    this.#firstHitAt = this.#timer.now();
+    setImmediate(() => {
+      this.#firstHitAt = undefined;
+      this.#flush();
+    });
+  }
+
+  /** Passes an event of a socket or the timer to the client, and acts on the result. */
+  #handle(input: () => void): void {
+    if (this.#isClosed) return;
+    try {
+      input();
+    } catch (cause) {
+      // The client may have given up the connection meanwhile.
+      if (!(cause instanceof ClientError)) this.#shutDown({ cause });
+    }
+    this.#turn();
   }
 
   /** Does what the client says. */
   #turn(): void {
     this.#isDue = false;
     if (this.#isClosed) return;
-    for (const output of this.#client.drain()) {
-      switch (output.kind) {
-        case "done": {
-          const { reply, request } = output;
-          // What `INFO` and its like say is text, whatever its format is called.
-          this.#take(request)?.answered(reply instanceof Verbatim ? reply.content : reply, request);
-          break;
-        }
-        case "send":
-          this.#sockets.get(output.link)?.write(output.bytes);
-          break;
-        case "connect":
-          this.#open(output);
-          break;
-        case "close":
-          this.#sockets.get(output.link)?.destroy();
-          this.#sockets.delete(output.link);
-          break;
-        case "failed": {
-          const { error, request } = output;
-          if (error.code === "unreachable" && this.#cause) error.cause = this.#cause;
-          this.#take(request)?.reject(error);
-          break;
-        }
-        case "message": {
-          const kind = output.sharded ? "sharded" : output.pattern === undefined ? "channel" : "pattern";
-          const key = channel(output.pattern ?? output.channel, kind);
-          for (const messages of this.#listeners.get(key) ?? []) messages.put(output);
-          break;
-        }
-        case "interrupted":
-          for (const messages of new Set([...this.#listeners.values()].flatMap((listeners) => [...listeners]))) messages.interruptions += 1;
-          break;
-        case "monitored":
-          this.#monitors.get(output.session)?.put(output.line);
-          break;
-        case "ended":
-          this.#monitors.get(output.session)?.close();
+    try {
+      for (const output of this.#client.drain()) this.#carryOut(output);
+      // A socket keeps the process alive by itself. Between connections, the timer has to.
+      const isInUse = this.#waiting.size > 0 || this.#subscribers.size > 0 || this.#monitors.size > 0;
+      this.#timer.schedule(this.#client.nextTickMs, isInUse && this.#connections.size === 0);
+    } catch (cause) {
+      // Outputs were lost, as when memory runs out. Their callers would wait for ever.
+      this.#shutDown({ cause });
+    }
+  }
+
+  #carryOut(output: ClientOutput): void {
+    switch (output.kind) {
+      case "done": {
+        const { reply, request } = output;
+        // What `INFO` and its like say is text, whatever its format is called.
+        return this.#take(request)?.answered(reply instanceof Verbatim ? reply.content : reply, request);
+      }
+      case "send":
+        return this.#connections.write(output.link, output.bytes);
+      case "connect":
+        return this.#connections.open(output);
+      case "close":
+        return this.#connections.close(output.link);
+      case "failed":
+        return this.#fail(output.request, output.error);
+      case "message":
+        return this.#subscribers.deliver(output);
+      case "interrupted":
+        return this.#subscribers.interrupt(({ name, kind }) => {
+          const error = this.#client.subscriptionError(name, kind);
+          return error && this.#withCause(error);
+        });
+      case "monitored":
+        return this.#monitors.get(output.session)?.put(output.line);
+      case "ended":
+        return this.#monitors.get(output.session)?.close();
+    }
+  }
+
+  #fail(request: number, error: ClientError): void {
+    const waiting = this.#take(request);
+    waiting?.reject(this.#withCause(error));
+    if (waiting?.requests) this.#cancel(waiting.requests);
+  }
+
+  #withCause(error: ClientError): ClientError {
+    const cause = this.#connections.causeOf(error);
+    if (cause !== undefined) error.cause = cause;
+    return error;
+  }
+
+  /** Cancels those of the requests that are still pending. Their promises are left as they are. */
+  #cancel(requests: readonly number[]): void {
+    for (const request of requests) {
+      if (this.#take(request) === undefined) continue;
+      try {
+        this.#client.cancel(request, this.#timer.now());
+      } catch (error) {
+        // It has ended, and its output is still to be handled.
+        if (!(error instanceof ClientError)) throw error;
       }
     }
-    this.#lookAtClock();
+    this.#soon();
   }
 
   #take(request: number): Waiting | undefined {
     const waiting = this.#waiting.get(request);
     this.#waiting.delete(request);
     return waiting;
-  }
-
-  #lookAtClock(): void {
-    const at = this.#client.nextTickMs;
-    if (at !== undefined && (this.#timer === undefined || this.#timerAt > at)) this.#wake(at);
-    // Who waits keeps the process alive, also while there is no socket that does.
-    const isHolding = this.#waiting.size > 0 && this.#sockets.size === 0;
-    if (isHolding === this.#isHolding) return;
-    this.#isHolding = isHolding;
-    const timer = this.#timer as { ref?(): void; unref?(): void } | undefined;
-    if (isHolding) timer?.ref?.();
-    else timer?.unref?.();
-  }
-
-  #wake(at: number): void {
-    clearTimeout(this.#timer);
-    this.#timerAt = at;
-    // A new one holds.
-    this.#isHolding = true;
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      this.#client.tick(now());
-      this.#turn();
-    }, Math.max(0, at - now()));
-  }
-
-  #open({ link, host, port, tls }: Connect): void {
-    const server = isIP(host) === 0 ? { servername: host } : {};
-    let stands = false;
-    const tell = (what: () => void): void => {
-      if (this.#sockets.get(link) !== socket) return;
-      try {
-        what();
-      } catch (error) {
-        // It was given up meanwhile.
-        if (!(error instanceof ClientError)) throw error;
-      }
-      this.#turn();
-    };
-    // What comes is taken at once, so that one buffer serves all of it; a stream's own way costs more than the rest of a command.
-    const onread = {
-      buffer: new Uint8Array(PIECE),
-      callback: (length: number, data: Uint8Array): boolean => {
-        tell(() => this.#client.received(link, data.subarray(0, length), now()));
-        return true;
-      },
-    };
-    const socket: Socket = tls ? dialTls({ host, port, onread, ...server, ...this.#tls }) : dial({ host, port, onread });
-    this.#sockets.set(link, socket);
-    socket.setNoDelay(true);
-    socket.on(tls ? "secureConnect" : "connect", () => {
-      stands = true;
-      tell(() => this.#client.connected(link, now()));
-    });
-    socket.on("error", (error) => {
-      if (!stands) this.#cause = error;
-    });
-    socket.on("close", () =>
-      tell(() => {
-        this.#sockets.delete(link);
-        this.#client.closed(link, now());
-      }),
-    );
   }
 }
 
@@ -410,69 +466,4 @@ if (Symbol.dispose) Redis.prototype[Symbol.dispose] = Redis.prototype.close;
 export interface Session {
   /** As {@link Redis.call}. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD` are taken, too. */
   call<T = Reply>(...argv: CommandArgument[]): Promise<T>;
-}
-
-/** What comes by itself: `for await` gives each {@link Message} of a subscription, or each line of a monitor. */
-export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
-  /** How many were dropped because they were not read in time. */
-  missed = 0;
-  /** How often the connection was lost: what was published then is missed, and nobody knows how much it was. */
-  interruptions = 0;
-  readonly #limit: number;
-  readonly #ended: () => void;
-  readonly #queue: Item[] = [];
-  readonly #wanted: ((result: IteratorResult<Item>) => void)[] = [];
-  #isOver = false;
-
-  /** @internal */
-  constructor(limit: number, ended: () => void) {
-    this.#limit = limit;
-    this.#ended = ended;
-  }
-
-  /** @internal */
-  put(message: Item): void {
-    const wanted = this.#wanted.shift();
-    if (wanted) return wanted({ value: message, done: false });
-    if (this.#queue.push(message) > this.#limit) {
-      this.#queue.shift();
-      this.missed += 1;
-    }
-  }
-
-  /** The next message. */
-  next(): Promise<IteratorResult<Item>> {
-    const value = this.#queue.shift();
-    if (value !== undefined) return Promise.resolve({ value, done: false });
-    if (this.#isOver) return Promise.resolve({ value: undefined, done: true });
-    return new Promise((resolve) => this.#wanted.push(resolve));
-  }
-
-  /** Ends the subscription. */
-  close(): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    for (const wanted of this.#wanted.splice(0)) wanted({ value: undefined, done: true });
-    this.#ended();
-  }
-
-  /** What `for await` calls when it is left. */
-  return(): Promise<IteratorResult<Item>> {
-    this.close();
-    return Promise.resolve({ value: undefined, done: true });
-  }
-
-  [Symbol.asyncIterator](): this {
-    return this;
-  }
-}
-
-function channel(name: string | Uint8Array, kind: Channels): string {
-  return `${kind} ${typeof name === "string" ? name : String.fromCharCode(...name)}`;
-}
-
-const { performance } = globalThis;
-
-function now(): number {
-  return Math.trunc(performance.now());
 }

@@ -194,6 +194,11 @@ export class Reader {
     return this.#word(start, this.#at);
   }
 
+  /** Reads a string in the form that the `strings` option asks for. */
+  string(): string | Uint8Array {
+    return this.#shape.strings === "bytes" ? this.bytes() : this.word();
+  }
+
   #text(start: number, end: number): string {
     return Buffer ? Buffer.prototype.utf8Slice.call(this.#bytes, start, end) : lossy.decode(this.#bytes.subarray(start, end));
   }

@@ -1,12 +1,13 @@
 /** What of Node's sockets is used. Its own types would bring all of its globals along. */
 declare module "node:net" {
   export interface Socket {
-    on(event: "connect" | "secureConnect" | "close" | "drain", listener: () => void): this;
+    on(event: "connect" | "secureConnect" | "end" | "close" | "drain", listener: () => void): this;
     on(event: "error", listener: (error: Error) => void): this;
     on(event: "data", listener: (data: Uint8Array) => void): this;
     end(): this;
     write(data: Uint8Array): boolean;
     setNoDelay(is: boolean): this;
+    setKeepAlive(enable: boolean, idleMs: number): this;
     destroy(): this;
   }
   /** Where what comes is put, and who is told so; no `data` event is then. */
@@ -14,7 +15,7 @@ declare module "node:net" {
     buffer: Uint8Array;
     callback(length: number, buffer: Uint8Array): boolean;
   }
-  export function connect(options: { host: string; port: number; onread: OnRead }): Socket;
+  export function connect(options: { host: string; port: number; onread: OnRead; autoSelectFamily?: boolean }): Socket;
   export interface Server {
     on(event: "error", listener: (error: Error) => void): this;
     listen(port: number, host: string, listens: () => void): this;
@@ -27,6 +28,7 @@ declare module "node:net" {
 declare module "node:tls" {
   import type { Socket } from "node:net";
   export function connect(options: object): Socket;
+  export function createSecureContext(options: object): unknown;
 }
 declare module "node:zlib" {
   export function deflateRawSync(text: string): { toString(encoding: "base64url"): string };
@@ -64,7 +66,13 @@ declare module "node:path" {
   export function resolve(path: string): string;
 }
 declare module "node:timers" {
-  export function setTimeout(run: () => void, ms: number): { unref(): void };
+  export interface Timeout {
+    ref(): void;
+    unref(): void;
+  }
+  export function setTimeout(run: () => void, ms: number): Timeout;
+  export function clearTimeout(timeout: Timeout | undefined): void;
+  export function setImmediate(run: () => void): unknown;
 }
 declare module "node:url" {
   export function fileURLToPath(url: string): string;

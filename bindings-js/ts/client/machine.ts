@@ -1,12 +1,13 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** The client as a machine. */
 import type { CommandArgument } from "../argument.js";
-import { type Data, checkList, checkText, checkWord } from "../check.js";
+import { type Data, checkFlag, checkList, checkText, checkWord } from "../check.js";
 import { checkCount, checkData } from "../instance.js";
 import { Reader, packedCommand, packedCommands } from "../packed.js";
 import { type ReplyShape, checkShape } from "../resp/shape.js";
 import type { Reply } from "../resp/value.js";
 import { ClientError, clientError } from "./error.js";
+import { checkCredential, checkOptions } from "./options.js";
 import { Handle, ask, call, made, memory, raw, refusal, toInbox } from "./wasm.js";
 
 /** Open a connection, then call {@link Client.connected} or {@link Client.closed}. */
@@ -47,7 +48,7 @@ export interface Failed {
   readonly error: ClientError;
 }
 
-/** Something was published. Text where it is UTF-8. */
+/** Something was published. Text where it is UTF-8, unless `strings` is `"bytes"`. */
 export interface Message {
   readonly kind: "message";
   readonly channel: string | Uint8Array;
@@ -117,12 +118,18 @@ export class Client {
    * @param url `redis://user:password@host:port/database`, `redis-sentinel://host,host?master=name` or `redis-cluster://host,host`; with `rediss` it
    * is TLS.
    * @param replies What strings, maps and sets of replies are given out as: options of a `Decoder`.
+   * @param options `tls: true` turns TLS on, whatever the URL's scheme.
    * @throws {ClientError} `invalid_url`
    */
-  constructor(url: string, replies: ReplyShape = {}) {
+  constructor(url: string, replies: ReplyShape = {}, options: { readonly tls?: boolean | undefined } = {}) {
     checkText(url, "url");
     this.#replies = checkShape(replies);
-    this.#handle = new Handle("Client", () => made(raw.client_of(toInbox(url)), clientError));
+    checkOptions(options, ["tls"], "Client");
+    const { tls = false } = options;
+    checkFlag(tls, "options.tls");
+    // The seed spreads clients over replicas and staggers their retries. It protects no secret.
+    const seed = Math.floor(Math.random() * 2 ** 53);
+    this.#handle = new Handle("Client", () => made(raw.client_of(toInbox(url), tls, seed), clientError));
   }
 
   /** All that there is to do, in order, in one crossing. */
@@ -215,9 +222,9 @@ export class Client {
   /** Who logs in, and with what, has changed: all connections that stand are told so, and those to come. Tokens that run out are renewed by this in time. */
   login(password: string, now: number, username = ""): void {
     const client = this.#handle.live;
-    checkText(password, "password");
+    checkCredential(password, "password");
     checkCount(now, "now");
-    checkText(username, "username");
+    checkCredential(username, "username");
     ask(() => client.login(toInbox(`${password}\0${username}`), now));
   }
 
@@ -252,12 +259,13 @@ export class Client {
     call(() => client.received(link, toInbox(bytes), now), clientError);
   }
 
-  /** A connection could not be made, or is gone. */
-  closed(link: number, now: number): void {
+  /** A connection could not be made, or is gone. `cause` is the system's or TLS's message, which errors then quote. */
+  closed(link: number, now: number, cause = ""): void {
     const client = this.#handle.live;
     checkCount(link, "link");
     checkCount(now, "now");
-    call(() => client.closed(link, now), clientError);
+    checkText(cause, "cause");
+    call(() => client.closed(link, toInbox(cause), now), clientError);
   }
 
   /** The clock reads `now`. */
@@ -268,6 +276,14 @@ export class Client {
   }
 
   // ---- questions
+
+  /** Returns why a subscription cannot resume, such as `NOPERM` or a refused login. Ask after each `interrupted`. The client keeps retrying. */
+  subscriptionError(name: Data, kind: Channels = "channel"): ClientError | undefined {
+    const client = this.#handle.live;
+    checkData(name, "name");
+    checkWord(kind, CHANNELS, "kind");
+    return ask(() => client.subscription_error(toInbox(name), CHANNELS.indexOf(kind))) ? undefined : clientError(refusal());
+  }
 
   /** When {@link tick} has something to do, if nothing else comes before; `undefined` for nothing. */
   get nextTickMs(): number | undefined {
@@ -329,18 +345,18 @@ function read(reader: Reader): ClientOutput {
       return { kind: "failed", request: number, error: new ClientError(reader.text(), reader.text(), mayBeDone) };
     }
     case Kind.Message: {
-      const channel = reader.word();
-      const pattern = number === 1 ? reader.word() : undefined;
-      return { kind: "message", channel, pattern, payload: reader.word(), sharded: number === 2 };
+      const channel = reader.string();
+      const pattern = number === 1 ? reader.string() : undefined;
+      return { kind: "message", channel, pattern, payload: reader.string(), sharded: number === 2 };
     }
     case Kind.Interrupted:
       return { kind: "interrupted" };
     case Kind.Invalidated: {
-      const key = reader.word();
+      const key = reader.string();
       return { kind: "invalidated", key: number === 1 ? key : undefined };
     }
     case Kind.Monitored:
-      return { kind: "monitored", session: number, line: reader.word() };
+      return { kind: "monitored", session: number, line: reader.string() };
     case Kind.Ended:
       return { kind: "ended", session: number };
   }

@@ -1,0 +1,84 @@
+/** The queue between the Node driver and a reader of a subscription or monitor. */
+import type { Message } from "./machine.js";
+
+interface Reader<Item> {
+  resolve(result: IteratorResult<Item>): void;
+  reject(error: Error): void;
+}
+
+/**
+ * An async iterator over each {@link Message} of a subscription, or each line of a monitor. It keeps the process alive until it is closed.
+ *
+ * If a subscription cannot resume, the iterator throws the reason once, after the messages that came before. The subscription stays open and the
+ * client keeps retrying: iterate again to go on waiting, or call `close()`.
+ */
+export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
+  /** How many were dropped because they were not read in time. */
+  missed = 0;
+  /** How often the connection was lost. An unknown number of messages may have been missed each time. */
+  interruptions = 0;
+  readonly #limit: number;
+  readonly #onClose: () => void;
+  readonly #queue: Item[] = [];
+  /** Errors not yet thrown, each with the number of items that were ever queued before it. */
+  readonly #errors: { readonly error: Error; readonly position: number }[] = [];
+  readonly #readers: Reader<Item>[] = [];
+  #queuedTotal = 0;
+  #isClosed = false;
+
+  /** @internal */
+  constructor(limit: number, onClose: () => void) {
+    this.#limit = limit;
+    this.#onClose = onClose;
+  }
+
+  /** @internal */
+  put(message: Item): void {
+    const reader = this.#readers.shift();
+    if (reader) return reader.resolve({ value: message, done: false });
+    this.#queuedTotal += 1;
+    if (this.#queue.push(message) > this.#limit) {
+      this.#queue.shift();
+      this.missed += 1;
+    }
+  }
+
+  /** @internal */
+  putError(error: Error): void {
+    const reader = this.#readers.shift();
+    if (reader) return reader.reject(error);
+    // Dropping repeats bounds the list if the iterator is never read.
+    if (!this.#errors.some((queued) => queued.error.message === error.message)) this.#errors.push({ error, position: this.#queuedTotal });
+  }
+
+  /** Returns the next message. */
+  next(): Promise<IteratorResult<Item>> {
+    const failure = this.#errors[0];
+    if (failure && failure.position <= this.#queuedTotal - this.#queue.length) {
+      this.#errors.shift();
+      return Promise.reject(failure.error);
+    }
+    const value = this.#queue.shift();
+    if (value !== undefined) return Promise.resolve({ value, done: false });
+    if (this.#isClosed) return Promise.resolve({ value: undefined, done: true });
+    return new Promise((resolve, reject) => this.#readers.push({ resolve, reject }));
+  }
+
+  /** Ends the subscription. Queued messages can still be read. */
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    for (const reader of this.#readers.splice(0)) reader.resolve({ value: undefined, done: true });
+    this.#onClose();
+  }
+
+  /** Ends the subscription. `for await` calls this on `break` and `return`. */
+  return(): Promise<IteratorResult<Item>> {
+    this.close();
+    return Promise.resolve({ value: undefined, done: true });
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+}

@@ -1,0 +1,34 @@
+/** Argument checks that keep the client from ignoring an option. Their errors show no values, since any of them may be a misplaced password. */
+import { ArgumentError } from "../error.js";
+
+/** Throws unless `options` is an object that sets only `known` options. */
+export function checkOptions(options: unknown, known: readonly string[], method: string): void {
+  if (!isRecord(options)) throw new ArgumentError(`the options of ${method} must be an object with any of: ${known.join(", ")}`);
+  for (const name in options) {
+    if (options[name] !== undefined && !known.includes(name)) {
+      throw new ArgumentError(`${method} has no option ${name}; its options are: ${known.join(", ")}`);
+    }
+  }
+}
+
+/** Throws if a method was given `extra` arguments after those in its `signature`. */
+export function checkNoExtra(extra: readonly unknown[], signature: string): void {
+  if (extra.length > 0 && extra.some((argument) => argument !== undefined)) throw new ArgumentError(`too many arguments for ${signature}`);
+}
+
+/** Throws unless a username or password is a string without NUL. */
+export function checkCredential(value: unknown, what: string): void {
+  if (typeof value !== "string" || value.includes("\0")) throw new ArgumentError(`${what} must be a string without NUL`);
+}
+
+/** Returns a numeric option. Accepts a numeric string too, as environment variables give. */
+export function nonNegative(value: unknown, what: string): number {
+  const number = typeof value === "number" || typeof value === "string" ? Number(value) : NaN;
+  if (!(number >= 0)) throw new ArgumentError(`${what} must be a number, and not negative`);
+  return number;
+}
+
+/** Returns whether a value is an object, and not a collection. */
+export function isRecord(value: unknown): value is Record<string, unknown> {
+  return typeof value === "object" && value !== null && !(Symbol.iterator in value);
+}
