@@ -30,11 +30,16 @@
 #define LINKS 256  /* More connections than there are nodes in most clusters. */
 #define TICK_MS 50 /* How exact the clock is while nothing comes. */
 
+#define ATTEMPT_MS 500 /* How long an address may stay silent before the name's next one is tried. */
+#define KEEPALIVE_S 15 /* The idle time before TCP probes the server. */
+
 typedef struct link {
     uint64_t number;
     int socket;
     bool is_up;
     struct addrinfo *addresses, *untried;
+    uint64_t attempt_deadline;
+    const char *cause; /* Why the connection failed, or NULL. */
     struct ssl_st *tls;
     char *out; /* What is to be written. */
     size_t length, room;
@@ -44,6 +49,7 @@ typedef struct driver {
     quorate_client *client;
     link_t links[LINKS];
     nfds_t count;
+    uint64_t overdue; /* The time of the tick that was due at the last poll, or 0. */
 } driver;
 
 static uint64_t now_ms(void) {
@@ -65,11 +71,18 @@ static bool connect_next(link_t *link) {
         if (link->socket >= 0) {
             fcntl(link->socket, F_SETFL, O_NONBLOCK);
             setsockopt(link->socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+            setsockopt(link->socket, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+#ifdef TCP_KEEPIDLE
+            setsockopt(link->socket, IPPROTO_TCP, TCP_KEEPIDLE, &(int){KEEPALIVE_S}, sizeof(int));
+#endif
             setsockopt(link->socket, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_usec = TICK_MS * 1000}, sizeof(struct timeval));
-            if (connect(link->socket, at->ai_addr, at->ai_addrlen) == 0 || errno == EINPROGRESS) {
+            if (connect(link->socket, at->ai_addr, at->ai_addrlen) == 0 || errno == EINPROGRESS || errno == EINTR) {
+                link->attempt_deadline = link->untried == NULL ? UINT64_MAX : now_ms() + ATTEMPT_MS;
+                link->cause = NULL;
                 return true;
             }
         }
+        link->cause = strerror(errno);
     }
     return false;
 }
@@ -87,9 +100,8 @@ static void drop_link(driver *it, link_t *link) {
 }
 
 static void lose_link(driver *it, link_t *link) {
-    uint64_t number = link->number;
+    quorate_client_closed_with_cause(it->client, link->number, link->cause, now_ms());
     drop_link(it, link);
-    quorate_client_closed(it->client, number, now_ms());
 }
 
 static link_t *link_of(driver *it, uint64_t number) {
@@ -142,8 +154,9 @@ static void open_link(driver *it, const quorate_client_connect *wanted) {
     char port[6];
     snprintf(port, sizeof port, "%u", wanted->address.port);
     /* Looking up a name blocks. Connecting does not. */
-    if (it->count == LINKS || getaddrinfo(wanted->address.host, port, &hints, &found) != 0) {
-        quorate_client_closed(it->client, wanted->link, now_ms());
+    int error = it->count == LINKS ? 0 : getaddrinfo(wanted->address.host, port, &hints, &found);
+    if (found == NULL) {
+        quorate_client_closed_with_cause(it->client, wanted->link, error ? gai_strerror(error) : "too many connections", now_ms());
         return;
     }
     link_t *link = &it->links[it->count++];
@@ -158,17 +171,42 @@ static void open_link(driver *it, const quorate_client_connect *wanted) {
     }
 }
 
+/* Reads once, and passes the bytes to the client. Returns their count, 0 if there are none yet, or -1 if the connection is over. */
+static ssize_t receive(driver *it, link_t *link, int flags) {
+    static uint8_t piece[65536];
+    ssize_t count = recv(link->socket, piece, sizeof piece, flags);
+    if (count < 0 && (errno == EAGAIN || errno == EINTR)) {
+        return 0;
+    }
+    if (count <= 0) {
+        link->cause = count < 0 ? strerror(errno) : link->cause;
+        return -1;
+    }
+#ifdef WITH_TLS
+    if (link->tls != NULL) {
+        if (!tls_received(link->tls, it->client, link->number, piece, (int)count, now_ms())) {
+            link->cause = tls_error(link->tls);
+            return -1;
+        }
+        say(link, NULL);
+        return count;
+    }
+#endif
+    return quorate_client_received(it->client, link->number, piece, (size_t)count, now_ms()) == QUORATE_OK ? count : -1;
+}
+
 /* Writes what can be without waiting, and reads, which waits if it is to. Says whether the connection goes on. */
 static bool move_bytes(driver *it, link_t *link, bool waits) {
-    static uint8_t piece[65536];
     int error = 0;
     socklen_t size = sizeof error;
     if (!link->is_up) {
         getsockopt(link->socket, SOL_SOCKET, SO_ERROR, &error, &size);
         if (error != 0) {
+            link->cause = strerror(error);
             return connect_next(link);
         }
         link->is_up = true;
+        link->attempt_deadline = UINT64_MAX;
         fcntl(link->socket, F_SETFL, 0);
         return link->tls != NULL || quorate_client_connected(it->client, link->number, now_ms()) == QUORATE_OK;
     }
@@ -176,6 +214,10 @@ static bool move_bytes(driver *it, link_t *link, bool waits) {
         ssize_t sent = send(link->socket, link->out, link->length, MSG_NOSIGNAL | MSG_DONTWAIT);
         if (sent < 0) {
             if (errno != EAGAIN && errno != EINTR) {
+                link->cause = strerror(errno);
+                /* The server may have replied before it closed. */
+                while (receive(it, link, MSG_DONTWAIT) > 0) {
+                }
                 return false;
             }
             break;
@@ -183,30 +225,22 @@ static bool move_bytes(driver *it, link_t *link, bool waits) {
         link->length -= (size_t)sent;
         memmove(link->out, link->out + sent, link->length);
     }
-    ssize_t came = recv(link->socket, piece, sizeof piece, waits ? 0 : MSG_DONTWAIT);
-#ifdef WITH_TLS
-    if (came > 0 && link->tls != NULL) {
-        bool goes_on = tls_received(link->tls, it->client, link->number, piece, (int)came, now_ms());
-        say(link, NULL);
-        return goes_on;
-    }
-#endif
-    if (came > 0) {
-        return quorate_client_received(it->client, link->number, piece, (size_t)came, now_ms()) == QUORATE_OK;
-    }
-    return came < 0 && (errno == EAGAIN || errno == EINTR);
+    return receive(it, link, waits ? 0 : MSG_DONTWAIT) >= 0;
 }
 
 /* Waits for sockets or the clock, and tells the client. */
 static void wait_for_news(driver *it) {
     struct pollfd polled[LINKS];
     uint64_t next, now = now_ms();
-    int timeout = -1;
-    if (quorate_client_next_tick(it->client, &next) == QUORATE_OK) {
-        timeout = next <= now ? 0 : next - now > 60000 ? 60000 : (int)(next - now);
+    if (quorate_client_next_tick(it->client, &next) != QUORATE_OK) {
+        next = UINT64_MAX;
     }
+    for (nfds_t i = 0; i < it->count; i++) {
+        next = it->links[i].attempt_deadline < next ? it->links[i].attempt_deadline : next;
+    }
+    int timeout = next <= now ? 0 : next - now > 60000 ? 60000 : (int)(next - now);
     /* What is written last is written at once; with a single connection there is nothing else to wait for than its replies. */
-    if (it->count == 1 && it->links[0].is_up && (timeout < 0 || timeout > TICK_MS)) {
+    if (it->count == 1 && it->links[0].is_up && timeout > TICK_MS) {
         if (!move_bytes(it, &it->links[0], true)) {
             lose_link(it, &it->links[0]);
         }
@@ -216,14 +250,21 @@ static void wait_for_news(driver *it) {
         short writes = !it->links[i].is_up || it->links[i].length > 0 ? POLLOUT : 0;
         polled[i] = (struct pollfd){.fd = it->links[i].socket, .events = (short)(POLLIN | writes)};
     }
-    poll(polled, it->count, timeout);
+    int ready = poll(polled, it->count, timeout);
+    if (ready < 0 && errno == EINTR) {
+        return;
+    }
     for (nfds_t i = it->count; i-- > 0;) {
-        if (polled[i].revents != 0 && !move_bytes(it, &it->links[i], false)) {
-            lose_link(it, &it->links[i]);
+        link_t *link = &it->links[i];
+        if (polled[i].revents != 0 ? !move_bytes(it, link, false) : link->attempt_deadline <= now_ms() && !connect_next(link)) {
+            lose_link(it, link);
         }
     }
-    /* Only now: what came while this program did something else is no reason to give a server up. */
-    quorate_client_tick(it->client, now_ms());
+    /* Replies that arrived while this program was busy are not late. So if bytes came, the tick waits a round, until the client has parsed them. */
+    if (ready <= 0 || next == it->overdue) {
+        quorate_client_tick(it->client, now_ms());
+    }
+    it->overdue = next <= now ? next : 0;
 }
 
 /* Does what an output asks for. Says whether that was all: otherwise it is news for whoever uses the client. */

@@ -3,6 +3,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 #include <quorate.h>
+#include <stdio.h>
 
 /* A session that accepts only that host, or NULL. SSL_free ends it. */
 static SSL *tls_open(const char *host) {
@@ -33,8 +34,15 @@ static bool tls_received(SSL *tls, quorate_client *client, uint64_t link, const 
     while (result > 0 && (result = SSL_read(tls, plain, sizeof plain)) > 0) {
         quorate_client_received(client, link, plain, (size_t)result, now);
     }
-    if (SSL_get_verify_result(tls) != X509_V_OK) {
-        fprintf(stderr, "certificate refused: %s\n", X509_verify_cert_error_string(SSL_get_verify_result(tls)));
-    }
     return SSL_get_error(tls, result) == SSL_ERROR_WANT_READ;
+}
+
+/* Returns why tls_received has just returned false, or NULL for an orderly close. The text is valid until the next call. */
+static const char *tls_error(const SSL *tls) {
+    static char text[256];
+    if (SSL_get_verify_result(tls) == X509_V_OK) {
+        return ERR_reason_error_string(ERR_peek_last_error());
+    }
+    snprintf(text, sizeof text, "certificate refused: %s", X509_verify_cert_error_string(SSL_get_verify_result(tls)));
+    return text;
 }

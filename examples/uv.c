@@ -10,6 +10,9 @@
 #include <string.h>
 #include <uv.h>
 
+#define ATTEMPT_MS 500 /* How long an address may stay silent before the name's next one is tried. */
+#define KEEPALIVE_S 15 /* The idle time before TCP probes the server. */
+
 struct driver;
 
 /* Whoever has a reply gets it here, or why there is none. What `output` has is valid until this returns. */
@@ -24,6 +27,8 @@ typedef struct link {
     uv_connect_t connect;
     uv_tcp_t socket;
     struct addrinfo *addresses, *untried;
+    uint64_t attempt_deadline; /* 0 unless it is connecting and has another address. */
+    int error;                 /* Why the connection failed, or 0. */
     bool is_busy; /* A lookup or a change of socket is under way. Its callback closes a link that is gone. */
     bool is_gone; /* The client knows, or wanted it so. */
 } link_t;
@@ -32,6 +37,7 @@ typedef struct driver {
     quorate_client *client;
     link_t *links;
     uv_timer_t timer;
+    uv_check_t after_io;
     answered answered;
 } driver;
 
@@ -65,7 +71,8 @@ static void drop_link(link_t *link, bool is_news) {
     }
     *at = link->next;
     if (is_news) {
-        quorate_client_closed(link->driver->client, link->number, now_ms(link->driver));
+        const char *cause = link->error == 0 ? NULL : uv_strerror(link->error);
+        quorate_client_closed_with_cause(link->driver->client, link->number, cause, now_ms(link->driver));
     }
     if (!link->is_busy) {
         uv_close((uv_handle_t *)&link->socket, freed);
@@ -76,8 +83,12 @@ static void written(uv_write_t *request, int status) {
     link_t *link = request->handle->data;
     free(request);
     if (status < 0 && !link->is_gone) {
-        drop_link(link, true);
-        go_on(link->driver);
+        link->error = status;
+        /* The server may have replied before it closed. Reading gets those bytes, and then finds the end. */
+        if (status != UV_EPIPE && status != UV_ECONNRESET) {
+            drop_link(link, true);
+            go_on(link->driver);
+        }
     }
 }
 
@@ -93,6 +104,7 @@ static void came(uv_stream_t *socket, ssize_t length, const uv_buf_t *buffer) {
     if (length > 0) {
         quorate_client_received(it->client, link->number, (const uint8_t *)buffer->base, (size_t)length, now_ms(it));
     } else if (length < 0) {
+        link->error = length == UV_EOF ? link->error : (int)length;
         drop_link(link, true);
     }
     go_on(it);
@@ -108,10 +120,12 @@ static void reopen(uv_handle_t *socket) {
     link_t *link = socket->data;
     open_socket(link);
     connect_next(link);
+    go_on(link->driver);
 }
 
 /* A socket that failed to connect cannot be used again, so the next address gets a new one. */
 static void connect_failed(link_t *link) {
+    link->attempt_deadline = 0;
     if (link->untried != NULL) {
         link->is_busy = true;
         uv_close((uv_handle_t *)&link->socket, reopen);
@@ -123,10 +137,13 @@ static void connect_failed(link_t *link) {
 static void connected(uv_connect_t *request, int status) {
     link_t *link = request->handle->data;
     driver *it = link->driver;
-    if (link->is_gone) {
+    if (link->is_gone || status == UV_ECANCELED) {
         return;
     }
-    if (status == 0 && uv_read_start((uv_stream_t *)&link->socket, room, came) == 0) {
+    link->attempt_deadline = 0;
+    link->error = status != 0 ? status : uv_read_start((uv_stream_t *)&link->socket, room, came);
+    if (link->error == 0) {
+        uv_tcp_keepalive(&link->socket, 1, KEEPALIVE_S);
         quorate_client_connected(it->client, link->number, now_ms(it));
     } else {
         connect_failed(link);
@@ -140,8 +157,10 @@ static void connect_next(link_t *link) {
     link->is_busy = false;
     if (link->is_gone) {
         uv_close((uv_handle_t *)&link->socket, freed);
-    } else if (at == NULL || uv_tcp_connect(&link->connect, &link->socket, at->ai_addr, connected) != 0) {
+    } else if (at == NULL || (link->error = uv_tcp_connect(&link->connect, &link->socket, at->ai_addr, connected)) != 0) {
         connect_failed(link);
+    } else if (link->untried != NULL) {
+        link->attempt_deadline = now_ms(link->driver) + ATTEMPT_MS;
         go_on(link->driver);
     }
 }
@@ -149,7 +168,9 @@ static void connect_next(link_t *link) {
 static void looked_up(uv_getaddrinfo_t *request, int status, struct addrinfo *found) {
     link_t *link = request->data;
     link->addresses = link->untried = status == 0 ? found : NULL;
+    link->error = status;
     connect_next(link);
+    go_on(link->driver);
 }
 
 static void open_link(driver *it, const quorate_client_connect *wanted) {
@@ -160,7 +181,7 @@ static void open_link(driver *it, const quorate_client_connect *wanted) {
     }
     link_t *link = calloc(1, sizeof *link);
     if (link == NULL) {
-        quorate_client_closed(it->client, wanted->link, now_ms(it));
+        quorate_client_closed_with_cause(it->client, wanted->link, "out of memory", now_ms(it));
         return;
     }
     link->number = wanted->link;
@@ -170,8 +191,8 @@ static void open_link(driver *it, const quorate_client_connect *wanted) {
     link->lookup.data = link;
     open_socket(link);
     snprintf(link->port, sizeof link->port, "%u", wanted->address.port);
-    link->is_busy =
-        uv_getaddrinfo(it->timer.loop, &link->lookup, looked_up, wanted->address.host, link->port, &hints) == 0;
+    link->error = uv_getaddrinfo(it->timer.loop, &link->lookup, looked_up, wanted->address.host, link->port, &hints);
+    link->is_busy = link->error == 0;
     if (!link->is_busy) {
         drop_link(link, true);
     }
@@ -196,10 +217,22 @@ static void write_to(link_t *link, const quorate_bytes *wire) {
     uv_write(&write->request, (uv_stream_t *)&link->socket, &buffer, 1, written);
 }
 
-static void ticked(uv_timer_t *timer) {
-    driver *it = timer->data;
+static void ticked(uv_check_t *after_io) {
+    driver *it = after_io->data;
+    uv_check_stop(after_io);
+    for (link_t *link = it->links; link != NULL; link = link->next) {
+        if (link->attempt_deadline != 0 && link->attempt_deadline <= now_ms(it)) {
+            connect_failed(link);
+        }
+    }
     quorate_client_tick(it->client, now_ms(it));
     go_on(it);
+}
+
+/* libuv runs timers before it reads. The tick waits until after that, or a reply that has arrived could be called late. */
+static void wake(uv_timer_t *timer) {
+    driver *it = timer->data;
+    uv_check_start(&it->after_io, ticked);
 }
 
 /* Does what the client says. Call it after each input. */
@@ -227,9 +260,15 @@ static void go_on(driver *it) {
             break;
         }
     }
-    if (it->client != NULL && quorate_client_next_tick(it->client, &next) == QUORATE_OK) {
-        uv_timer_start(&it->timer, ticked, next > now_ms(it) ? next - now_ms(it) : 0, 0);
+    if (it->client == NULL || quorate_client_next_tick(it->client, &next) != QUORATE_OK) {
+        uv_timer_stop(&it->timer);
+        return;
     }
+    for (link = it->links; link != NULL; link = link->next) {
+        next = link->attempt_deadline != 0 && link->attempt_deadline < next ? link->attempt_deadline : next;
+    }
+    /* It repeats so that the loop does not sleep between `wake` and `ticked`. */
+    uv_timer_start(&it->timer, wake, next > now_ms(it) ? next - now_ms(it) : 0, 1);
 }
 
 static void driver_close(driver *it) {
@@ -237,6 +276,7 @@ static void driver_close(driver *it) {
         drop_link(it->links, false);
     }
     uv_close((uv_handle_t *)&it->timer, NULL);
+    uv_close((uv_handle_t *)&it->after_io, NULL);
     quorate_client_free(it->client);
     it->client = NULL;
 }
@@ -281,7 +321,8 @@ int main(int argc, char **argv) {
     signal(SIGPIPE, SIG_IGN); /* libuv leaves it on, so a write to a reset connection would end the process. */
 #endif
     uv_timer_init(uv_default_loop(), &it.timer);
-    it.timer.data = &it;
+    uv_check_init(uv_default_loop(), &it.after_io);
+    it.timer.data = it.after_io.data = &it;
     size_t count = (size_t)argc - 2;
     quorate_bytes *args = calloc(count, sizeof *args);
     for (size_t i = 0; args != NULL && i < count; i++) {

@@ -6,11 +6,13 @@ import os
 import re
 import select
 import shutil
+import signal
 import socket
 import struct
 import subprocess
 import sys
 import threading
+import time
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -161,6 +163,7 @@ def run(tmp_path_factory):
                 break
         return SimpleNamespace(status=done.returncode, stdout=stdout, stderr=done.stderr)
 
+    run.folder = folder
     return run
 
 
@@ -228,6 +231,82 @@ def test_a_name_fails_when_every_address_refuses(driver, run, server, resolver):
     done = run(driver, url("redis", server.port, "localhost"), ["PING"], resolver=resolver())
     assert (done.status, done.stdout) == (1, "")
     assert "localhost" in done.stderr
+    assert "connection refused" in done.stderr.lower()
+
+
+@pytest.mark.parametrize("driver", ["poll", "uv"])
+def test_a_silent_address_is_skipped(driver, run, server, resolver):
+    # Linux ignores new connections while a listener's queue is full.
+    with socket.create_server(("127.0.0.3", server.port), backlog=0) as silent, socket.create_connection(silent.getsockname()):
+        done = run(driver, url("redis", server.port, "localhost"), ["PING"], resolver=resolver("127.0.0.3", "127.0.0.1"))
+    assert (done.status, done.stdout) == (0, '"PONG"\n'), done.stderr
+
+
+@pytest.fixture
+def intercept(run, server):
+    """Starts an example and forwards its handshake. Gives the process and its connection once the command begins to arrive."""
+    if sys.platform != "linux":
+        pytest.skip("needs Linux's /proc and TCP buffers")
+    with contextlib.ExitStack() as stack:
+
+        def intercept(driver, *command, query=""):
+            assert run(driver, url("redis", server.port), ["PING"]).status == 0
+            listener = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
+            # Small segments and a small window keep the kernel from buffering a large command.
+            listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
+            listener.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+            listener.settimeout(60)
+            line = [run.folder / driver, url("redis", listener.getsockname()[1]) + query, *command]
+            process = stack.enter_context(subprocess.Popen(line, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+            stack.callback(process.kill)
+            near = stack.enter_context(listener.accept()[0])
+            far = stack.enter_context(socket.create_connection(("127.0.0.1", server.port)))
+            while True:
+                source = select.select([near, far], [], [], 60)[0][0]
+                data = source.recv(65536)
+                assert data
+                if source is near and command[0].encode() in data:
+                    return process, near
+                (far if source is near else near).sendall(data)
+
+        yield intercept
+
+
+@pytest.mark.parametrize("driver", ["poll", "uv"])
+def test_connections_have_tcp_keepalive(driver, intercept):
+    _, connection = intercept(driver, "ECHO", "a")
+    # After the addresses come the state (01, established), the queues, and the kind of timer (02, keepalive).
+    row = rf":{connection.getpeername()[1]:04X} \S+ 01 \S+ 02:"
+    for _ in range(500):
+        if re.search(row, Path("/proc/net/tcp").read_text()):
+            return
+        time.sleep(0.01)
+    pytest.fail("no keepalive timer")
+
+
+@pytest.mark.parametrize("driver", ["poll", "uv"])
+def test_a_reply_before_a_reset_is_read_though_writing_fails(driver, intercept):
+    # Redis answers and closes like this while a command that is too large is still being sent.
+    process, connection = intercept(driver, "RPUSH", *["x" * 100_000] * 10)
+    process.send_signal(signal.SIGSTOP)
+    os.waitpid(process.pid, os.WUNTRACED)
+    connection.sendall(b"-ERR Protocol error: invalid bulk length\r\n")
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+    connection.close()
+    process.send_signal(signal.SIGCONT)
+    assert "invalid bulk length" in process.communicate(timeout=60)[1]
+    assert process.returncode == 1
+
+
+@pytest.mark.parametrize("driver", ["poll", "uv"])
+def test_a_reply_that_arrived_during_a_pause_is_not_late(driver, intercept):
+    process, connection = intercept(driver, "INCR", "n", query="?timeout_ms=1000")
+    process.send_signal(signal.SIGSTOP)
+    os.waitpid(process.pid, os.WUNTRACED)
+    connection.sendall(b":1\r\n")
+    time.sleep(1.2)
+    process.send_signal(signal.SIGCONT)
+    assert process.communicate(timeout=60) == ("1\n", "")
 
 
 @pytest.mark.parametrize("driver", WITH_TLS)
@@ -241,6 +320,11 @@ def test_rediss_uses_tls_and_verifies_the_certificate(driver, run, server):
             assert (done.status, done.stdout) == (1, "")
             assert "cert" in done.stderr.lower()
     assert PASSWORD.encode() not in link.sent
+
+
+def test_a_tls_failure_is_named_in_the_error(run, server):
+    done = run("poll-tls", url("rediss", server.tls_port), ["PING"])
+    assert re.fullmatch(r"unreachable: .*self.signed certificate.*\n", done.stderr)
 
 
 @pytest.mark.parametrize("driver", WITHOUT_TLS)
