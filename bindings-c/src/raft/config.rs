@@ -8,13 +8,13 @@ use crate::bytes::slice;
 use crate::error::*;
 use crate::handle::put;
 
-/// How a read is made linearizable.
+/// How a leader confirms a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_raft_read_only {
     /// By asking a quorum whether the leader still leads.
     QUORATE_RAFT_READ_SAFE = 0,
-    /// By the leader's lease. It relies on clocks that do not drift far, and needs check_quorum.
+    /// By the leader's lease; needs check_quorum. Not linearizable: a leader that is cut off serves stale reads until it steps down.
     QUORATE_RAFT_READ_LEASE_BASED = 1,
 }
 
@@ -48,7 +48,7 @@ pub struct quorate_raft_config {
     /// How much the node should rather lead than others: a voter refuses a candidate of lower priority, unless its log is
     /// longer. Of raft-rs. Default 0.
     pub priority: i64,
-    /// How reads are made linearizable: a quorate_raft_read_only. Default QUORATE_RAFT_READ_SAFE.
+    /// How a leader confirms reads: a quorate_raft_read_only. Default QUORATE_RAFT_READ_SAFE.
     pub read_only: u32,
     /// Ask before standing for election, so that a node which was cut off does not disturb. Default no.
     pub pre_vote: u8,

@@ -39,7 +39,7 @@ export interface Apply {
   readonly entries: readonly Entry[];
 }
 
-/** Serve the read of that context now, or later. It is linearizable. */
+/** Serve the read of that context now, or later. It is linearizable, unless reads go by a lease. */
 export interface ReadReady {
   readonly kind: "read_ready";
   /** The entry that must be applied before the read. */
@@ -195,7 +195,11 @@ export interface ReadState {
   readonly context: Uint8Array;
 }
 
-/** What is to be done, in this order: write the hard state, entries and snapshot; send the messages; apply the committed entries. */
+/**
+ * What is to be done, in this order: write the snapshot, the entries, then the hard state; send the messages; apply the committed entries.
+ *
+ * With asynchronous storage, only send the messages: those for the two threads carry the writes and the entries to apply.
+ */
 export interface Ready {
   /** Who leads and what the node is, if that changed. */
   readonly softState: SoftState | undefined;

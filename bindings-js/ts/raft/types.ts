@@ -87,7 +87,7 @@ export const TRANSITIONS: readonly ConfChangeTransition[] = ["auto", "joint_impl
 export type ProgressState = "probe" | "replicate" | "snapshot";
 export const PROGRESS_STATES: readonly ProgressState[] = ["probe", "replicate", "snapshot"];
 
-/** How a read is made linearizable: by asking a quorum whether the leader still leads, or by its lease, which needs `checkQuorum`. */
+/** How a leader confirms a read: by a quorum, which is linearizable, or by its lease, which needs `checkQuorum` and is stale while the leader is cut off. */
 export type ReadOnly = "safe" | "lease_based";
 export const READ_ONLY: readonly ReadOnly[] = ["safe", "lease_based"];
 
@@ -206,7 +206,7 @@ export interface Config {
    * false.
    */
   readonly checkQuorum?: boolean | undefined;
-  /** How reads are made linearizable. Default `safe`. */
+  /** How a leader confirms reads. Default `safe`. */
   readonly readOnly?: ReadOnly | undefined;
   /** Refuse proposals on followers instead of forwarding them. Default false. */
   readonly disableProposalForwarding?: boolean | undefined;

@@ -34,12 +34,12 @@ class Role(enum.StrEnum):
 
 
 class ReadOnly(enum.StrEnum):
-    """How a read is made linearizable (§6.4 of Ongaro's dissertation)."""
+    """How a leader confirms a read (§6.4 of Ongaro's dissertation)."""
 
     SAFE = "safe"
     """By asking a quorum whether the leader still leads."""
     LEASE_BASED = "lease_based"
-    """By the leader's lease. It relies on clocks that do not drift far, and needs `Config.check_quorum`."""
+    """By the leader's lease; needs `Config.check_quorum`. Not linearizable: a leader that is cut off serves stale reads."""
 
 
 class Dialect(enum.StrEnum):
@@ -335,7 +335,7 @@ class Config:
     """Step down when a quorum was not heard of for an election timeout, and ignore candidates while a leader is heard of.
     Default false."""
     read_only: ReadOnly = ReadOnly.SAFE
-    """How reads are made linearizable. Default `ReadOnly.SAFE`."""
+    """How a leader confirms reads. Default `ReadOnly.SAFE`."""
     disable_proposal_forwarding: bool = False
     """Refuse proposals on followers instead of forwarding them. Default false."""
     disable_conf_change_validation: bool = False
@@ -551,7 +551,7 @@ class Apply:
 
 @dataclass(frozen=True, slots=True)
 class ReadReady:
-    """Serve the read of that context now, or later. It is linearizable."""
+    """Serve the read of that context now, or later. It is linearizable, unless reads go by a lease."""
 
     index: int
     """The entry that must be applied before the read."""
@@ -638,7 +638,8 @@ class ReadState:
 class Ready:
     """What a `ReadyNode` has to be done.
 
-    In this order: write the hard state, the entries and the snapshot; send the messages; apply the committed entries.
+    In this order: write the snapshot, the entries, then the hard state; send the messages; apply the committed entries.
+    With asynchronous storage, only send the messages: those for the two threads carry the writes and the entries to apply.
     """
 
     soft_state: SoftState | None

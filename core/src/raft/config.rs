@@ -12,7 +12,8 @@ pub enum ReadOnly {
     /// By asking a quorum whether the leader still leads.
     #[default]
     Safe,
-    /// By the leader's lease. It relies on clocks that do not drift far, and needs [`Config::check_quorum`].
+    /// By the leader's lease; needs [`Config::check_quorum`]. Not linearizable: as in etcd, a leader that is cut off serves stale reads
+    /// until it steps down.
     LeaseBased,
 }
 

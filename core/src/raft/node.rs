@@ -52,7 +52,7 @@ pub enum Output {
     /// Apply these committed entries to the state machine, then call [`Node::applied`]. A change of membership
     /// ([`Entry::conf_change`]) goes to [`Node::apply_conf_change`] before that.
     Apply(Vec<Entry>),
-    /// Serve the read of that context now, or later. It is linearizable.
+    /// Serve the read of that context now, or later. It is linearizable, unless reads go by a [lease](super::ReadOnly).
     ReadReady {
         /// The entry that the read had to wait for. It is applied.
         index: u64,

@@ -22,7 +22,9 @@ use super::state::{Raft, SoftState};
 use super::trace::Trace;
 use super::wire;
 
-/// What is to be done, in this order: write the hard state, entries and snapshot; send the messages; apply the committed entries.
+/// What is to be done, in this order: write the snapshot, the entries, then the hard state; send the messages; apply the committed entries.
+///
+/// With asynchronous storage, only send the messages: those for the two threads carry the writes and the entries to apply.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ready {
