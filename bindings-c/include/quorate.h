@@ -6284,7 +6284,7 @@ extern "C" {
  *
  * `url` is redis://user:password@host:port/database, redis-sentinel://host,host?master=NAME or redis-cluster://host,host; with rediss it is
  * TLS. Options stand behind the `?`, with `&` between them: db, client_name, timeout_ms, connect_timeout_ms, cache_mb, reads (primary,
- * replica, any or zone:NAME), sentinel_username, sentinel_password.
+ * replica, any or zone:NAME), sentinel_username, sentinel_password, and the others in the manual.
  *
  * QUORATE_ERR_INVALID_URL; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
  */
@@ -6344,6 +6344,14 @@ enum quorate_status quorate_client_subscribe(struct quorate_client *client,
                                              uint8_t kind,
                                              uint64_t now,
                                              uint64_t *request);
+
+/**
+ * Returns QUORATE_OK, or why a subscription cannot resume; quorate_client_error then has the text. Ask after each
+ * QUORATE_CLIENT_INTERRUPTED. The client keeps trying. `name` and `kind` are as for quorate_client_subscribe.
+ */
+enum quorate_status quorate_client_subscription_status(struct quorate_client *client,
+                                                       struct quorate_bytes name,
+                                                       uint8_t kind);
 
 /**
  * Ends a subscription. Its QUORATE_CLIENT_DONE says that it has ended.
@@ -6413,6 +6421,14 @@ enum quorate_status quorate_client_received(struct quorate_client *client,
  * A connection could not be made, or is gone. QUORATE_ERR_UNKNOWN_LINK.
  */
 enum quorate_status quorate_client_closed(struct quorate_client *client, uint64_t link, uint64_t now);
+
+/**
+ * As quorate_client_closed. The messages of failed commands repeat `cause`, such as the text of strerror or of TLS. It is copied, and may be NULL.
+ */
+enum quorate_status quorate_client_closed_with_cause(struct quorate_client *client,
+                                                     uint64_t link,
+                                                     const char *cause,
+                                                     uint64_t now);
 
 /**
  * The clock reads `now`.
@@ -7637,7 +7653,7 @@ typedef enum quorate_raft_output_kind {
      */
     QUORATE_RAFT_OUTPUT_APPLY = 3,
     /**
-     * `as.read_ready`: serve the read of that context now, or later. It is linearizable.
+     * `as.read_ready`: serve the read of that context now, or later. It is linearizable, unless reads go by a lease.
      */
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
     /**
@@ -7700,7 +7716,7 @@ typedef enum quorate_raft_progress_state {
 } quorate_raft_progress_state;
 
 /**
- * How a read is made linearizable.
+ * How a leader confirms a read.
  */
 typedef enum quorate_raft_read_only {
     /**
@@ -7708,7 +7724,7 @@ typedef enum quorate_raft_read_only {
      */
     QUORATE_RAFT_READ_SAFE = 0,
     /**
-     * By the leader's lease. It relies on clocks that do not drift far, and needs check_quorum.
+     * By the leader's lease; needs check_quorum. Not linearizable: a leader that is cut off serves stale reads until it steps down.
      */
     QUORATE_RAFT_READ_LEASE_BASED = 1,
 } quorate_raft_read_only;
@@ -8026,7 +8042,7 @@ typedef struct quorate_raft_config {
      */
     int64_t priority;
     /**
-     * How reads are made linearizable: a quorate_raft_read_only. Default QUORATE_RAFT_READ_SAFE.
+     * How a leader confirms reads: a quorate_raft_read_only. Default QUORATE_RAFT_READ_SAFE.
      */
     uint32_t read_only;
     /**

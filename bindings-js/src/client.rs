@@ -17,15 +17,16 @@ pub struct RawClient {
     client: Client,
 }
 
-/// Makes a client of the URL in the inbox.
+/// Makes a client of the URL in the inbox. `tls` turns TLS on whatever the scheme, and `seed` is random.
 #[wasm_bindgen]
-pub fn client_of(len: usize) -> Option<RawClient> {
+pub fn client_of(len: usize, tls: bool, seed: f64) -> Option<RawClient> {
     let config = exchange::read(len, |url| Config::from_url(&String::from_utf8_lossy(url)));
-    let config = config
+    let mut config = config
         .map_err(|refused| error::report_plain(refused.code(), &refused))
         .ok()?;
+    config.tls |= tls;
     Some(RawClient {
-        client: Client::new(config),
+        client: Client::new(config.for_driver(seed as u64)),
     })
 }
 
@@ -131,8 +132,21 @@ impl RawClient {
         .is_some()
     }
 
-    pub fn closed(&mut self, link: f64, now: f64) -> bool {
-        status(self.client.closed(link as u64, now as u64)).is_some()
+    /// The inbox is the cause.
+    pub fn closed(&mut self, link: f64, len: usize, now: f64) -> bool {
+        let client = &mut self.client;
+        status(exchange::read(len, |cause| {
+            client.closed_with_cause(link as u64, &String::from_utf8_lossy(cause), now as u64)
+        }))
+        .is_some()
+    }
+
+    /// The inbox is the name. Returns false, and reports the error, if there is one.
+    pub fn subscription_error(&self, len: usize, kind: u32) -> bool {
+        let error = exchange::read(len, |name| {
+            self.client.subscription_error(channels(kind), name).cloned()
+        });
+        status(error.map_or(Ok(()), Err)).is_some()
     }
 
     pub fn tick(&mut self, now: f64) {

@@ -1,5 +1,6 @@
 //! `quorate.client.Client`.
 
+use pyo3::exceptions::PyBaseException;
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyList};
@@ -35,6 +36,8 @@ records!("quorate._client" {
 /// - `url`: ``redis://user:password@host:port/database``, ``redis-sentinel://host,host?master=name`` or ``redis-cluster://host,host``; with ``rediss`` it is
 ///   TLS. More options stand behind the ``?``: ``client_name``, ``timeout_ms``, ``connect_timeout_ms``, ``cache_mb``, ``sentinel_username``,
 ///   ``sentinel_password``, ``reads`` (``primary``, ``replica``, ``any`` or ``zone:NAME``). Raises `ClientError` (code ``invalid_url``).
+///   The manual lists the others.
+/// - `tls`: whether connections are encrypted even if the URL's scheme does not say so.
 /// - `encoding`, `errors`, `maps`, `sets`, `attributes`: what replies are given out as, as in `quorate.resp.Decoder`.
 ///
 /// >>> from quorate.client import Client, Connect, Done, Send
@@ -76,10 +79,19 @@ comes_out!(
     )
 );
 
+pub(crate) struct Refusal<'py>(Bound<'py, PyBaseException>);
+
+comes_out!(
+    Refusal,
+    PyBaseException,
+    type_hint_identifier!("quorate._errors", "ClientError")
+);
+
 #[pymethods]
 impl RedisClient {
     #[new]
-    #[pyo3(signature = (url, *, encoding=None, errors="strict", maps=Maps::Dict, sets=Sets::List, attributes=false))]
+    #[pyo3(signature = (url, *, encoding=None, errors="strict", maps=Maps::Dict, sets=Sets::List, attributes=false, tls=false))]
+    #[allow(clippy::too_many_arguments, reason = "they are keywords in Python")]
     fn new(
         py: Python<'_>,
         url: &str,
@@ -88,9 +100,14 @@ impl RedisClient {
         maps: Maps,
         sets: Sets,
         attributes: bool,
+        tls: bool,
     ) -> PyResult<Self> {
-        let config = client::Config::from_url(url)
+        let mut config = client::Config::from_url(url)
             .map_err(|refused| error::ClientError::new_err((refused.to_string(), refused.code())))?;
+        config.tls |= tls;
+        // `RandomState` would repeat its keys in a forked child.
+        let random = py.import("random")?.call_method0("SystemRandom")?;
+        let config = config.for_driver(random.call_method1("getrandbits", (64,))?.extract()?);
         let settings = Settings::new(encoding, errors, maps, sets, attributes);
         Ok(Self(Lock::new(Machine {
             client: client::Client::new(config),
@@ -157,7 +174,21 @@ impl RedisClient {
         Ok(client.unsubscribe(channels(pattern, sharded), name.as_slice(), now))
     }
 
-    /// Who logs in, and with what, has changed: all connections that stand are told so, and those to come. Tokens that run out are renewed by this in time.
+    /// Returns why a subscription cannot resume, or `None`. The client keeps trying, and emits `Interrupted` for each new error.
+    #[pyo3(signature = (name, *, pattern=false, sharded=false))]
+    fn subscription_error<'py>(
+        &self,
+        py: Python<'py>,
+        name: Data<'_>,
+        pattern: bool,
+        sharded: bool,
+    ) -> PyResult<Option<Refusal<'py>>> {
+        let client = &self.0.lock(py)?.client;
+        let refusal = client.subscription_error(channels(pattern, sharded), name.as_slice());
+        Ok(refusal.map(|refusal| Refusal(error::client(refusal).into_value(py).into_bound(py))))
+    }
+
+    /// Changes the credentials of open and future connections, except for open sessions. Without `username`, the user stays the same.
     #[pyo3(signature = (password, now, *, username=None))]
     fn login(&self, py: Python<'_>, password: &str, now: u64, username: Option<&str>) -> PyResult<()> {
         self.0.lock(py)?.client.login(username, password, now);
@@ -182,9 +213,13 @@ impl RedisClient {
         taken.map_err(|refused| error::client(&refused))
     }
 
-    /// A connection could not be made, or is gone. Raises `ClientError` (code ``unknown_link``).
-    fn closed(&self, py: Python<'_>, link: u64, now: u64) -> PyResult<()> {
-        let taken = self.0.lock(py)?.client.closed(link, now);
+    /// Call this when a connection could not be made, or has closed. Errors repeat `cause`, the message of the system or of TLS.
+    ///
+    /// Raises `ClientError` (code ``unknown_link``).
+    #[pyo3(signature = (link, now, cause=None))]
+    fn closed(&self, py: Python<'_>, link: u64, now: u64, cause: Option<&str>) -> PyResult<()> {
+        let client = &mut self.0.lock(py)?.client;
+        let taken = client.closed_with_cause(link, cause.unwrap_or_default(), now);
         taken.map_err(|refused| error::client(&refused))
     }
 

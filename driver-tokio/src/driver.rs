@@ -23,6 +23,8 @@ pub(crate) type Replies = Result<Vec<Value>, crate::Error>;
 /// How much is read at once.
 const PIECE: usize = 8 << 10;
 
+const MAX_SLEEP_MS: u64 = 24 * 3_600_000;
+
 pub(crate) struct State {
     pub(crate) client: Client,
     waiting: HashMap<u64, oneshot::Sender<Reply>>,
@@ -62,10 +64,10 @@ impl fmt::Debug for Shared {
     }
 }
 
-/// A subscription, and the request by which it begins; none if somebody listens already.
+/// A subscription, and the request that confirms it.
 pub(crate) struct Listening {
     pub(crate) messages: Messages,
-    pub(crate) begun: Option<(u64, oneshot::Receiver<Reply>)>,
+    pub(crate) confirmation: (u64, oneshot::Receiver<Reply>),
 }
 
 impl Shared {
@@ -159,10 +161,18 @@ impl Shared {
         });
     }
 
-    pub(crate) fn listen(self: &Arc<Self>, channels: Channels, name: &[u8], limit: usize) -> Listening {
+    pub(crate) fn listen(
+        self: &Arc<Self>,
+        channels: Channels,
+        name: &[u8],
+        limit: usize,
+    ) -> Result<Listening, crate::Error> {
         let (sender, messages) = mpsc::channel(limit.max(1));
         let missed = Arc::new(Missed::default());
         self.locked(|state, now| {
+            if state.is_closed {
+                return Err(crate::Error::Closed);
+            }
             state.listened += 1;
             let number = state.listened;
             let listeners = state.listeners.entry((channels, name.to_vec())).or_default();
@@ -171,9 +181,10 @@ impl Shared {
                 messages: sender,
                 missed: Arc::clone(&missed),
             });
-            let begun = (listeners.len() == 1).then(|| state.client.subscribe(channels, name, now));
-            Listening {
-                begun: begun.map(|request| (request, state.wait(request))),
+            // Each listener gets its own confirmation, since an earlier one may be in flight, or have failed.
+            let request = state.client.subscribe(channels, name, now);
+            Ok(Listening {
+                confirmation: (request, state.wait(request)),
                 messages: Messages {
                     shared: Arc::clone(self),
                     channels,
@@ -182,7 +193,7 @@ impl Shared {
                     messages,
                     missed,
                 },
-            }
+            })
         })
     }
 
@@ -193,8 +204,7 @@ impl Shared {
                 return;
             };
             listeners.retain(|listener| listener.number != number);
-            if listeners.is_empty() {
-                state.listeners.remove(&key);
+            if listeners.is_empty() && state.listeners.remove(&key).is_some() {
                 state.client.unsubscribe(channels, name, now);
             }
         });
@@ -218,7 +228,7 @@ impl State {
         lines
     }
 
-    fn answer(&mut self, request: u64, reply: Reply) {
+    fn answer(&mut self, request: u64, reply: Reply, now: u64) {
         if let Some(waiting) = self.waiting.remove(&request) {
             // Who does not wait any more has no use for it.
             _ = waiting.send(reply);
@@ -241,6 +251,10 @@ impl State {
         if (group.left == 0 || error.is_some())
             && let Some(group) = self.groups.remove(&first)
         {
+            // The caller is told of the failure, so the rest must not run later.
+            for request in (first..first + group.replies.len() as u64).filter(|_| group.left > 0) {
+                _ = self.client.cancel(request, now);
+            }
             _ = group.waiting.send(error.map_or(Ok(group.replies), Err));
         }
     }
@@ -259,8 +273,6 @@ pub(crate) struct Driver {
     shared: Arc<Shared>,
     links: Vec<Link>,
     tls: Tls,
-    /// Why a connection could not be made last.
-    cause: Option<String>,
     buffer: Vec<u8>,
     timer: Pin<Box<Sleep>>,
 }
@@ -271,7 +283,6 @@ impl Driver {
             shared,
             links: Vec::new(),
             tls,
-            cause: None,
             buffer: vec![0; PIECE],
             timer: Box::pin(tokio::time::sleep(Duration::ZERO)),
         }
@@ -280,19 +291,17 @@ impl Driver {
     /// Lets each connection do what it can, and says whether something came of it.
     fn move_bytes(&mut self, state: &mut State, now: u64, context: &mut Context<'_>) -> bool {
         let mut is_news = false;
-        let (buffer, cause) = (&mut self.buffer, &mut self.cause);
+        let buffer = &mut self.buffer;
         self.links.retain_mut(|link| {
             let mut go_on = || -> std::io::Result<()> {
                 if let Poll::Ready(opened) = link.poll_open(context) {
-                    *cause = opened.as_ref().err().map(ToString::to_string);
                     opened?;
                     is_news = true;
                     // It may have been given up meanwhile: then nothing more is said of it.
                     _ = state.client.connected(link.number, now);
                 }
-                if let Poll::Ready(flushed) = link.poll_flush(context) {
-                    flushed?;
-                }
+                // A server may reply and close before it has read everything, so a failed write is reported after the reads.
+                let flushed = link.poll_flush(context);
                 while let Poll::Ready(length) = link.poll_read(context, buffer) {
                     let length = length?;
                     is_news = true;
@@ -304,20 +313,22 @@ impl Driver {
                         break;
                     }
                 }
-                Ok(())
+                if let Poll::Ready(flushed) = flushed {
+                    flushed
+                } else {
+                    Ok(())
+                }
             };
-            let stands = go_on().is_ok();
-            if !stands {
-                is_news = true;
-                _ = state.client.closed(link.number, now);
-            }
-            stands
+            let Err(error) = go_on() else { return true };
+            is_news = true;
+            _ = state.client.closed_with_cause(link.number, &error.to_string(), now);
+            false
         });
         is_news
     }
 
     /// Does what the client says.
-    fn drain(&mut self, state: &mut State) {
+    fn drain(&mut self, state: &mut State, now: u64) {
         loop {
             // What is given out may refer to the client, so that it is made one's own first.
             let mut answered = None;
@@ -334,14 +345,7 @@ impl Driver {
                 }
                 Output::Close { link } => self.links.retain(|known| known.number != link),
                 Output::Done { request, reply } => answered = Some((request, Ok(reply.to_value()))),
-                Output::Failed { request, error } => {
-                    let cause = self.cause.clone().filter(|_| matches!(error, Error::Unreachable(_)));
-                    let error = match cause {
-                        Some(cause) => crate::Error::Unreachable { error, cause },
-                        None => error.into(),
-                    };
-                    answered = Some((request, Err(error)));
-                }
+                Output::Failed { request, error } => answered = Some((request, Err(crate::Error::of_client(error)))),
                 Output::Message {
                     channel,
                     pattern,
@@ -365,8 +369,11 @@ impl Driver {
                 }
                 Output::Ended { session } => _ = state.monitors.remove(&session),
                 Output::Interrupted => {
-                    for listener in state.listeners.values().flatten() {
-                        listener.missed.interruptions.fetch_add(1, Ordering::Relaxed);
+                    for ((channels, name), listeners) in &state.listeners {
+                        let error = state.client.subscription_error(*channels, name);
+                        for listener in listeners {
+                            listener.missed.interrupt(error.is_some());
+                        }
                     }
                 }
                 // The client has already dropped its cached value.
@@ -374,7 +381,7 @@ impl Driver {
                 _ => {}
             }
             if let Some((request, reply)) = answered {
-                state.answer(request, reply);
+                state.answer(request, reply, now);
             }
             match published {
                 Some((Some(pattern), _, message)) => state.publish(Channels::Matching, &pattern, &message),
@@ -385,6 +392,19 @@ impl Driver {
     }
 }
 
+/// Ends all waiting calls: when the last client is dropped, and also when the runtime shuts down before that.
+impl Drop for Driver {
+    fn drop(&mut self) {
+        self.shared.locked(|state, _| {
+            state.is_closed = true;
+            state.waiting.clear();
+            state.groups.clear();
+            state.listeners.clear();
+            state.monitors.clear();
+        });
+    }
+}
+
 impl Future for Driver {
     type Output = ();
 
@@ -392,16 +412,13 @@ impl Future for Driver {
         let shared = Arc::clone(&self.shared);
         let mut state = shared.state.lock().unwrap_or_else(PoisonError::into_inner);
         if state.is_closed {
-            state.waiting.clear();
-            state.groups.clear();
-            state.listeners.clear();
-            state.monitors.clear();
             return Poll::Ready(());
         }
-        let now = shared.now();
+        let mut now;
         let mut is_told_time = false;
         let next = loop {
-            self.drain(&mut state);
+            now = shared.now();
+            self.drain(&mut state, now);
             // What is said to what came is written at once.
             if self.move_bytes(&mut state, now, context) {
                 continue;
@@ -414,7 +431,8 @@ impl Future for Driver {
             is_told_time = true;
         };
         if let Some(at) = next {
-            let at = shared.start + Duration::from_millis(at);
+            // A far deadline would overflow `Instant`. An early wakeup sets the timer again.
+            let at = shared.start + Duration::from_millis(at.min(now + MAX_SLEEP_MS));
             // One that comes too early does no harm, and is cheaper than to set it each time.
             if at < self.timer.deadline() || self.timer.is_elapsed() {
                 self.timer.as_mut().reset(at);

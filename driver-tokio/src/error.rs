@@ -16,7 +16,7 @@ pub enum Error {
     /// There is no reply, or the command was not taken.
     #[error(transparent)]
     Client(#[from] client::Error),
-    /// No connection could be made, and nothing was sent.
+    /// No server would run the command: at the first attempt, or until its deadline.
     #[error("{error}: {cause}")]
     Unreachable {
         /// Which server.
@@ -36,6 +36,14 @@ pub enum Error {
 impl Error {
     pub(crate) fn of(reply: &Value) -> Self {
         Self::Reply(String::from_utf8_lossy(reply.as_bytes().unwrap_or_default()).into_owned())
+    }
+
+    /// Converts a request's failure. One with a cause is of a request that no server has run.
+    pub(crate) fn of_client(error: client::Error) -> Self {
+        if let client::Error::WithCause { error, cause } = error {
+            return Self::Unreachable { error: *error, cause };
+        }
+        Self::Client(error)
     }
 
     /// Whether the command may have been carried out all the same. If not, it can be given again without harm.

@@ -3,6 +3,7 @@
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 #![doc = include_str!("../README.md")]
 
+mod connect;
 mod driver;
 mod error;
 mod link;
@@ -11,6 +12,7 @@ mod messages;
 mod tls;
 
 use std::future::Future;
+use std::hash::{BuildHasher, RandomState};
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -61,16 +63,18 @@ impl Redis {
         Self::begin(config, Tls::default())
     }
 
-    /// A client whose connections are encrypted as `tls` says, in place of settings that trust whom the system trusts.
+    /// A client whose connections are encrypted with these settings, whatever [`Config::tls`] says.
     ///
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
     #[cfg(feature = "tls")]
-    pub fn with_tls(config: Config, tls: Arc<rustls::ClientConfig>) -> Self {
-        Self::begin(config, Some(tls))
+    pub fn with_tls(mut config: Config, tls: Arc<rustls::ClientConfig>) -> Self {
+        config.tls = true;
+        Self::begin(config, Tls::from(tls))
     }
 
     fn begin(config: Config, tls: Tls) -> Self {
+        let config = config.for_driver(RandomState::new().hash_one(std::process::id()));
         let shared = Arc::new(Shared::new(Client::new(config)));
         tokio::spawn(Driver::new(Arc::clone(&shared), tls));
         Self(Arc::new(Owner(shared)))
@@ -125,11 +129,9 @@ impl Redis {
     /// # Errors
     /// As [`call`](Self::call).
     pub async fn subscribe(&self, channels: Channels, name: &str, limit: usize) -> Result<Messages, Error> {
-        let messages = self.0.0.listen(channels, name.as_bytes(), limit);
-        if let Some(begun) = messages.begun {
-            self.asked(begun).await?;
-        }
-        Ok(messages.messages)
+        let listening = self.0.0.listen(channels, name.as_bytes(), limit)?;
+        self.asked(listening.confirmation).await?;
+        Ok(listening.messages)
     }
 
     /// A connection of one's own, for `WATCH`.
@@ -154,7 +156,7 @@ impl Redis {
         })
     }
 
-    /// Says this from now on where connections log in, and to those that stand: tokens that run out are renewed in time.
+    /// Changes the credentials of open and future connections, except for open sessions. Without `username`, the user stays the same.
     pub fn login(&self, username: Option<&str>, password: &str) {
         self.0
             .0

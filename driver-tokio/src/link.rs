@@ -12,9 +12,8 @@ use tokio::net::TcpStream;
 #[cfg(feature = "tls")]
 use crate::tls;
 
-/// How connections are encrypted, if somebody said so.
 #[cfg(feature = "tls")]
-pub(crate) type Tls = Option<std::sync::Arc<tokio_rustls::rustls::ClientConfig>>;
+pub(crate) type Tls = tls::Settings;
 #[cfg(not(feature = "tls"))]
 pub(crate) type Tls = ();
 
@@ -67,8 +66,7 @@ pub(crate) struct Link {
 }
 
 async fn open(Address { host, port }: Address, is_encrypted: bool, tls: Tls) -> io::Result<Stream> {
-    let stream = TcpStream::connect((host.as_str(), port)).await?;
-    stream.set_nodelay(true)?;
+    let stream = crate::connect::connect(&host, port).await?;
     match is_encrypted {
         false => Ok(Stream::Plain(stream)),
         #[cfg(feature = "tls")]
@@ -119,6 +117,7 @@ impl Link {
         }
         ready!(stream.poll_flush(context))?;
         self.out.clear();
+        self.out.shrink_to(64 << 10);
         self.written = 0;
         Poll::Ready(Ok(()))
     }
@@ -131,7 +130,7 @@ impl Link {
         let mut buffer = ReadBuf::new(buffer);
         ready!(stream.poll_read(context, &mut buffer))?;
         match buffer.filled().len() {
-            0 => Poll::Ready(Err(io::ErrorKind::UnexpectedEof.into())),
+            0 => Poll::Ready(Err(io::Error::new(io::ErrorKind::UnexpectedEof, "connection closed"))),
             length => Poll::Ready(Ok(length)),
         }
     }

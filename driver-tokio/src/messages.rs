@@ -1,12 +1,16 @@
 //! What is published.
 
+use std::future::poll_fn;
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::task::Poll;
 
 use quorate::client::Channels;
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 
-use crate::driver::Shared;
+use crate::Error;
+use crate::driver::{Shared, State};
 
 /// Something that was published.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,7 +26,18 @@ pub struct Message {
 #[derive(Debug, Default)]
 pub(crate) struct Missed {
     pub(crate) messages: AtomicU64,
-    pub(crate) interruptions: AtomicU64,
+    interruptions: AtomicU64,
+    /// Signalled when a server refuses to resume the subscription.
+    refused: Notify,
+}
+
+impl Missed {
+    pub(crate) fn interrupt(&self, is_refused: bool) {
+        self.interruptions.fetch_add(1, Ordering::Relaxed);
+        if is_refused {
+            self.refused.notify_one();
+        }
+    }
 }
 
 /// What [`subscribe`](crate::Redis::subscribe) gives. The subscription ends when it is dropped.
@@ -37,9 +52,32 @@ pub struct Messages {
 }
 
 impl Messages {
-    /// The next message; `None` when the client is closed.
+    /// Returns the next message, or `None` when the client is closed. It also waits while a server refuses to resume the subscription;
+    /// [`recv`](Self::recv) reports that.
     pub async fn next(&mut self) -> Option<Message> {
         self.messages.recv().await
+    }
+
+    /// Returns the next message. It is cancel safe.
+    ///
+    /// # Errors
+    /// [`Error::Closed`]. [`Error::Client`] once for each refusal to resume the subscription, such as `NOPERM`; the client keeps
+    /// trying, so a later call may succeed.
+    pub async fn recv(&mut self) -> Result<Message, Error> {
+        loop {
+            let mut refused = pin!(self.missed.refused.notified());
+            let next = poll_fn(|context| match self.messages.poll_recv(context) {
+                Poll::Ready(message) => Poll::Ready(Some(message)),
+                Poll::Pending => refused.as_mut().poll(context).map(|()| None),
+            });
+            if let Some(message) = next.await {
+                return message.ok_or(Error::Closed);
+            }
+            let error = |state: &mut State, _| state.client.subscription_error(self.channels, &self.name).cloned();
+            if let Some(error) = self.shared.locked(error) {
+                return Err(error.into());
+            }
+        }
     }
 
     /// How many were dropped because they were not read in time.

@@ -4,14 +4,25 @@ use std::io;
 use std::sync::Arc;
 
 use tokio::net::TcpStream;
+use tokio::sync::OnceCell;
 use tokio_rustls::client::TlsStream;
 use tokio_rustls::rustls::crypto::CryptoProvider;
 use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 use tokio_rustls::{TlsConnector, rustls};
 
-/// The settings of those who give none.
-fn usual() -> io::Result<Arc<ClientConfig>> {
+/// A client's TLS settings: those that it was given, or else the default ones from its first connection on.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Settings(Arc<OnceCell<Arc<ClientConfig>>>);
+
+impl From<Arc<ClientConfig>> for Settings {
+    fn from(config: Arc<ClientConfig>) -> Self {
+        Self(Arc::new(OnceCell::from(config)))
+    }
+}
+
+/// Loads the system's certificates, which blocks.
+fn default_config() -> io::Result<Arc<ClientConfig>> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
     // What the program chose for itself comes first.
@@ -28,9 +39,10 @@ fn usual() -> io::Result<Arc<ClientConfig>> {
 pub(crate) async fn encrypt(
     stream: TcpStream,
     host: String,
-    config: Option<Arc<ClientConfig>>,
+    settings: Settings,
 ) -> io::Result<Box<TlsStream<TcpStream>>> {
-    let config = config.map_or_else(usual, Ok)?;
+    let load = || async { tokio::task::spawn_blocking(default_config).await? };
+    let config = Arc::clone(settings.0.get_or_try_init(load).await?);
     let name = ServerName::try_from(host).map_err(io::Error::other)?;
     TlsConnector::from(config).connect(name, stream).await.map(Box::new)
 }

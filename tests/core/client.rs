@@ -335,7 +335,11 @@ fn who_waits_for_others_has_a_connection_alone() {
     assert_eq!(drained(&mut client), [Said::Send(2, "BLPOP jobs 0".into())]);
     client.received(1, b"$-1\r\n", 0).expect("it stands");
     assert_eq!(drained(&mut client), [Said::Done(get, "null".into())]);
-    assert_eq!(client.next_tick_ms(), None, "it may wait for ever");
+    assert_eq!(
+        client.next_tick_ms(),
+        Some(5_000),
+        "only its server's health check is due"
+    );
     client
         .received(2, b"*2\r\n$4\r\njobs\r\n$1\r\n7\r\n", 9_000_000)
         .expect("it stands");

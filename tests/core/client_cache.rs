@@ -5,13 +5,15 @@ use std::collections::BTreeMap;
 
 use quorate::client::Error;
 
-use crate::client_servers::Net;
+use crate::client_servers::{Net, cluster};
 
 /// A server with these keys.
 fn server(keys: &BTreeMap<String, String>, command: &str) -> Option<String> {
     let words: Vec<&str> = command.split(' ').collect();
     Some(match words[..] {
         ["GET", key] => keys.get(key).map_or("_\r\n".into(), |value| format!("+{value}\r\n")),
+        ["PTTL", "brief"] => ":300\r\n".into(),
+        ["PTTL", key] => if keys.contains_key(key) { ":-1\r\n" } else { ":-2\r\n" }.into(),
         _ => "+OK\r\n".into(),
     })
 }
@@ -29,15 +31,24 @@ fn invalidate(net: &mut Net, key: &str) {
 
 type Ended = Vec<(u64, Result<String, Error>)>;
 
-/// Asks, and says what the reply was and how much the server was asked for it.
+/// Asks, and says what the reply was and how often the server got that command.
 fn ask(net: &mut Net, keys: &BTreeMap<String, String>, command: &str) -> (String, usize) {
     let before = net.asked.len();
     net.submit(command);
-    let ended: Ended = net.settle(&mut |_, command| server(keys, command));
+    let ended: Ended = net.settle(&mut |address, command| match command {
+        "CLUSTER SLOTS" => cluster(address, command),
+        _ => server(keys, command),
+    });
     let [(_, Ok(reply))] = &ended[..] else {
         panic!("{ended:?}")
     };
-    (reply.trim_matches('"').into(), net.asked.len() - before)
+    (
+        reply.trim_matches('"').into(),
+        net.asked[before..]
+            .iter()
+            .filter(|asked| asked.ends_with(command))
+            .count(),
+    )
 }
 
 fn keys<const N: usize>(keys: [(&str, &str); N]) -> BTreeMap<String, String> {
@@ -101,4 +112,54 @@ fn nothing_is_kept_where_the_server_tells_of_no_changes() {
     let old = keys([("a", "1")]);
     assert_eq!(ask(&mut net, &old, "GET a").1, 1);
     assert_eq!(ask(&mut net, &old, "GET a").1, 1);
+}
+
+#[test]
+fn a_hit_needs_a_recent_reply_on_its_connection() {
+    for url in ["redis://a:1?cache_mb=1", "redis-cluster://a:1?cache_mb=1"] {
+        let mut net = Net::new(url);
+        let old = keys([("b", "1"), ("bar", "1")]);
+        ask(&mut net, &old, "GET b");
+        ask(&mut net, &old, "GET bar");
+        net.now = 499;
+        assert_eq!(ask(&mut net, &old, "GET b").1, 0, "{url}");
+        net.now = 500;
+        assert_eq!(ask(&mut net, &old, "GET b").1, 1, "{url}");
+        assert_eq!(
+            ask(&mut net, &old, "GET bar").1,
+            0,
+            "that reply vouches for every entry"
+        );
+    }
+}
+
+#[test]
+fn an_entry_outlives_neither_its_keys_ttl_nor_the_maximum_age() {
+    let mut net = Net::new("redis://db?cache_mb=1&cache_stale_ms=0&cache_max_age_ms=9000");
+    let old = keys([("brief", "1"), ("a", "1")]);
+    for (now, misses) in [(0, [1, 1]), (299, [0, 0]), (300, [1, 0]), (9_000, [1, 1])] {
+        net.now = now;
+        let found = ["GET brief", "GET a"].map(|command| ask(&mut net, &old, command).1);
+        assert_eq!(found, misses, "{now}");
+    }
+}
+
+#[test]
+fn a_missing_key_is_not_cached_in_a_cluster() {
+    for (url, misses) in [("redis://a:1?cache_mb=1", 0), ("redis-cluster://a:1?cache_mb=1", 1)] {
+        let mut net = Net::new(url);
+        ask(&mut net, &keys([]), "GET b");
+        assert_eq!(ask(&mut net, &keys([]), "GET b"), ("null".into(), misses), "{url}");
+    }
+}
+
+#[test]
+fn a_change_between_a_reply_and_its_ttl_is_not_missed() {
+    let mut net = Net::new("redis://db?cache_mb=1");
+    net.submit("GET a");
+    net.settle(&mut |_, command| match command {
+        "PTTL a" => Some(">2\r\n+invalidate\r\n*1\r\n+a\r\n:-1\r\n".into()),
+        _ => Some("+old\r\n".into()),
+    });
+    assert_eq!(ask(&mut net, &keys([("a", "new")]), "GET a"), ("new".into(), 1));
 }

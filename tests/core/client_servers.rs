@@ -67,7 +67,10 @@ impl Net {
                 self.links.insert(link, address);
                 match is_there {
                     true => self.client.connected(link, self.now).expect("it was asked for"),
-                    false => self.client.closed(link, self.now).expect("it was asked for"),
+                    false => {
+                        let closed = self.client.closed_with_cause(link, "no route", self.now);
+                        closed.expect("it was asked for");
+                    }
                 }
             }
             if let Some((link, bytes)) = written {
@@ -120,10 +123,10 @@ fn array(words: &[&str]) -> String {
     String::from_utf8(bytes).expect("text")
 }
 
-const OK: &str = "+OK\r\n";
+pub(crate) const OK: &str = "+OK\r\n";
 
 /// Sentinels that know a master at that address; whoever is there says that it is one.
-fn sentinel(address: &str, command: &str, master: &str) -> Option<String> {
+pub(crate) fn sentinel(address: &str, command: &str, master: &str) -> Option<String> {
     let (host, port) = master.split_once(':').expect("an address");
     Some(match command {
         _ if address.ends_with(":26379") => match command {
@@ -228,7 +231,7 @@ fn slots() -> String {
 }
 
 /// A cluster in which each key has the name of its node as its value. `foo` is of slot 12182, `bar` of 5061.
-fn cluster(address: &str, command: &str) -> Option<String> {
+pub(crate) fn cluster(address: &str, command: &str) -> Option<String> {
     let node = &address[..1];
     Some(match command.split(' ').next()? {
         "CLUSTER" => slots(),

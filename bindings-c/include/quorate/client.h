@@ -13,6 +13,8 @@
  *     quorate_client_submit_transaction - Takes the `count` commands of a transaction, without MULTI and EXEC.
  *     quorate_client_subscribe - Subscribes to a channel, if `kind` is 1 to those that the name matches, or if it is
  *         2 to one that a cluster keeps apart by its slot.
+ *     quorate_client_subscription_status - Returns QUORATE_OK, or why a subscription cannot resume;
+ *         quorate_client_error then has the text.
  *     quorate_client_unsubscribe - Ends a subscription.
  *     quorate_client_cancel - Nobody waits for a request any more: it has no output.
  *     quorate_client_login - Who logs in, and with what, has changed: all connections that stand are told so, and
@@ -23,6 +25,7 @@
  *     quorate_client_connected - A connection stands.
  *     quorate_client_received - `len` bytes came over a connection.
  *     quorate_client_closed - A connection could not be made, or is gone.
+ *     quorate_client_closed_with_cause - As quorate_client_closed.
  *     quorate_client_tick - The clock reads `now`.
  *     quorate_client_next_tick - When quorate_client_tick has something to do next.
  *     quorate_client_waiting - How many bytes of commands wait for their replies.
@@ -287,7 +290,7 @@ extern "C" {
  *
  * `url` is redis://user:password@host:port/database, redis-sentinel://host,host?master=NAME or redis-cluster://host,host; with rediss it is
  * TLS. Options stand behind the `?`, with `&` between them: db, client_name, timeout_ms, connect_timeout_ms, cache_mb, reads (primary,
- * replica, any or zone:NAME), sentinel_username, sentinel_password.
+ * replica, any or zone:NAME), sentinel_username, sentinel_password, and the others in the manual.
  *
  * QUORATE_ERR_INVALID_URL; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
  */
@@ -347,6 +350,14 @@ enum quorate_status quorate_client_subscribe(struct quorate_client *client,
                                              uint8_t kind,
                                              uint64_t now,
                                              uint64_t *request);
+
+/**
+ * Returns QUORATE_OK, or why a subscription cannot resume; quorate_client_error then has the text. Ask after each
+ * QUORATE_CLIENT_INTERRUPTED. The client keeps trying. `name` and `kind` are as for quorate_client_subscribe.
+ */
+enum quorate_status quorate_client_subscription_status(struct quorate_client *client,
+                                                       struct quorate_bytes name,
+                                                       uint8_t kind);
 
 /**
  * Ends a subscription. Its QUORATE_CLIENT_DONE says that it has ended.
@@ -416,6 +427,14 @@ enum quorate_status quorate_client_received(struct quorate_client *client,
  * A connection could not be made, or is gone. QUORATE_ERR_UNKNOWN_LINK.
  */
 enum quorate_status quorate_client_closed(struct quorate_client *client, uint64_t link, uint64_t now);
+
+/**
+ * As quorate_client_closed. The messages of failed commands repeat `cause`, such as the text of strerror or of TLS. It is copied, and may be NULL.
+ */
+enum quorate_status quorate_client_closed_with_cause(struct quorate_client *client,
+                                                     uint64_t link,
+                                                     const char *cause,
+                                                     uint64_t now);
 
 /**
  * The clock reads `now`.

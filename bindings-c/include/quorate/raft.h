@@ -213,7 +213,7 @@ typedef enum quorate_raft_output_kind {
      */
     QUORATE_RAFT_OUTPUT_APPLY = 3,
     /**
-     * `as.read_ready`: serve the read of that context now, or later. It is linearizable.
+     * `as.read_ready`: serve the read of that context now, or later. It is linearizable, unless reads go by a lease.
      */
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
     /**
@@ -276,7 +276,7 @@ typedef enum quorate_raft_progress_state {
 } quorate_raft_progress_state;
 
 /**
- * How a read is made linearizable.
+ * How a leader confirms a read.
  */
 typedef enum quorate_raft_read_only {
     /**
@@ -284,7 +284,7 @@ typedef enum quorate_raft_read_only {
      */
     QUORATE_RAFT_READ_SAFE = 0,
     /**
-     * By the leader's lease. It relies on clocks that do not drift far, and needs check_quorum.
+     * By the leader's lease; needs check_quorum. Not linearizable: a leader that is cut off serves stale reads until it steps down.
      */
     QUORATE_RAFT_READ_LEASE_BASED = 1,
 } quorate_raft_read_only;
@@ -602,7 +602,7 @@ typedef struct quorate_raft_config {
      */
     int64_t priority;
     /**
-     * How reads are made linearizable: a quorate_raft_read_only. Default QUORATE_RAFT_READ_SAFE.
+     * How a leader confirms reads: a quorate_raft_read_only. Default QUORATE_RAFT_READ_SAFE.
      */
     uint32_t read_only;
     /**

@@ -2,7 +2,8 @@
 
 pub mod output;
 
-use core::ffi::c_char;
+use core::ffi::{CStr, c_char};
+use std::hash::{BuildHasher, RandomState};
 
 use quorate::client::{Channels, Client, Config, Error, UrlError};
 
@@ -50,7 +51,7 @@ machine!(quorate_client(Client, Polled), b"Qclient\x01");
 ///
 /// `url` is redis://user:password@host:port/database, redis-sentinel://host,host?master=NAME or redis-cluster://host,host; with rediss it is
 /// TLS. Options stand behind the `?`, with `&` between them: db, client_name, timeout_ms, connect_timeout_ms, cache_mb, reads (primary,
-/// replica, any or zone:NAME), sentinel_username, sentinel_password.
+/// replica, any or zone:NAME), sentinel_username, sentinel_password, and the others in the manual.
 ///
 /// QUORATE_ERR_INVALID_URL; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
 #[unsafe(no_mangle)]
@@ -63,7 +64,9 @@ pub unsafe extern "C" fn quorate_client_new(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(client, (error, cap), || {
-            Ok(Config::from_url(read(url)?).map(Client::new))
+            // The process's id is mixed in because a forked child inherits the hasher's keys.
+            let random = RandomState::new().hash_one(std::process::id());
+            Ok(Config::from_url(read(url)?).map(|config| Client::new(config.for_driver(random))))
         })
     })
 }
@@ -161,6 +164,23 @@ pub unsafe extern "C" fn quorate_client_subscribe(
         let (name, channels) = (slice(name.data, name.len)?, channels(kind)?);
         submit(client, request, |client| {
             Ok::<_, Error>(client.subscribe(channels, name, now))
+        })
+    })
+}
+
+/// Returns QUORATE_OK, or why a subscription cannot resume; quorate_client_error then has the text. Ask after each
+/// QUORATE_CLIENT_INTERRUPTED. The client keeps trying. `name` and `kind` are as for quorate_client_subscribe.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_client_subscription_status(
+    client: *mut quorate_client,
+    name: quorate_bytes,
+    kind: u8,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let (name, channels) = (slice(name.data, name.len)?, channels(kind)?);
+        tell(client, |client| {
+            client.subscription_error(channels, name).cloned().map_or(Ok(()), Err)
         })
     })
 }
@@ -286,6 +306,24 @@ pub unsafe extern "C" fn quorate_client_received(
 pub unsafe extern "C" fn quorate_client_closed(client: *mut quorate_client, link: u64, now: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe { tell(client, |client| client.closed(link, now)) })
+}
+
+/// As quorate_client_closed. The messages of failed commands repeat `cause`, such as the text of strerror or of TLS. It is copied, and may be NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_client_closed_with_cause(
+    client: *mut quorate_client,
+    link: u64,
+    cause: *const c_char,
+    now: u64,
+) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        // The system's messages are in the locale's encoding.
+        let cause = if cause.is_null() { c"" } else { CStr::from_ptr(cause) };
+        tell(client, |client| {
+            client.closed_with_cause(link, &cause.to_string_lossy(), now)
+        })
+    })
 }
 
 /// The clock reads `now`.

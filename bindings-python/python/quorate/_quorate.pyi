@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from quorate._client import ClientOutput
 from quorate._cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
 from quorate._discovery import Config, HandedOut, Output
-from quorate._errors import ProtocolError, ReplyError, RequestError
+from quorate._errors import ClientError, ProtocolError, ReplyError, RequestError
 from quorate._gateway import GatewayOutput
 from quorate._node import Body, Config as Config2, Linked, Output as Output2, Unlinked
 from quorate._planning import Creation, NodeSlots, SlotMove, Step
@@ -1930,6 +1930,8 @@ class RedisClient:
     - `url`: ``redis://user:password@host:port/database``, ``redis-sentinel://host,host?master=name`` or ``redis-cluster://host,host``; with ``rediss`` it is
       TLS. More options stand behind the ``?``: ``client_name``, ``timeout_ms``, ``connect_timeout_ms``, ``cache_mb``, ``sentinel_username``,
       ``sentinel_password``, ``reads`` (``primary``, ``replica``, ``any`` or ``zone:NAME``). Raises `ClientError` (code ``invalid_url``).
+      The manual lists the others.
+    - `tls`: whether connections are encrypted even if the URL's scheme does not say so.
     - `encoding`, `errors`, `maps`, `sets`, `attributes`: what replies are given out as, as in `quorate.resp.Decoder`.
 
     >>> from quorate.client import Client, Connect, Done, Send
@@ -1948,15 +1950,17 @@ class RedisClient:
     >>> client.drain()
     [Done(request=1, reply='hi')]
     """
-    def __new__(cls, /, url: str, *, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., attributes: bool = False) -> RedisClient: ...
+    def __new__(cls, /, url: str, *, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., attributes: bool = False, tls: bool = False) -> RedisClient: ...
     def __repr__(self, /) -> str: ...
     def cancel(self, /, request: SupportsIndex, now: SupportsIndex) -> None:
         """
         Nobody waits for a request any more: it has neither a `Done` nor a `Failed`. Raises `ClientError` (code ``unknown_request``).
         """
-    def closed(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
+    def closed(self, /, link: SupportsIndex, now: SupportsIndex, cause: str | None = None) -> None:
         """
-        A connection could not be made, or is gone. Raises `ClientError` (code ``unknown_link``).
+        Call this when a connection could not be made, or has closed. Errors repeat `cause`, the message of the system or of TLS.
+
+        Raises `ClientError` (code ``unknown_link``).
         """
     def connected(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
         """
@@ -1972,7 +1976,7 @@ class RedisClient:
         """
     def login(self, /, password: str, now: SupportsIndex, *, username: str | None = None) -> None:
         """
-        Who logs in, and with what, has changed: all connections that stand are told so, and those to come. Tokens that run out are renewed by this in time.
+        Changes the credentials of open and future connections, except for open sessions. Without `username`, the user stays the same.
         """
     @property
     def next_tick_ms(self, /) -> int | None:
@@ -2012,6 +2016,10 @@ class RedisClient:
         """
         Subscribes to a channel, or with `pattern` to those that it matches, or with `sharded` to one that a cluster keeps apart by its slot. Its `Done` says that it has begun; what is published comes as
         `Message`. It goes on over the next connection when one is lost.
+        """
+    def subscription_error(self, /, name: Buffer | str, *, pattern: bool = False, sharded: bool = False) -> ClientError | None:
+        """
+        Returns why a subscription cannot resume, or `None`. The client keeps trying, and emits `Interrupted` for each new error.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """

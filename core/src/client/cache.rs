@@ -1,13 +1,23 @@
-//! Replies that are kept until the server says that their keys changed (`CLIENT TRACKING`).
+//! Client-side caching: replies are kept until the server invalidates their keys (`CLIENT TRACKING`).
+//!
+//! Invalidations alone give no bound, so an entry is served only while all of these hold:
+//!
+//! - Its connection has answered a command that was queued at most `cache_stale_ms` ago. Earlier invalidations precede that reply.
+//!   Otherwise the read goes to the server, which renews this for all entries.
+//! - Its key's TTL has not passed. Redis invalidates an expired key only when it happens to find it.
+//! - It is younger than `cache_max_age_ms`.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use super::config::{Config, Servers};
+use super::machine::{Client, Event};
+use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::{CommandFlag, CommandInfo, keys_of};
-use crate::resp::encode_command;
+use crate::resp::{View, encode_command};
 
-/// Commands whose reply depends on their first argument's value alone; sorted.
-const LASTING: &[&str] = &[
+/// The commands whose reply depends only on the value of their first argument; sorted.
+const CACHEABLE: &[&str] = &[
     "bitcount",
     "bitfield_ro",
     "bitpos",
@@ -55,15 +65,16 @@ const LASTING: &[&str] = &[
     "zscore",
 ];
 
-/// What an entry takes beside its texts, about.
+/// The approximate size of an entry without its texts.
 const OVERHEAD: usize = 160;
 
 #[derive(Clone, Debug)]
 struct Entry {
-    /// Grows with each use.
-    used: u64,
-    /// The connection over which the server will tell of changes.
+    /// Its key in [`Cache::order`].
+    last_use: u64,
+    /// The socket on which the server will invalidate it.
     link: u64,
+    expires_at: u64,
     command: Vec<u8>,
     reply: Vec<u8>,
 }
@@ -74,68 +85,88 @@ impl Entry {
     }
 }
 
+/// A read that missed. It becomes an entry when its reply and then its key's TTL have come.
 #[derive(Clone, Debug)]
+struct Miss {
+    key: Vec<u8>,
+    command: Vec<u8>,
+    reply: Option<Reply>,
+}
+
+#[derive(Clone, Debug)]
+struct Reply {
+    link: u64,
+    bytes: Vec<u8>,
+    is_null: bool,
+}
+
+#[derive(Clone, Debug, Default)]
 pub(super) struct Cache {
-    most: usize,
-    size: usize,
+    max_bytes: usize,
+    stale_ms: u64,
+    max_age_ms: u64,
+    /// A cluster node does not invalidate a missing key when its slot moves.
+    keeps_missing_keys: bool,
+    bytes: usize,
     uses: u64,
-    keys: BTreeMap<Vec<u8>, Vec<Entry>>,
-    /// The keys of the entries by their last use: whatever was not used for longest goes first.
+    entries: BTreeMap<Vec<u8>, Vec<Entry>>,
+    /// The keys of the entries by their last use, for eviction.
     order: BTreeMap<u64, Vec<u8>>,
-    /// The key and the command of each request whose reply will be kept.
-    asked: BTreeMap<u64, (Vec<u8>, Vec<u8>)>,
-    /// The same by key.
-    awaited: BTreeMap<Vec<u8>, Vec<u64>>,
+    misses: BTreeMap<u64, Miss>,
+    misses_by_key: BTreeMap<Vec<u8>, Vec<u64>>,
+    /// For each socket, the time up to which all its invalidations have been read.
+    verified: BTreeMap<u64, u64>,
 }
 
 impl Cache {
-    /// Keeps at most so many bytes.
-    pub(super) fn new(most: usize) -> Self {
+    pub(super) fn new(config: &Config) -> Self {
+        let or_never = |limit: u64| if limit == 0 { u64::MAX } else { limit };
         Self {
-            most,
-            size: 0,
-            uses: 0,
-            keys: BTreeMap::new(),
-            order: BTreeMap::new(),
-            asked: BTreeMap::new(),
-            awaited: BTreeMap::new(),
+            max_bytes: config.cache_bytes,
+            stale_ms: or_never(config.cache_stale_ms),
+            max_age_ms: or_never(config.cache_max_age_ms),
+            keeps_missing_keys: !matches!(config.servers, Servers::Cluster { .. }),
+            ..Self::default()
         }
     }
 
-    /// The reply to a command, if it is known. Otherwise that to `request` will be kept, if it can be.
-    pub(super) fn ask(&mut self, request: u64, argv: &[&[u8]]) -> Option<Vec<u8>> {
+    /// Returns the cached reply to a command. After a miss, the reply to `request` will be cached.
+    pub(super) fn get(&mut self, request: u64, argv: &[&[u8]], now: u64) -> Option<Vec<u8>> {
         let [name, key, ..] = argv else { return None };
         let name = name.iter().map(u8::to_ascii_lowercase);
-        let place = LASTING.binary_search_by(|known| known.bytes().cmp(name.clone()));
-        place.ok()?;
+        CACHEABLE
+            .binary_search_by(|known| known.bytes().cmp(name.clone()))
+            .ok()?;
         let mut command = Vec::new();
         encode_command(argv, &mut command);
-        let known = self.keys.get_mut(*key).into_iter().flatten();
-        if let Some(entry) = known.into_iter().find(|entry| entry.command == command) {
+        let mut entries = self.entries.get_mut(*key).into_iter().flatten();
+        let is_fresh = |entry: &Entry| {
+            let verified = self.verified.get(&entry.link);
+            now < entry.expires_at && verified.is_some_and(|at| now.saturating_sub(*at) < self.stale_ms)
+        };
+        if let Some(entry) = entries.find(|entry| entry.command == command && is_fresh(entry)) {
             self.uses += 1;
-            let before = core::mem::replace(&mut entry.used, self.uses);
+            let before = core::mem::replace(&mut entry.last_use, self.uses);
             if let Some(key) = self.order.remove(&before) {
                 self.order.insert(self.uses, key);
             }
             return Some(entry.reply.clone());
         }
-        self.awaited.entry(key.to_vec()).or_default().push(request);
-        self.asked.insert(request, (key.to_vec(), command));
+        self.misses_by_key.entry(key.to_vec()).or_default().push(request);
+        let (key, reply) = (key.to_vec(), None);
+        self.misses.insert(request, Miss { key, command, reply });
         None
     }
 
-    /// A command will be sent that may write: what is known of its keys is not kept any more, and neither is what was asked before.
-    pub(super) fn wrote(&mut self, argv: &[&[u8]]) {
+    /// Drops what a command may change: the entries of its keys, and the misses that were sent before it.
+    pub(super) fn invalidate_written(&mut self, argv: &[&[u8]]) {
         let info = CommandInfo::find(argv);
         if info.is_some_and(CommandInfo::is_readonly) {
             return;
         }
         let keys = keys_of(argv).unwrap_or_default();
         for key in keys.iter().filter_map(|key| argv.get(key.index as usize)) {
-            self.changed(key);
-            for request in self.awaited.remove(*key).into_iter().flatten() {
-                self.asked.remove(&request);
-            }
+            self.invalidate(key, |_| true);
         }
         let writes = info.is_none_or(|info| info.flags & CommandFlag::Write as u32 != 0);
         if keys.is_empty() && writes {
@@ -143,80 +174,155 @@ impl Cache {
         }
     }
 
-    /// A request is over without a reply that could be kept.
-    pub(super) fn ended(&mut self, request: u64) -> Option<(Vec<u8>, Vec<u8>)> {
-        let (key, command) = self.asked.remove(&request)?;
-        if let Some(requests) = self.awaited.get_mut(&key) {
-            requests.retain(|other| *other != request);
-            if requests.is_empty() {
-                self.awaited.remove(&key);
-            }
+    /// Drops a key's entries, and those of its misses that `is_outdated` accepts.
+    fn invalidate(&mut self, key: &[u8], is_outdated: impl Fn(&Miss) -> bool) {
+        self.remove(key, |_| true);
+        let Some(mut requests) = self.misses_by_key.remove(key) else {
+            return;
+        };
+        for request in requests
+            .extract_if(.., |request| self.misses.get(request).is_none_or(&is_outdated))
+            .collect::<Vec<_>>()
+        {
+            self.misses.remove(&request);
         }
-        Some((key, command))
+        if !requests.is_empty() {
+            self.misses_by_key.insert(key.to_vec(), requests);
+        }
     }
 
-    /// A reply came over a connection that tells of changes.
-    pub(super) fn keep(&mut self, request: u64, link: u64, reply: &[u8]) {
-        let Some((key, command)) = self.ended(request) else {
+    /// Forgets a request whose reply will not be cached.
+    pub(super) fn cancel(&mut self, request: u64) {
+        self.take_miss(request);
+    }
+
+    fn take_miss(&mut self, request: u64) -> Option<Miss> {
+        let miss = self.misses.remove(&request)?;
+        if let Some(requests) = self.misses_by_key.get_mut(&miss.key) {
+            requests.retain(|other| *other != request);
+            if requests.is_empty() {
+                self.misses_by_key.remove(&miss.key);
+            }
+        }
+        Some(miss)
+    }
+
+    /// Records a reply that came over a socket with tracking.
+    pub(super) fn replied(&mut self, request: u64, link: u64, reply: &View<'_>) {
+        if let Some(miss) = self.misses.get_mut(&request) {
+            let (bytes, is_null) = (reply.raw().to_vec(), reply.is_null());
+            miss.reply = Some(Reply { link, bytes, is_null });
+        }
+    }
+
+    /// Makes an entry of a miss, given the reply to the `PTTL` that was queued behind it at `asked_at`.
+    pub(super) fn ttl_replied(&mut self, request: u64, link: Option<u64>, asked_at: u64, ttl: &View<'_>) {
+        let Some(Miss {
+            key,
+            command,
+            reply: Some(reply),
+        }) = self.take_miss(request)
+        else {
             return;
+        };
+        let lifetime = match ttl.as_int() {
+            _ if link != Some(reply.link) => return,
+            Some(-1) => u64::MAX,
+            Some(-2) if reply.is_null && self.keeps_missing_keys => u64::MAX,
+            Some(ttl @ 0..) => ttl.unsigned_abs(),
+            _ => return,
         };
         self.uses += 1;
         let entry = Entry {
-            used: self.uses,
-            link,
+            last_use: self.uses,
+            link: reply.link,
+            expires_at: asked_at.saturating_add(lifetime.min(self.max_age_ms)),
             command,
-            reply: reply.to_vec(),
+            reply: reply.bytes,
         };
-        let size = entry.size(&key);
-        if size > self.most {
+        self.insert(key, entry);
+    }
+
+    fn insert(&mut self, key: Vec<u8>, entry: Entry) {
+        self.remove(&key, |old| old.command == entry.command);
+        if entry.size(&key) > self.max_bytes {
             return;
         }
-        let entries = self.keys.entry(key.clone()).or_default();
-        // Who asked twice before the first reply is answered twice.
-        if let Some(same) = entries.iter_mut().find(|known| known.command == entry.command) {
-            self.size -= same.size(&key);
-            self.order.remove(&same.used);
-            *same = entry;
-        } else {
-            entries.push(entry);
-        }
-        self.size += size;
-        self.order.insert(self.uses, key);
-        while self.size > self.most
-            && let Some((used, key)) = self.order.pop_first()
+        self.bytes += entry.size(&key);
+        self.order.insert(entry.last_use, key.clone());
+        self.entries.entry(key).or_default().push(entry);
+        while self.bytes > self.max_bytes
+            && let Some((last_use, key)) = self.order.pop_first()
         {
-            self.forget(&key, |entry| entry.used == used);
+            self.remove(&key, |entry| entry.last_use == last_use);
         }
     }
 
-    /// A key changed.
-    pub(super) fn changed(&mut self, key: &[u8]) {
-        self.forget(key, |_| true);
+    /// Records that a socket has answered a command that was queued at that time.
+    pub(super) fn verified(&mut self, link: u64, queued_at: u64) {
+        self.verified.insert(link, queued_at);
     }
 
-    /// Everything may have changed.
-    pub(super) fn clear(&mut self) {
-        *self = Self::new(self.most);
+    fn clear(&mut self) {
+        self.bytes = 0;
+        (self.entries, self.order, self.misses, self.misses_by_key) = Default::default();
     }
 
-    /// A connection will tell of no changes any more.
-    pub(super) fn lost(&mut self, link: u64) {
-        let is_of = |entry: &Entry| entry.link == link;
-        let lost = self.keys.iter().filter(|(_, entries)| entries.iter().any(is_of));
+    /// Drops the entries whose invalidations would have come over a lost socket.
+    pub(super) fn disconnected(&mut self, link: u64) {
+        if self.verified.remove(&link).is_none() {
+            return;
+        }
+        let is_lost = |entry: &Entry| entry.link == link;
+        let lost = self.entries.iter().filter(|(_, entries)| entries.iter().any(is_lost));
         let lost: Vec<Vec<u8>> = lost.map(|(key, _)| key.clone()).collect();
         for key in lost {
-            self.forget(&key, is_of);
+            self.remove(&key, is_lost);
         }
     }
 
-    fn forget(&mut self, key: &[u8], goes: impl Fn(&Entry) -> bool) {
-        let Some(entries) = self.keys.get_mut(key) else { return };
-        for entry in entries.extract_if(.., |entry| goes(entry)) {
-            self.size -= entry.size(key);
-            self.order.remove(&entry.used);
+    fn remove(&mut self, key: &[u8], predicate: impl Fn(&Entry) -> bool) {
+        let Some(entries) = self.entries.get_mut(key) else {
+            return;
+        };
+        for entry in entries.extract_if(.., |entry| predicate(entry)) {
+            self.bytes -= entry.size(key);
+            self.order.remove(&entry.last_use);
         }
         if entries.is_empty() {
-            self.keys.remove(key);
+            self.entries.remove(key);
+        }
+    }
+}
+
+impl Client {
+    /// Queues `PTTL` behind a request, if that is a miss of the cache.
+    pub(super) fn request_ttl(&mut self, index: usize, request: u64) {
+        if let Some(miss) = self.cache.as_ref().and_then(|cache| cache.misses.get(&request)) {
+            let (key, pending) = (miss.key.clone(), PendingRequest::internal(RequestKind::Ttl(request)));
+            self.push(index, pending, |buffer| encode_command(&[&b"PTTL"[..], &key], buffer));
+        }
+    }
+
+    /// Handles the decoder's last reply, which is a push outside pub/sub.
+    pub(super) fn invalidation_received(&mut self, index: usize) {
+        let push = self.connections[index].socket.decoder.last().next();
+        let Some(mut items) = push.as_ref().map(View::items) else {
+            return;
+        };
+        let kind = items.next().and_then(|kind| kind.as_bytes());
+        let (Some(cache), Some(b"invalidate")) = (&mut self.cache, kind) else {
+            return;
+        };
+        // After `FLUSHALL`, a null stands for all keys.
+        let Some(keys) = items.next().filter(|keys| !keys.is_null()) else {
+            cache.clear();
+            return self.events.push_back(Event::Invalidated(None));
+        };
+        for key in keys.items().filter_map(|key| key.as_bytes()) {
+            // A reply that is still to come is newer than this change, or gets its own invalidation.
+            cache.invalidate(key, |miss| miss.reply.is_some());
+            self.events.push_back(Event::Invalidated(Some(key.to_vec())));
         }
     }
 }
@@ -224,11 +330,12 @@ impl Cache {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::resp::Decoder;
 
     #[test]
     fn the_table_is_sorted_and_its_commands_read_one_key() {
-        assert!(LASTING.is_sorted());
-        for name in LASTING {
+        assert!(CACHEABLE.is_sorted());
+        for name in CACHEABLE {
             let argv = [name.as_bytes(), b"k", b"a", b"b", b"c", b"d", b"e"];
             let info = CommandInfo::find(&argv).expect("a command");
             assert!(info.is_readonly(), "{name}");
@@ -237,25 +344,35 @@ mod tests {
         }
     }
 
+    fn fill(cache: &mut Cache, request: u64, key: &[u8]) {
+        assert_eq!(cache.get(request, &[b"GET", key], 0), None);
+        let mut decoder = Decoder::default();
+        decoder.feed(b"+1\r\n:-1\r\n");
+        cache.verified(1, 0);
+        cache.replied(request, 1, &decoder.poll().expect("RESP").expect("a reply"));
+        cache.ttl_replied(request, Some(1), 0, &decoder.poll().expect("RESP").expect("a reply"));
+    }
+
     #[test]
-    fn whatever_was_not_used_for_longest_goes_first() {
-        let mut cache = Cache::new(3 * (OVERHEAD + 40));
-        for (request, key) in (1..).zip(["a", "b", "c"]) {
-            assert_eq!(cache.ask(request, &[b"GET", key.as_bytes()]), None);
-            cache.keep(request, 1, b"+1\r\n");
+    fn the_least_recently_used_entry_is_evicted() {
+        let mut cache = Cache::new(&Config {
+            cache_bytes: 3 * (OVERHEAD + 40),
+            ..Config::default()
+        });
+        for (request, key) in (1..).zip([b"a", b"b", b"c"]) {
+            fill(&mut cache, request, key);
         }
         assert!(
-            cache.ask(4, &[b"get", b"a"]).is_none(),
+            cache.get(4, &[b"get", b"a"], 0).is_none(),
             "commands are compared as they are written"
         );
-        cache.ended(4);
-        assert!(cache.ask(5, &[b"GET", b"a"]).is_some());
-        assert!(cache.ask(6, &[b"GET", b"d"]).is_none());
-        cache.keep(6, 1, b"+1\r\n");
-        let known = ["a", "b", "c", "d"].map(|key| cache.keys.contains_key(key.as_bytes()));
+        cache.cancel(4);
+        assert!(cache.get(5, &[b"GET", b"a"], 0).is_some());
+        fill(&mut cache, 6, b"d");
+        let known = ["a", "b", "c", "d"].map(|key| cache.entries.contains_key(key.as_bytes()));
         assert_eq!(known, [true, false, true, true]);
-        cache.lost(1);
-        assert_eq!((cache.size, cache.order.len(), cache.keys.len()), (0, 0, 0));
-        assert_eq!((cache.asked.len(), cache.awaited.len()), (0, 0));
+        cache.disconnected(1);
+        assert_eq!((cache.bytes, cache.order.len(), cache.entries.len()), (0, 0, 0));
+        assert_eq!((cache.misses.len(), cache.misses_by_key.len()), (0, 0));
     }
 }

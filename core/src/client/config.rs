@@ -59,7 +59,7 @@ pub struct Config {
     pub servers: Servers,
     /// Whether connections are encrypted. Default false.
     pub tls: bool,
-    /// Who logs in. Without one, a password is that of the user `default`.
+    /// Who logs in. Without one, a password is that of the user `default`. Without a password, an empty one is sent.
     pub username: Option<String>,
     /// The password. Default none.
     pub password: Option<String>,
@@ -79,8 +79,16 @@ pub struct Config {
     /// How long a command may take from [`submit`](super::Client::submit) to its end, in milliseconds. What waits at the server by its own word
     /// may wait so much longer. 0 is for ever. Default 60,000: a failover at the servers' default settings takes less.
     pub timeout_ms: u64,
-    /// A connection that owes a reply and brings nothing for so many milliseconds is given up. 0 is never. Default 10,000.
+    /// After so many milliseconds without an expected reply, a connection is replaced and its reads are sent again. Its writes wait
+    /// for their deadlines; without one, they fail. Health checks use it too. 0 is never. Default 10,000.
     pub silence_ms: u64,
+    /// Makes silence fail writes before their deadlines. The simulator's saved runs depend on it.
+    #[doc(hidden)]
+    pub silence_fails_writes: bool,
+    /// After so many idle milliseconds, a connection for blocking commands, sessions or subscriptions is closed. 0 is never. Default 10,000.
+    pub idle_timeout_ms: u64,
+    /// Whether errors come as [`Error::WithCause`](super::Error::WithCause) where the cause is known. Default false; all drivers set it.
+    pub names_causes: bool,
     /// Milliseconds before the second attempt to connect; they double with each that fails. Default 8.
     pub backoff_ms: u64,
     /// The most milliseconds between two attempts. Default 1,000.
@@ -92,9 +100,13 @@ pub struct Config {
     /// The most bytes of replies that are kept, to be given again until the server says that their keys changed (client-side caching, from Redis 6 on). What others
     /// write is seen as soon as the server has told. 0, the default, is none.
     pub cache_bytes: usize,
+    /// The most milliseconds for which a cached reply is served after another client has changed its key. 0 is no bound. Default 500.
+    pub cache_stale_ms: u64,
+    /// The most milliseconds for which a reply is cached. 0 is no bound. Default 60,000.
+    pub cache_max_age_ms: u64,
     /// Bounds on replies.
     pub limits: Limits,
-    /// For the part of waiting that is left to chance, so that clients do not come back all at once.
+    /// Seeds the backoff's jitter and the choice among replicas. Give each client another. Default 0, for which drivers draw one.
     pub seed: u64,
 }
 
@@ -113,11 +125,16 @@ impl Default for Config {
             connect_timeout_ms: 5_000,
             timeout_ms: 60_000,
             silence_ms: 10_000,
+            silence_fails_writes: false,
+            idle_timeout_ms: 10_000,
+            names_causes: false,
             backoff_ms: 8,
             max_backoff_ms: 1_000,
             retry_writes: false,
             max_waiting: 256 << 20,
             cache_bytes: 0,
+            cache_stale_ms: 500,
+            cache_max_age_ms: 60_000,
             limits: Limits::default(),
             seed: 0,
         }
@@ -133,7 +150,17 @@ impl Config {
         }
     }
 
-    /// As it is for connections to sentinels: they have users of their own, and no databases.
+    /// Returns the settings as a driver uses them: errors name their causes, and `random` is the seed unless one was set.
+    #[must_use]
+    pub fn for_driver(self, random: u64) -> Self {
+        Self {
+            names_causes: true,
+            seed: if self.seed == 0 { random } else { self.seed },
+            ..self
+        }
+    }
+
+    /// Returns the settings for connections to sentinels, which have their own users and no databases.
     pub(super) fn for_sentinels(&self) -> Self {
         Self {
             username: self.sentinel_username.clone(),
@@ -162,11 +189,16 @@ impl fmt::Debug for Config {
             .field("connect_timeout_ms", &self.connect_timeout_ms)
             .field("timeout_ms", &self.timeout_ms)
             .field("silence_ms", &self.silence_ms)
+            .field("silence_fails_writes", &self.silence_fails_writes)
+            .field("idle_timeout_ms", &self.idle_timeout_ms)
+            .field("names_causes", &self.names_causes)
             .field("backoff_ms", &self.backoff_ms)
             .field("max_backoff_ms", &self.max_backoff_ms)
             .field("retry_writes", &self.retry_writes)
             .field("max_waiting", &self.max_waiting)
             .field("cache_bytes", &self.cache_bytes)
+            .field("cache_stale_ms", &self.cache_stale_ms)
+            .field("cache_max_age_ms", &self.cache_max_age_ms)
             .field("limits", &self.limits)
             .field("seed", &self.seed)
             .finish()

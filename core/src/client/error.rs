@@ -91,6 +91,25 @@ pub enum Error {
     /// No request that is not over has that number.
     #[error("there is no request {0} that is not over")]
     UnknownRequest(u64),
+    /// The server refused `MULTI` with this error, and then ran the transaction's commands one by one.
+    #[error("the server refused MULTI, and ran commands outside a transaction: {0}")]
+    NotAtomic(String),
+    /// A cluster node rejected a command of a pipeline, and ran a later write to the same key.
+    #[error(
+        "a write of the pipeline ran ahead of an earlier command that the node had rejected; the rest was cancelled"
+    )]
+    OutOfOrder,
+    /// A command of a pipeline failed after others may have run.
+    #[error("{0}; other commands of the pipeline may have run")]
+    Pipeline(Box<Error>),
+    /// An error with the failure behind it. Only with [`Config::names_causes`](super::Config::names_causes).
+    #[error("{error}: {cause}")]
+    WithCause {
+        /// The error, whose code this one has.
+        error: Box<Error>,
+        /// The message of the system, of TLS or of the server.
+        cause: String,
+    },
 }
 
 impl Error {
@@ -122,7 +141,8 @@ impl Error {
             Self::Cluster(error) => error.code(),
             Self::Refused { .. } => "refused",
             Self::TimedOut { .. } => "timed_out",
-            Self::Unknown { .. } => "unknown_outcome",
+            Self::Unknown { .. } | Self::NotAtomic(_) | Self::OutOfOrder => "unknown_outcome",
+            Self::Pipeline(error) | Self::WithCause { error, .. } => error.code(),
             Self::SessionLost(_) => "session_lost",
             Self::Protocol { .. } => "protocol_error",
             Self::UnknownLink(_) => "unknown_link",
@@ -133,9 +153,15 @@ impl Error {
 
     /// Whether the command may have been carried out all the same. If not, it can be given again without harm.
     pub fn may_be_done(&self) -> bool {
+        if let Self::WithCause { error, .. } = self {
+            return error.may_be_done();
+        }
         matches!(
             self,
             Self::Unknown { .. }
+                | Self::NotAtomic(_)
+                | Self::OutOfOrder
+                | Self::Pipeline(_)
                 | Self::Protocol { .. }
                 | Self::TimedOut { sent: true, .. }
                 // Of a command that was split, some nodes may have done their part.

@@ -39,32 +39,61 @@
 //!
 //! # What it decides
 //!
-//! - **The greeting**: `HELLO 3` with the login, the name and the database in one write; servers and proxies that do not know it are greeted in RESP2.
-//! - **One connection for all**: what is submitted between two drains leaves in one write. Commands that wait for others, as `BLPOP`, get a
-//!   connection of their own; so do subscriptions, and each [session](Client::session), in which a caller can `WATCH`.
-//! - **What breaks**: reading commands are sent again; a command that writes, and was on its way, ends with [`Error::Unknown`], for it may have been
-//!   carried out. What was not on its way yet waits for the next connection. Before the first connection stands, an attempt that fails ends all
-//!   that waits.
-//! - **Where to**: the same program runs over one server, over sentinels and over a cluster; only [`Config::servers`] differs. Who looks for a master is
-//!   [`Discovery`](crate::sentinel::discovery::Discovery), and who finds the node of a key is [`Router`](crate::cluster::Router).
-//! - **Time**: each command has a deadline, and so has each attempt to connect. A connection that owes a reply and brings nothing is given up.
+//! - **The handshake**: `HELLO 3` with the login, the name and the database, in one write. Servers without `HELLO` get RESP2.
+//! - **Connections**: callers share one per server, and commands submitted between two drains leave in one write. Blocking commands,
+//!   subscriptions and [sessions](Client::session) have their own.
+//! - **Lost connections**: reads and unsent commands go over the next one. A write in flight ends with [`Error::Unknown`], since it may have
+//!   run. Until the first handshake has succeeded, a failed attempt ends all waiting requests.
+//! - **Routing**: only [`Config::servers`] differs between one server, sentinels and a cluster.
+//!   [`Discovery`](crate::sentinel::discovery::Discovery) finds the master, and [`Router`](crate::cluster::Router) the node of a key.
+//! - **Time**: deadlines, silence, health checks, idle connections and the age of cached replies.
+//!
+//! # The states of a connection
+//!
+//! ```text
+//!                   a request waits
+//!   Disconnected ------------------> Resolving      sentinels, or the slot map, name the server
+//!        ^                               |
+//!        |                               v
+//!        +---- closed, timed out --- Connecting     the driver opens a socket
+//!        |                               | connected
+//!        |                               v
+//!        +---- refused, timed out -- Handshaking
+//!        |                               | last reply
+//!        |                               v
+//!        +---- closed, silent, idle -- Ready
+//!        |                               | READONLY, a new master, silence behind a write
+//!        |                               v
+//!        +---- last reply ----------- Draining      sends nothing more
+//! ```
+//!
+//! With one server there is nothing to resolve. With sentinels, discovery connects and shakes hands itself, and hands over a ready socket.
 
-mod asking;
 mod cache;
+mod cluster;
+mod cluster_pipeline;
 mod config;
+mod connection;
 mod error;
-mod greeting;
-mod line;
-mod losing;
+mod handshake;
+mod health;
 mod machine;
-mod nodes;
 mod output;
+mod pipeline;
+mod pool;
 mod pubsub;
-mod reading;
+mod queue;
+mod reconnect;
+mod replies;
+mod requests;
 mod retries;
-mod search;
+mod scan;
+mod sentinel;
 mod session;
-mod shards;
+mod subscriptions;
+mod timers;
+mod topology;
+mod transaction;
 mod url;
 
 pub use config::{Config, Servers};

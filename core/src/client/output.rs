@@ -65,7 +65,8 @@ pub enum Output<'a> {
         /// Which session.
         session: u64,
     },
-    /// The connection of the subscriptions was lost. They go on over the next; what is published until then is missed.
+    /// Subscriptions may have missed messages: their connection was lost, or one has a new
+    /// [`subscription_error`](super::Client::subscription_error). The client goes on to resume them.
     Interrupted,
     /// A request ended without a reply.
     Failed {

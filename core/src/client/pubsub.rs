@@ -1,12 +1,13 @@
-//! Subscriptions: which there are, and what comes over their connection.
+//! The commands, confirmations and messages of pub/sub.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
+use super::machine::UNBOUNDED;
 use super::output::Output;
-use crate::resp::View;
+use crate::resp::{Decoder, View};
 
-/// What a name stands for.
+/// The kind of a subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Channels {
@@ -19,8 +20,8 @@ pub enum Channels {
 }
 
 impl Channels {
-    /// The commands that begin and end it.
-    pub(super) fn words(self) -> [&'static str; 2] {
+    /// Returns the commands that subscribe and unsubscribe.
+    pub(super) fn commands(self) -> [&'static str; 2] {
         match self {
             Self::Named => ["SUBSCRIBE", "UNSUBSCRIBE"],
             Self::Matching => ["PSUBSCRIBE", "PUNSUBSCRIBE"],
@@ -29,45 +30,57 @@ impl Channels {
     }
 }
 
-/// What came over the connection.
+/// A kind of channel, and its name or pattern.
+pub(super) type Subscription = (Channels, Vec<u8>);
+
+pub(super) type Subscribed = BTreeSet<Subscription>;
+
+/// A reply or push on a subscriber's connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Came {
-    /// Something that was published.
+pub(super) enum Incoming {
     Message,
-    /// The answer to the first command that has none: each names one channel, so that each has one (`addReplyPubsubSubscribed`), or an error.
-    Answer,
-    /// The slot of this channel left the server, which says so unasked.
-    Left(Vec<u8>),
+    /// Each command names one channel, so it has one confirmation or one error.
+    Subscribed(Subscription),
+    Unsubscribed(Subscription),
+    /// The server has ended this sharded subscription by itself, because the channel's slot moved.
+    SlotMoved(Vec<u8>),
+    Other,
 }
 
-/// The subscriptions that the server has confirmed.
-pub(super) type Held = BTreeSet<(Channels, Vec<u8>)>;
-
-/// Reads what came, and keeps `held` up to date. In RESP2 it is an array, in RESP3 a push. `asked` is the command that has no answer yet.
-pub(super) fn take(reply: &View<'_>, held: &mut Held, asked: &str) -> Came {
+/// Classifies an array of RESP2 or a push of RESP3. `command` is the first one without a reply.
+pub(super) fn classify(reply: &View<'_>, command: &str) -> Incoming {
     let mut items = reply.items();
     let mut word = || items.next().and_then(|item| item.as_bytes()).unwrap_or_default();
     let (kind, name) = (word(), word());
-    match kind {
-        b"message" | b"pmessage" | b"smessage" => return Came::Message,
-        b"subscribe" => held.insert((Channels::Named, name.to_vec())),
-        b"psubscribe" => held.insert((Channels::Matching, name.to_vec())),
-        b"unsubscribe" => held.remove(&(Channels::Named, name.to_vec())),
-        b"punsubscribe" => held.remove(&(Channels::Matching, name.to_vec())),
-        b"ssubscribe" => held.insert((Channels::Sharded, name.to_vec())),
-        b"sunsubscribe" => {
-            held.remove(&(Channels::Sharded, name.to_vec()));
-            if asked != Channels::Sharded.words()[1] {
-                return Came::Left(name.to_vec());
-            }
-            true
+    if matches!(kind, b"message" | b"pmessage" | b"smessage") {
+        return Incoming::Message;
+    }
+    for channels in [Channels::Named, Channels::Matching, Channels::Sharded] {
+        let [subscribe, unsubscribe] = channels.commands();
+        if kind.eq_ignore_ascii_case(subscribe.as_bytes()) {
+            return Incoming::Subscribed((channels, name.to_vec()));
         }
-        _ => false,
-    };
-    Came::Answer
+        if kind.eq_ignore_ascii_case(unsubscribe.as_bytes()) {
+            return match channels == Channels::Sharded && command != unsubscribe {
+                true => Incoming::SlotMoved(name.to_vec()),
+                false => Incoming::Unsubscribed((channels, name.to_vec())),
+            };
+        }
+    }
+    Incoming::Other
 }
 
-/// Something that was published, as [`Output::Message`].
+/// Returns the subscription that an encoded command begins.
+pub(super) fn subscription_of(command: &[u8]) -> Option<Subscription> {
+    let mut decoder = Decoder::new(UNBOUNDED);
+    decoder.feed(command);
+    match classify(&decoder.poll().ok()??, "") {
+        Incoming::Subscribed(subscription) => Some(subscription),
+        _ => None,
+    }
+}
+
+/// Returns a published message as [`Output::Message`].
 pub(super) fn message<'a>(reply: &View<'a>) -> Option<Output<'a>> {
     let mut items = reply.items().map(|item| item.as_bytes());
     let kind = items.next()??;

@@ -1,40 +1,44 @@
-//! Commands that a server had no time for. They are sent again together, in the order in which they were submitted.
+//! Commands that a server has rejected for now. They are sent again together, in the order of their submission.
 
 use alloc::collections::BTreeMap;
+use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::line::Owed;
+use super::queue::{INTERNAL, PendingRequest};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Retries {
-    at: u64,
-    /// By request, and by place on the wire, since those of nobody share a number.
-    commands: BTreeMap<(u64, u64), (Owed, Vec<u8>)>,
+    due_at: u64,
+    /// By request and then by offset, since internal requests share a number.
+    commands: BTreeMap<(u64, u64), (PendingRequest, Vec<u8>)>,
+    /// The latest rejection.
+    pub(super) cause: Option<String>,
 }
 
 impl Retries {
-    /// The first command says when all are due.
-    pub(super) fn push(&mut self, at: u64, owed: Owed, bytes: Vec<u8>) {
-        self.at = self.at().unwrap_or(at);
-        self.commands.insert((owed.request, owed.start), (owed, bytes));
+    /// Adds a command. The first one sets the time for all, unless a deadline comes sooner.
+    pub(super) fn push(&mut self, due_at: u64, pending: PendingRequest, bytes: Vec<u8>) {
+        self.due_at = self.due_at().unwrap_or(due_at).min(pending.deadline);
+        self.commands.insert((pending.request, pending.start), (pending, bytes));
     }
 
-    pub(super) fn at(&self) -> Option<u64> {
-        (!self.commands.is_empty()).then_some(self.at)
+    pub(super) fn due_at(&self) -> Option<u64> {
+        (!self.commands.is_empty()).then_some(self.due_at)
     }
 
-    /// Says whether the request was here.
+    /// Cancels a request. Returns whether it was found.
     pub(super) fn cancel(&mut self, request: u64) -> bool {
-        let found = self
-            .commands
-            .range((request, 0)..=(request, u64::MAX))
-            .next()
-            .map(|(key, _)| *key);
+        let found = self.commands.range((request, 0)..=(request, u64::MAX)).next();
+        let found = found.map(|(key, _)| *key);
         found.and_then(|key| self.commands.remove(&key)).is_some()
     }
 
-    pub(super) fn take_due(&mut self, now: u64) -> impl Iterator<Item = (Owed, Vec<u8>)> + use<> {
-        let due = (self.at <= now).then(|| core::mem::take(&mut self.commands));
+    pub(super) fn remove_internal(&mut self) {
+        self.commands.retain(|(request, _), _| *request != INTERNAL);
+    }
+
+    pub(super) fn take_due(&mut self, now: u64) -> impl Iterator<Item = (PendingRequest, Vec<u8>)> + use<> {
+        let due = (self.due_at <= now).then(|| core::mem::take(&mut self.commands));
         due.unwrap_or_default().into_values()
     }
 }

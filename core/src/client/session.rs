@@ -1,33 +1,67 @@
-//! Connections of one caller alone, over which `WATCH`, `MULTI` and `EXEC` go as they are given.
+//! Sessions: connections of one caller, on which `WATCH`, `MULTI` and `EXEC` are sent as they are given.
 
 use alloc::vec::Vec;
 
+use super::connection::{Purpose, State};
 use super::error::Error;
-use super::line::{Owed, Purpose};
-use super::machine::Client;
-use crate::cluster::{Instead, Nature, key_slot, keys_of};
+use super::machine::{Client, Event};
+use super::queue::PendingRequest;
+use crate::cluster::{CommandName, Instead, Nature, key_slot, keys_of};
 use crate::resp::encode_command;
 
-impl Client {
-    /// Begins a session, and gives its number: what is [submitted in it](Self::submit_in) goes over a connection that nobody shares. If that is lost, so is
-    /// what was watched: the session takes nothing more, and the caller begins another. In a cluster it is at the node of the first key that it names.
-    pub fn session(&mut self) -> u64 {
-        let place = self.idle();
-        let line = &mut self.lines[place];
-        (line.purpose, line.slot) = (Purpose::Session { is_broken: false }, None);
-        self.numbers += 1;
-        self.sessions.insert(self.numbers, place);
-        self.numbers
+/// What a session has done to its connection.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct SessionState {
+    /// Whether the connection was lost, and with it the watched keys.
+    is_broken: bool,
+    is_watching: bool,
+    is_in_multi: bool,
+    is_monitoring: bool,
+    /// Whether a command has failed, so that the flags above may be wrong.
+    pub(super) has_error: bool,
+    /// Whether `MULTI` is held back until a key names the cluster node.
+    owes_multi: bool,
+}
+
+impl SessionState {
+    fn record(&mut self, name: CommandName) {
+        match name {
+            "watch" => self.is_watching = true,
+            "unwatch" if !self.is_in_multi => self.is_watching = false,
+            "multi" => self.is_in_multi = true,
+            "exec" | "discard" if self.is_in_multi => (self.is_in_multi, self.is_watching) = (false, false),
+            "monitor" => self.is_monitoring = true,
+            _ => {}
+        }
     }
 
-    /// Takes a command of a session, and gives the number that its [`Output::Done`](super::Output::Done) or [`Output::Failed`](super::Output::Failed) will
-    /// have. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD` are taken, too, and so is `MONITOR`, behind whose
-    /// `Done` come [`Output::Monitored`](super::Output::Monitored)s until the session ends.
+    /// Returns whether the server holds no state of the session.
+    fn is_clean(self) -> bool {
+        self == Self::default()
+    }
+}
+
+impl Client {
+    /// Begins a session, and returns its number. Commands that are [submitted in it](Self::submit_in) have a connection to themselves.
+    /// If that is lost, so are the watched keys: the session accepts nothing more, and the caller begins another. In a cluster, it
+    /// belongs to the node of its first key.
+    pub fn session(&mut self) -> u64 {
+        let index = self.dedicated_connection();
+        let connection = &mut self.connections[index];
+        (connection.purpose, connection.slot) = (Purpose::Session(SessionState::default()), None);
+        self.last_request += 1;
+        self.sessions.insert(self.last_request, index);
+        self.last_request
+    }
+
+    /// Submits a command in a session, and returns its number. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD` are accepted too, and
+    /// so is `MONITOR`, whose `Done` is followed by [`Monitored`](super::Output::Monitored) until the session ends.
     ///
     /// # Errors
-    /// [`Error::UnknownSession`]; [`Error::SessionLost`] if its connection is gone; else as [`submit`](Self::submit).
+    /// [`Error::UnknownSession`]; [`Error::SessionLost`] if its connection is gone; otherwise as [`submit`](Self::submit).
     pub fn submit_in<A: AsRef<[u8]>>(&mut self, session: u64, argv: &[A], now: u64) -> Result<u64, Error> {
-        let place = *self.sessions.get(&session).ok_or(Error::UnknownSession(session))?;
+        self.now = now;
+        let index = *self.sessions.get(&session).ok_or(Error::UnknownSession(session))?;
         let argv: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
         let nature = Nature::of(&argv);
         match nature.instead {
@@ -35,41 +69,100 @@ impl Client {
             Some((_, Instead::Transaction) | ("watch" | "unwatch" | "monitor", _)) => {}
             Some((name, instead)) => return Err(Error::changes(name, instead)),
         }
-        if self.lines[place].purpose != (Purpose::Session { is_broken: false }) {
-            return Err(Error::SessionLost(self.lines[place].address.clone()));
+        let connection = &self.connections[index];
+        let mut state = match connection.purpose {
+            Purpose::Session(state) if !state.is_broken => state,
+            _ => return Err(Error::SessionLost(connection.address.clone())),
+        };
+        let mut pending = PendingRequest {
+            is_idempotent: false,
+            ..self.new_request(nature.waits.most()).of(&nature)
+        };
+        let connection = &self.connections[index];
+        let is_unplaced = self.cluster.is_some() && connection.slot.is_none();
+        let can_move = is_unplaced && connection.queue.is_empty() && (state.is_clean() || state.owes_multi);
+        if is_unplaced {
+            self.place_session(index, &argv, can_move);
         }
-        if self.nodes.is_some() && self.lines[place].slot.is_none() {
-            let keys = keys_of(&argv).unwrap_or_default();
-            let key = keys.first().and_then(|key| argv.get(key.index as usize));
-            self.lines[place].slot = key.map(|key| key_slot(key));
+        let owed_multi = core::mem::take(&mut state.owes_multi);
+        state.record(nature.name);
+        state.owes_multi = can_move && !owed_multi && nature.name == "multi" && argv.len() == 1;
+        self.connections[index].purpose = Purpose::Session(state);
+        if state.owes_multi {
+            self.events
+                .push_back(Event::Reply(pending.request, b"+OK\r\n".to_vec()));
+            return Ok(pending.request);
         }
         if let Some(cache) = &mut self.cache {
-            cache.wrote(&argv);
+            cache.invalidate_written(&argv);
         }
-        let owed = Owed {
-            name: nature.name,
-            ..self.owed(now, nature.waits.most())
-        };
-        Ok(self.push(place, owed, now, |wire| encode_command(&argv, wire)))
+        pending.skip = u32::from(owed_multi);
+        self.push(index, pending, |buffer| {
+            if owed_multi {
+                encode_command(&[b"MULTI"], buffer);
+            }
+            encode_command(&argv, buffer);
+        });
+        Ok(pending.request)
     }
 
-    /// Whose session a line is.
-    pub(super) fn session_at(&self, place: usize) -> Option<u64> {
-        let found = self.sessions.iter().find(|(_, at)| **at == place);
+    /// Binds a cluster session to the slot of a command's first key. If `can_move`, a socket to another node is dropped.
+    fn place_session(&mut self, index: usize, argv: &[&[u8]], can_move: bool) {
+        let keys = keys_of(argv).unwrap_or_default();
+        let Some(key) = keys.first().and_then(|key| argv.get(key.index as usize)) else {
+            return;
+        };
+        let slot = key_slot(key);
+        self.connections[index].slot = Some(slot);
+        let is_elsewhere = self.owner_of(slot).as_ref() != Some(&self.connections[index].address);
+        if can_move && is_elsewhere && self.close_socket(index) {
+            self.discard_socket(index);
+            self.connections[index].state = State::Disconnected { retry_at: 0 };
+        }
+    }
+
+    /// Returns the session that a connection belongs to.
+    pub(super) fn session_at(&self, index: usize) -> Option<u64> {
+        let found = self.sessions.iter().find(|(_, at)| **at == index);
         found.map(|(session, _)| *session)
     }
 
-    /// Ends a session. What was watched is forgotten, what was queued is not carried out, and what has no reply yet gets none.
+    pub(super) fn break_session(&mut self, index: usize) {
+        if let Purpose::Session(state) = &mut self.connections[index].purpose {
+            state.is_broken = true;
+        }
+        self.events.extend(self.session_at(index).map(Event::Ended));
+    }
+
+    /// Ends a cluster session whose command was redirected: the watched keys may be on another node by now.
+    pub(super) fn session_moved(&mut self, index: usize, redirected: &PendingRequest) {
+        self.fail(redirected, Error::SessionLost(self.connections[index].address.clone()));
+        self.break_session(index);
+        self.refresh_map();
+        self.poll_router();
+    }
+
+    /// Ends a session. Its watched keys are forgotten, its queued commands do not run, and its pending requests get no reply.
     ///
     /// # Errors
     /// [`Error::UnknownSession`].
     pub fn end_session(&mut self, session: u64, now: u64) -> Result<(), Error> {
         self.now = now;
-        let place = self.sessions.remove(&session).ok_or(Error::UnknownSession(session))?;
-        self.lines[place].give_up();
-        // Whatever the caller left behind goes with the connection.
-        self.hang_up(place);
-        self.lines[place].purpose = Purpose::Alone;
+        let index = self.sessions.remove(&session).ok_or(Error::UnknownSession(session))?;
+        let connection = &mut self.connections[index];
+        let is_clean = matches!(connection.purpose, Purpose::Session(state) if state.is_clean());
+        let is_current = connection.socket.handshake.logins == self.logins;
+        // In a cluster, the next session may need another node.
+        if !(is_clean && is_current && connection.is_idle() && self.cluster.is_none()) {
+            connection.queue.clear();
+            self.close(index);
+        }
+        let connection = &mut self.connections[index];
+        connection.purpose = Purpose::Dedicated;
+        if connection.socket.link.is_none() && connection.state != State::Resolving {
+            connection.failures = 0;
+            connection.state = State::Disconnected { retry_at: 0 };
+        }
         Ok(())
     }
 }

@@ -26,7 +26,7 @@ pub enum UrlError {
     Percent,
     /// An option that is not known.
     #[error(
-        "there is no option {0:?}: db, client_name, timeout_ms, connect_timeout_ms, cache_mb, master, sentinel_username, sentinel_password and reads are known"
+        "there is no option {0:?}: db, client_name, timeout_ms, connect_timeout_ms, silence_ms, idle_timeout_ms, cache_mb, cache_stale_ms, cache_max_age_ms, seed, master, sentinel_username, sentinel_password and reads are known"
     )]
     Option(String),
     /// Sentinels are asked for a master by its name, and there is none.
@@ -41,6 +41,14 @@ pub enum UrlError {
     /// An option's value is no number.
     #[error("the option {0} is a number")]
     Value(String),
+    /// The URL is invalid at a place that may be part of a password.
+    #[error(
+        "the URL has an invalid host, port, database or option; in a user's name or a password, write / as %2F, ? as %3F, & as %26 and @ as %40"
+    )]
+    Credentials,
+    /// An option for sentinels was given, and the scheme names none.
+    #[error("the option {0} needs sentinels: begin the URL with redis-sentinel://")]
+    NoSentinels(String),
 }
 
 impl UrlError {
@@ -53,7 +61,8 @@ impl UrlError {
 impl Config {
     /// Reads `redis://`, `rediss://` (TLS), `valkey://` and `valkeys://`, with a user, a password, a port and a database; each but the host may be
     /// left out. `redis-sentinel://` and `redis-cluster://` take several addresses, with commas between them. Options stand behind a `?`: `db`,
-    /// `client_name`, `timeout_ms`, `connect_timeout_ms`, `cache_mb`, `reads`; `master`, `sentinel_username` and `sentinel_password` for sentinels.
+    /// `client_name`, `cache_mb`, and the fields `timeout_ms`, `connect_timeout_ms`, `silence_ms`, `idle_timeout_ms`, `cache_stale_ms`,
+    /// `cache_max_age_ms`, `seed` and `reads`; `master`, `sentinel_username` and `sentinel_password` for sentinels.
     ///
     /// ```
     /// use quorate::client::{Config, Servers};
@@ -66,24 +75,25 @@ impl Config {
     /// # Errors
     /// [`UrlError`].
     pub fn from_url(url: &str) -> Result<Self, UrlError> {
-        let mut config = Self::default();
         let url = url.trim();
-        let (scheme, rest) = url.split_once("://").unwrap_or((url, ""));
-        let scheme = scheme.to_ascii_lowercase();
-        let (scheme, kind) = scheme.split_once(['-', '+']).unwrap_or((&scheme, ""));
-        if !["", "sentinel", "cluster"].contains(&kind) {
-            return Err(UrlError::Scheme(kind.into()));
+        Self::parse(url).map_err(|error| match may_show_password(url, &error) {
+            true => UrlError::Credentials,
+            false => error,
+        })
+    }
+
+    fn parse(url: &str) -> Result<Self, UrlError> {
+        let mut config = Self::default();
+        let (written, rest) = url.split_once("://").unwrap_or((url, ""));
+        let written = written.to_ascii_lowercase();
+        let (scheme, kind) = written.split_once(['-', '+']).unwrap_or((&written, ""));
+        config.tls = matches!(scheme, "rediss" | "valkeys");
+        let is_known = config.tls || matches!(scheme, "redis" | "valkey");
+        if !is_known || !["", "sentinel", "cluster"].contains(&kind) {
+            let unknown = if is_known { kind } else { &written };
+            // Where the scheme is missing, a password may follow the first colon.
+            return Err(UrlError::Scheme(unknown.split(':').next().unwrap_or_default().into()));
         }
-        config.tls = match scheme {
-            "redis" | "valkey" => false,
-            "rediss" | "valkeys" => true,
-            // A password may stand where a scheme is missing.
-            other => {
-                return Err(UrlError::Scheme(
-                    other.split(['@', ':']).next().unwrap_or_default().into(),
-                ));
-            }
-        };
         let (rest, options) = rest.split_once('?').unwrap_or((rest, ""));
         let (server, database) = rest.split_once('/').unwrap_or((rest, ""));
         let (login, server) = server.rsplit_once('@').unwrap_or(("", server));
@@ -101,6 +111,7 @@ impl Config {
         for option in options.split('&').filter(|option| !option.is_empty()) {
             let (name, value) = option.split_once('=').unwrap_or((option, ""));
             let number = || value.parse().map_err(|_| UrlError::Value(name.into()));
+            let is_for_sentinels = name.starts_with("sentinel") || name.starts_with("master");
             match name {
                 "db" => config.database = value.parse().map_err(|_| UrlError::Database(value.into()))?,
                 "client_name" => config.name = given(value)?,
@@ -109,6 +120,11 @@ impl Config {
                     config.cache_bytes = usize::try_from(number()?).unwrap_or(usize::MAX).saturating_mul(1 << 20);
                 }
                 "connect_timeout_ms" => config.connect_timeout_ms = number()?,
+                "silence_ms" => config.silence_ms = number()?,
+                "idle_timeout_ms" => config.idle_timeout_ms = number()?,
+                "cache_stale_ms" => config.cache_stale_ms = number()?,
+                "cache_max_age_ms" => config.cache_max_age_ms = number()?,
+                "seed" => config.seed = number()?,
                 // As lettuce, go-redis and rueidis call it.
                 "master" | "sentinelMasterId" | "master_name" | "master_set" => master = decoded(value)?,
                 "sentinel_username" => config.sentinel_username = given(value)?,
@@ -125,6 +141,9 @@ impl Config {
                 }
                 _ => return Err(UrlError::Option(name.into())),
             }
+            if is_for_sentinels && kind != "sentinel" {
+                return Err(UrlError::NoSentinels(name.into()));
+            }
         }
         config.servers = match kind {
             "cluster" => Servers::Cluster { seeds: addresses },
@@ -137,6 +156,25 @@ impl Config {
             _ => Servers::One(addresses.swap_remove(0)),
         };
         Ok(config)
+    }
+}
+
+/// Returns whether the text in an error may come from a password whose special characters are not escaped.
+fn may_show_password(url: &str, error: &UrlError) -> bool {
+    let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let after_host = rest.find(['/', '?']).map_or("", |at| &rest[at..]);
+    let follows_password = |text: &str| {
+        let after = rest.split_once("sentinel_password=").map_or("", |(_, after)| after);
+        after.contains(text)
+    };
+    match error {
+        UrlError::Scheme(text) => text.contains('@'),
+        // In `redis://user:password`, the host is missing.
+        UrlError::Port(text) => after_host.contains('@') || !text.bytes().all(|byte| byte.is_ascii_digit()),
+        UrlError::Database(text) | UrlError::Option(text) | UrlError::Reads(text) => {
+            after_host.contains('@') || follows_password(text)
+        }
+        _ => false,
     }
 }
 

@@ -64,7 +64,7 @@ pub use command::{
     RequestPolicy, ResponsePolicy, keys_of,
 };
 #[cfg(feature = "client")]
-pub(crate) use command::{Nature, Recent};
+pub(crate) use command::{Nature, Recent, Waits};
 #[cfg(feature = "cluster")]
 pub use diff::{Change, Why};
 #[cfg(feature = "cluster")]
@@ -74,6 +74,8 @@ pub use merge::{Merged, NoPlurality};
 #[cfg(feature = "cluster")]
 pub use moved::Moved;
 pub use redirect::Redirect;
+#[cfg(feature = "client")]
+pub(crate) use routing::scan_restart_cursor;
 #[cfg(feature = "cluster")]
 pub use routing::{
     Asked, Decision, Expected, MergeError, Owner, Part, PartFailure, Plan, PlanError, ReadPolicy, ReadRouter,

@@ -295,7 +295,7 @@ class Driver(ABC):
                 for queue in set[MessageQueue[Message]]().union(*self.subscribers.values()):
                     queue.interruptions += 1
                     errors = (self.machine.subscription_error(n, pattern=p, sharded=s) for n, p, s in queue._channels)
-                    queue._set_errors(self._with_cause(error) for error in errors if isinstance(error, Exception))
+                    queue._set_errors(self._with_cause(error) for error in errors if error is not None)
             case Monitored(number, line):
                 if lines := self.monitors.get(number):
                     lines._add(line)

@@ -4,6 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::added::Added;
 use crate::cluster::map::{ClusterNode, Health, Shard, SlotMap};
 use crate::hash::pinned;
 use crate::random::Random;
@@ -35,7 +36,7 @@ pub enum ReadPolicy {
 }
 
 /// Chooses nodes for reads, by one policy. It is a plain value: the same seed and questions give the same choices.
-#[pinned("ReadRouter policy random turns latencies")]
+#[pinned("ReadRouter policy random turns latencies first_turn")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReadRouter {
@@ -45,6 +46,8 @@ pub struct ReadRouter {
     turns: BTreeMap<String, u32>,
     /// Microseconds, smoothed, by the node's name or address.
     latencies: BTreeMap<String, u64>,
+    /// Where each shard's turns begin.
+    pub(super) first_turn: Added<u32, 4>,
 }
 
 impl ReadRouter {
@@ -55,6 +58,7 @@ impl ReadRouter {
             random: Random::new(seed),
             turns: BTreeMap::new(),
             latencies: BTreeMap::new(),
+            first_turn: Added(0),
         }
     }
 
@@ -140,7 +144,7 @@ impl ReadRouter {
         if places.is_empty() {
             return None;
         }
-        let turn = self.turns.entry(key).or_insert(0);
+        let turn = self.turns.entry(key).or_insert(*self.first_turn);
         let place = places[*turn as usize % places.len()];
         *turn = turn.wrapping_add(1);
         Some(place)

@@ -82,6 +82,7 @@ impl Turns {
 pub(super) fn candidates(
     config: &Config,
     turns: &mut Turns,
+    first_turn: u32,
     preference: ReadPreference,
     primary: &Address,
     replicas: &[Instance],
@@ -106,6 +107,8 @@ pub(super) fn candidates(
     if preference == ReadPreference::Any {
         fresh.insert(0, the_primary.clone());
     }
+    let first = (first_turn as usize).checked_rem(fresh.len());
+    fresh.rotate_left(first.unwrap_or(0));
     let mut order = turns.order(config, fresh);
     if config.stale == Stale::LastResort {
         order.extend(

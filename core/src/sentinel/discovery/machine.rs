@@ -11,6 +11,7 @@ use super::error::{Error, Failure};
 use super::listen::Listening;
 use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Trace};
 use super::round::{Round, Rounds};
+use crate::added::Added;
 use crate::cluster::Redirect;
 use crate::hash::{self, pinned};
 use crate::random::Random;
@@ -19,7 +20,7 @@ use crate::resp::{Bytes, Value};
 /// Finds the primary and its replicas. See the [module](super) for the contract.
 #[pinned(
     "Discovery config random now links next_link requests next_request rounds listening primary checked_at
-     replica_turns any_turns out"
+     replica_turns any_turns out first_turn"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -41,6 +42,8 @@ pub struct Discovery {
     replica_turns: Turns,
     any_turns: Turns,
     out: VecDeque<Output>,
+    /// Where the turns of the replicas begin.
+    first_turn: Added<u32, 4>,
 }
 
 /// What a connection is in use for.
@@ -125,6 +128,7 @@ impl Discovery {
             checked_at: 0,
             replica_turns: Turns::default(),
             any_turns: Turns::default(),
+            first_turn: Added(0),
             out: VecDeque::new(),
             config,
         })
@@ -154,6 +158,12 @@ impl Discovery {
         let id = self.add_request(preference, false);
         self.advance();
         Ok(id)
+    }
+
+    /// Lets the turns of the replicas begin elsewhere, so that clients do not all choose the same one first.
+    #[cfg(feature = "client")]
+    pub(crate) fn set_first_turn(&mut self, turn: u32) {
+        *self.first_turn = turn;
     }
 
     /// Nobody waits for that request any more.
@@ -456,7 +466,7 @@ impl Discovery {
                 ReadPreference::Any => &mut self.any_turns,
                 _ => &mut self.replica_turns,
             };
-            let order = choice::candidates(&self.config, turns, preference, primary, replicas);
+            let order = choice::candidates(&self.config, turns, *self.first_turn, preference, primary, replicas);
             if order.is_empty() {
                 self.requests[at].failure = Some(Failure::NoReplica { known: replicas.len() });
             }

@@ -210,7 +210,8 @@ fn over_tls_who_is_known_is_spoken_to_and_nobody_else() {
         let tls = rustls::ClientConfig::builder()
             .with_root_certificates(roots)
             .with_no_client_auth();
-        let config = quorate::client::Config::from_url(&url).map_err(Error::from)?;
+        // The settings turn TLS on, whatever the scheme.
+        let config = quorate::client::Config::from_url(&url.replace("rediss", "redis")).map_err(Error::from)?;
         let redis = Redis::with_tls(config, tls.into());
         // More than a connection takes at once.
         let long = "x".repeat(300_000);
@@ -219,4 +220,48 @@ fn over_tls_who_is_known_is_spoken_to_and_nobody_else() {
         Ok(())
     });
     std::fs::remove_dir_all(&folder).expect("the folder");
+}
+
+#[test]
+fn a_client_that_outlives_its_runtime_is_closed() -> Result<(), Error> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let redis = runtime
+        .expect("a runtime")
+        .block_on(async { connect("redis://127.0.0.1:1") })?;
+    run(async {
+        assert_eq!(redis.call(&["PING"]).await, Err(Error::Closed));
+        assert!(matches!(
+            redis.subscribe(Channels::Named, "news", 1).await,
+            Err(Error::Closed)
+        ));
+        Ok(())
+    });
+    Ok(())
+}
+
+#[test]
+fn a_subscription_reports_a_revoked_channel_and_resumes() {
+    let Some(port) = port("a_subscription_reports_a_revoked_channel_and_resumes") else {
+        return;
+    };
+    run(async {
+        let (user, channel) = ("quorate-tokio-subscriber", "quorate:live:tokio:revoked");
+        let admin = connect(&format!("redis://127.0.0.1:{port}"))?;
+        admin
+            .call(&["ACL", "SETUSER", user, "on", "nopass", "+@all", "&*"])
+            .await?;
+        let redis = connect(&format!("redis://{user}@127.0.0.1:{port}"))?;
+        let mut messages = redis.subscribe(Channels::Named, channel, 10).await?;
+        admin.call(&["ACL", "SETUSER", user, "resetchannels"]).await?;
+        let refusal = messages.recv().await.expect_err("the channel is forbidden");
+        assert!(refusal.to_string().contains("NOPERM"), "{refusal}");
+
+        admin.call(&["ACL", "SETUSER", user, "&*"]).await?;
+        while admin.call(&["PUBLISH", channel, "back"]).await? == Value::Integer(0) {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        assert_eq!(messages.recv().await?.payload, b"back");
+        admin.call(&["ACL", "DELUSER", user]).await?;
+        Ok(())
+    });
 }

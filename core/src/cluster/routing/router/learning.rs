@@ -7,6 +7,7 @@ use super::request::Request;
 use super::{RouteError, Router};
 use crate::cluster::command::{CommandInfo, KeyPosition, KeysError};
 use crate::cluster::routing::plan::{Plan, PlanError, plan, plan_known};
+use crate::cluster::routing::read::ReadRouter;
 use crate::hash::pinned;
 use crate::resp::Value;
 
@@ -42,6 +43,11 @@ impl Learning {
     /// Whether a request is a question of the router's own.
     pub(super) fn is_asking(&self, request: u64) -> bool {
         self.asked.contains_key(&request)
+    }
+
+    #[cfg(feature = "client")]
+    pub(super) fn knows(&self, name: &[u8]) -> bool {
+        self.known.contains_key(&name.to_ascii_lowercase())
     }
 
     /// The keys of a command that is not in the table, as far as they are known.
@@ -116,7 +122,13 @@ impl Router {
         };
         // A transaction without keys goes wherever its first command does.
         let argv = request.commands.get(1).unwrap_or(&request.commands[0]);
-        let planned = plan(argv, &self.map, &mut self.reads);
+        let mut primaries = ReadRouter::default();
+        let reads = if *request.primary_only {
+            &mut primaries
+        } else {
+            &mut self.reads
+        };
+        let planned = plan(argv, &self.map, reads);
         if !self.learning.is_on || planned != Err(PlanError::Keys(KeysError::UnknownCommand)) {
             return planned.map(Some);
         }
@@ -126,7 +138,7 @@ impl Router {
                 true => &CommandInfo::UNKNOWN_READ,
                 false => &CommandInfo::UNKNOWN,
             };
-            let planned = plan_known(command, learned.keys(argv.len()), argv, &self.map, &mut self.reads)?;
+            let planned = plan_known(command, learned.keys(argv.len()), argv, &self.map, reads)?;
             self.requests.set_readonly(id, learned.is_readonly);
             return Ok(Some(planned));
         }

@@ -1,6 +1,8 @@
 //! The client of a cluster as a machine: commands in, sends and refreshes out, replies in, answers out.
 
 mod config;
+#[cfg(feature = "client")]
+mod for_client;
 mod giving_up;
 mod learning;
 mod output;
@@ -16,6 +18,8 @@ pub use config::RouterConfig;
 use learning::Learning;
 pub use output::{RouteError, RouterOutput};
 use request::{Part, PartState, Request, Requests};
+#[cfg(feature = "client")]
+pub(crate) use scan::restart_cursor as scan_restart_cursor;
 use silence::Nodes;
 use zones::Zones;
 
@@ -162,6 +166,11 @@ impl Router {
     /// `SCAN` goes through the whole cluster, node after node: begin with the cursor 0, go on with that of each reply, and end when that is 0.
     /// Keys whose slots move meanwhile may be missed.
     pub fn submit<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, RouteError> {
+        let request = self.request_for(argv)?;
+        self.take(request, now)
+    }
+
+    fn request_for<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Request, RouteError> {
         check(argv)?;
         if !self.has_map {
             // Its plan will be made later; what is wrong with it is told now.
@@ -171,15 +180,16 @@ impl Router {
             }
         }
         let info = CommandInfo::find(argv);
-        let request = match info.is_some_and(|info| info.name == "scan" && info.takes(argv.len())) {
-            true => scan::request(owned(argv)),
-            false => Request::new(
-                alloc::vec![owned(argv)],
-                info.is_some_and(CommandInfo::is_readonly),
-                None,
-            ),
-        };
-        self.take(request, now)
+        Ok(
+            match info.is_some_and(|info| info.name == "scan" && info.takes(argv.len())) {
+                true => scan::request(owned(argv)),
+                false => Request::new(
+                    alloc::vec![owned(argv)],
+                    info.is_some_and(CommandInfo::is_readonly),
+                    None,
+                ),
+            },
+        )
     }
 
     /// Takes a command that goes to whoever serves `slot`, whatever it is: one of a module, or of a later version than the table of
@@ -626,7 +636,7 @@ impl Router {
             return;
         };
         // The cursor of a scan is of one node.
-        let readonly = request.readonly && !*request.scan;
+        let readonly = request.readonly && !*request.scan && !*request.primary_only;
         let Some(state) = request.parts.get(part) else {
             return;
         };

@@ -65,7 +65,7 @@ impl Part {
     }
 }
 
-#[pinned("Request commands readonly slot plan parts open deadline scan")]
+#[pinned("Request commands readonly slot plan parts open deadline scan primary_only")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Request {
@@ -83,6 +83,8 @@ pub(super) struct Request {
     deadline: Added<Option<u64>>,
     /// Whether it is a `SCAN` of the whole cluster, which is at the node of `slot`.
     pub(super) scan: Added<bool>,
+    /// Whether it goes to a primary even if it only reads.
+    pub(super) primary_only: Added<bool, 4>,
 }
 
 impl Request {
@@ -96,6 +98,7 @@ impl Request {
             open: 0,
             deadline: Added(None),
             scan: Added(false),
+            primary_only: Added(false),
         }
     }
 }

@@ -25,6 +25,12 @@ pub(super) fn request(mut argv: Vec<Vec<u8>>) -> Request {
     request
 }
 
+/// Returns the cursor at which the scan of a cursor's node began.
+#[cfg(feature = "client")]
+pub(crate) fn restart_cursor(cursor: &[u8]) -> u64 {
+    number::<u64>(cursor).unwrap_or(0) & u64::from(SLOTS - 1)
+}
+
 /// The slot itself, or the next that somebody serves.
 pub(super) fn served(map: &SlotMap, slot: u16) -> u16 {
     let ranges = map.ranges();

@@ -1,0 +1,432 @@
+//! A cluster: the router decides what goes to which node, and each node has its own connections.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::cluster_pipeline::Pipelines;
+use super::config::{Config, Servers};
+use super::connection::{Connection, Purpose, State};
+use super::error::Error;
+use super::machine::{Client, Event};
+use super::queue::{INTERNAL, PendingRequest, RequestKind};
+use super::replies::{Processed, error_text};
+use super::topology::{MAP, Topology};
+use super::transaction::Outcome;
+use crate::cluster::{Address, PlanError, Redirect, RouteError, Router, RouterConfig, RouterOutput};
+use crate::resp::Value;
+
+#[derive(Clone, Debug)]
+pub(super) struct Cluster {
+    pub(super) router: Router,
+    pub(super) topology: Topology,
+    pub(super) pipelines: Pipelines,
+    /// The shared connections, by node and by whether the node is read from as a replica.
+    connections: BTreeMap<(Address, bool), usize>,
+    /// The callers' requests by the router's numbers, and the reverse.
+    requests: BTreeMap<u64, PendingRequest>,
+    router_requests: BTreeMap<u64, u64>,
+    /// When and why a node last failed to serve.
+    last_failure: Option<(u64, String)>,
+}
+
+impl Cluster {
+    /// Returns `None` unless the settings name a cluster's seeds.
+    pub(super) fn new(config: &Config) -> Option<Self> {
+        let Servers::Cluster { seeds } = &config.servers else {
+            return None;
+        };
+        let router = Router::new(RouterConfig {
+            seeds: seeds.clone(),
+            reads: config.reads.clone(),
+            retry_writes: config.retry_writes,
+            seed: config.seed,
+            // Only its deadline ends a request.
+            max_retries: u32::MAX - 1,
+            ..RouterConfig::default()
+        });
+        let mut router = router.ok()?;
+        router.set_answer_timeout_ms(if config.silence_fails_writes {
+            config.silence_ms
+        } else {
+            0
+        });
+        router.learn();
+        router.set_first_turn(config.seed as u32);
+        Some(Self {
+            router,
+            topology: Topology::default(),
+            pipelines: Pipelines::default(),
+            connections: BTreeMap::new(),
+            requests: BTreeMap::new(),
+            router_requests: BTreeMap::new(),
+            last_failure: None,
+        })
+    }
+
+    pub(super) fn next_tick_ms(&self) -> Option<u64> {
+        let timers = [self.router.next_tick_ms(), self.topology.deadline];
+        timers.into_iter().flatten().min()
+    }
+
+    /// Returns the caller's request that a send belongs to, if the caller still waits.
+    pub(super) fn request_of(&self, send: u64) -> Option<&PendingRequest> {
+        self.requests.get(&self.router.request_of(send)?)
+    }
+
+    /// Forgets a request that the router has finished.
+    fn finish(&mut self, router_request: u64) -> Option<PendingRequest> {
+        let pending = self.requests.remove(&router_request)?;
+        self.router_requests.remove(&pending.request);
+        self.pipelines.finished(&pending);
+        Some(pending)
+    }
+
+    /// Cancels a request in the router, and returns it if it was there.
+    pub(super) fn cancel(&mut self, request: u64) -> Option<PendingRequest> {
+        let router_request = *self.router_requests.get(&request)?;
+        _ = self.router.cancel(router_request);
+        let pending = self.finish(router_request)?;
+        self.pipelines.cancelled(&pending);
+        Some(pending)
+    }
+
+    /// Tells the router that a send will get no reply.
+    fn lost(&mut self, send: u64, was_sent: bool, now: u64) {
+        let pending = self.request_of(send).copied();
+        if let Some(pending) = &pending {
+            self.pipelines.delayed(pending, &self.router, send);
+        }
+        let may_have_run = was_sent && !pending.is_some_and(|pending| pending.can_resend());
+        _ = self.router.lost(send, may_have_run, now);
+    }
+}
+
+impl Client {
+    // ---- requests
+
+    /// Gives a command to the router, unless its pipeline holds it back.
+    pub(super) fn route_command(
+        &mut self,
+        pending: PendingRequest,
+        is_blocking: bool,
+        argv: &[&[u8]],
+    ) -> Result<(), Error> {
+        let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
+        match cluster.pipelines.admit(pending, is_blocking, argv, &cluster.router) {
+            true => self.route_admitted(pending, argv),
+            false => Ok(()),
+        }
+    }
+
+    pub(super) fn route_admitted<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A]) -> Result<(), Error> {
+        let now = self.now;
+        // A replica would miss the pipeline's writes, and does not know the cursors of other nodes.
+        match pending.pipeline().is_some() || pending.name.ends_with("scan") {
+            true => self.route(pending, |router| router.submit_to_primary(argv, now)),
+            false => self.route(pending, |router| router.submit(argv, now)),
+        }
+    }
+
+    /// Submits a request to the router. Call [`poll_router`](Self::poll_router) afterwards.
+    pub(super) fn route(
+        &mut self,
+        pending: PendingRequest,
+        submit: impl FnOnce(&mut Router) -> Result<u64, RouteError>,
+    ) -> Result<(), Error> {
+        let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
+        let router_request = submit(&mut cluster.router).map_err(Error::Cluster)?;
+        if pending.deadline != u64::MAX {
+            // The router has just accepted it.
+            _ = cluster.router.deadline(router_request, pending.deadline);
+        }
+        cluster.requests.insert(router_request, pending);
+        cluster.router_requests.insert(pending.request, router_request);
+        Ok(())
+    }
+
+    /// Cancels a request of a cluster. Returns whether it was found.
+    pub(super) fn cancel_routed(&mut self, request: u64) -> bool {
+        let cluster = self.cluster.as_mut();
+        cluster.is_some_and(|cluster| cluster.cancel(request).is_some() || cluster.pipelines.cancel(request))
+    }
+
+    /// Returns the caller's request behind an entry of a connection's queue. On a node's connection, the entry is only a send.
+    pub(super) fn original(&self, connection: &Connection, pending: &PendingRequest) -> PendingRequest {
+        match (&self.cluster, connection.purpose) {
+            (Some(cluster), Purpose::Node { .. }) => {
+                let original = cluster.request_of(pending.request).copied();
+                original.unwrap_or(PendingRequest::internal(RequestKind::Command))
+            }
+            _ => *pending,
+        }
+    }
+
+    // ---- the router's outputs
+
+    pub(super) fn tick_router(&mut self) {
+        let Some(cluster) = &mut self.cluster else { return };
+        cluster.router.tick(self.now);
+        if cluster.topology.deadline.is_some_and(|deadline| deadline <= self.now) {
+            self.ask_next_node();
+        }
+        self.poll_router();
+    }
+
+    #[inline]
+    pub(super) fn poll_router(&mut self) {
+        while let Some(output) = self.cluster.as_mut().and_then(|cluster| cluster.router.poll()) {
+            self.carry_out(output);
+        }
+    }
+
+    fn carry_out(&mut self, output: RouterOutput) {
+        match output {
+            RouterOutput::Refresh { nodes } => self.ask_for_map(nodes),
+            RouterOutput::Send {
+                id,
+                node,
+                bytes,
+                replies,
+                readonly,
+            } => {
+                let Some(cluster) = &self.cluster else { return };
+                let needs_request = self.cache.is_some() || !self.scans.is_empty();
+                let request = needs_request.then(|| cluster.request_of(id)).flatten();
+                let request = request.map_or(INTERNAL, |pending| pending.request);
+                let index = self.node_connection(node, readonly, cluster.router.is_blocking(id));
+                let pending = PendingRequest {
+                    request: id,
+                    skip: replies.saturating_sub(1),
+                    ..PendingRequest::internal(RequestKind::Command)
+                };
+                self.identify_server(index, request);
+                self.push_bytes(index, pending, &bytes);
+                self.request_ttl(index, request);
+            }
+            RouterOutput::Done { request, reply } => {
+                let Some(pending) = self.cluster.as_mut().and_then(|cluster| cluster.finish(request)) else {
+                    return;
+                };
+                match reply {
+                    Ok(reply) => self.events.push_back(Event::reply(pending.request, &reply)),
+                    Err(error) => self.fail_routed(&pending, self.explain(&pending, error)),
+                }
+            }
+            RouterOutput::Reconnect { node } => self.drain_node(&node),
+            RouterOutput::Close { id } => {
+                let carries = |connection: &Connection| {
+                    !connection.has_callers() && connection.queue.iter().any(|pending| pending.request == id)
+                };
+                if let Some(index) = self.find(carries) {
+                    self.close(index);
+                }
+            }
+            RouterOutput::Changed(_) => {}
+        }
+    }
+
+    fn explain(&self, pending: &PendingRequest, error: RouteError) -> Error {
+        match error {
+            RouteError::Plan(PlanError::NoNodes) => self.no_map_error(),
+            // The router takes `PING` for a write.
+            RouteError::Unknown if pending.can_resend() => self.with_node_failure(Error::Cluster(RouteError::TimedOut)),
+            RouteError::TimedOut => self.with_node_failure(Error::Cluster(error)),
+            error => Error::Cluster(error),
+        }
+    }
+
+    /// Adds the latest failure of a node as the cause, if that is no older than one attempt and its backoff.
+    pub(super) fn with_node_failure(&self, error: Error) -> Error {
+        let window = self.config.connect_timeout_ms.saturating_add(2_000);
+        let failure = self.cluster.as_ref().and_then(|cluster| cluster.last_failure.clone());
+        let failure = failure.filter(|(at, _)| self.now.saturating_sub(*at) <= window);
+        self.with_cause(error, failure.map(|(_, cause)| cause))
+    }
+
+    // ---- connections
+
+    pub(super) fn node_connection(&mut self, node: Address, is_reader: bool, is_dedicated: bool) -> usize {
+        let purpose = Purpose::Node { is_dedicated };
+        if is_dedicated {
+            let free = self.find(|other| other.purpose == purpose && other.is_idle() && other.address == node);
+            return free.unwrap_or_else(|| self.add_connection(purpose, node));
+        }
+        let key = (node, is_reader);
+        if let Some(index) = self.cluster.as_ref().and_then(|cluster| cluster.connections.get(&key)) {
+            return *index;
+        }
+        let index = self.add_connection(purpose, key.0.clone());
+        if let Some(cluster) = &mut self.cluster {
+            cluster.connections.insert(key, index);
+        }
+        index
+    }
+
+    /// Returns whether a connection is for reads from a cluster's replica. A dedicated one is not, since it may serve writes later.
+    pub(super) fn is_replica_connection(&self, index: usize) -> bool {
+        let key = (self.connections[index].address.clone(), true);
+        self.cluster.as_ref().and_then(|cluster| cluster.connections.get(&key)) == Some(&index)
+    }
+
+    /// Connects in a cluster. A session goes to the node of its first key, and a subscriber to any node; the map says which there are.
+    pub(super) fn connect_to_node(&mut self, index: usize) {
+        let connection = &self.connections[index];
+        if !connection.is_placed && !matches!(connection.purpose, Purpose::Node { .. }) {
+            let owner = connection.slot.and_then(|slot| self.owner_of(slot));
+            let Some(address) = owner.or_else(|| self.any_node(connection.failures)) else {
+                return self.wait_for_map(index);
+            };
+            self.connections[index].address = address;
+        }
+        self.connect(index);
+    }
+
+    /// Closes the router's connections to a node after their last replies.
+    pub(super) fn drain_node(&mut self, node: &Address) {
+        for index in self.indexes(|other| matches!(other.purpose, Purpose::Node { .. }) && other.address == *node) {
+            self.drain(index);
+        }
+    }
+
+    pub(super) fn pass_to_router(&mut self, send: u64, reply: Value) {
+        if let Some(cluster) = &mut self.cluster {
+            // The router refuses replies to sends that it has given up.
+            _ = cluster.router.reply(send, reply, self.now);
+        }
+    }
+
+    /// Handles the decoder's last reply, which is the final one of a send.
+    pub(super) fn node_replied(&mut self, index: usize, first: PendingRequest) -> Processed {
+        let send = first.request;
+        let connection = &mut self.connections[index];
+        let (Some(cluster), Some(reply)) = (&mut self.cluster, connection.socket.decoder.last().next()) else {
+            return Processed::Idle;
+        };
+        let outcome = connection.socket.queued.outcome(&reply, "");
+        let is_error = reply.is_error();
+        let redirect = connection.socket.queued.redirect(&reply);
+        let is_wait = |redirect: &Redirect| !matches!(redirect, Redirect::Moved { .. } | Redirect::Ask { .. });
+        if let (true, Some(text)) = (redirect.as_ref().is_some_and(is_wait), error_text(&reply)) {
+            let cause = format!("{}: {}", connection.address, String::from_utf8_lossy(text));
+            cluster.last_failure = Some((self.now, cause));
+        }
+        connection.pop();
+        let is_usual = !is_error && cluster.pipelines.is_in_order() && self.scans.is_empty();
+        let mut processed = Processed::Continue;
+        if send == MAP {
+            self.map_replied(index);
+        } else if is_usual || !self.intercept(index, send, outcome, redirect.is_some()) {
+            processed = self.complete_send(index, send, is_error);
+        }
+        // Polling the router may close this connection, and with it the decoder that holds the reply.
+        if let Processed::Continue = processed {
+            self.poll_router();
+        }
+        processed
+    }
+
+    /// Handles a reply that must not reach the router as it is. Returns whether this was one.
+    fn intercept(&mut self, index: usize, send: u64, outcome: Outcome, is_rejected: bool) -> bool {
+        let Some(pending) = self
+            .cluster
+            .as_ref()
+            .and_then(|cluster| cluster.request_of(send))
+            .copied()
+        else {
+            return false;
+        };
+        let replacement = match outcome {
+            Outcome::Aborted(reply) => reply,
+            Outcome::NotAtomic(error) => {
+                self.cancel_routed(pending.request);
+                self.fail(&pending, error);
+                Value::Null
+            }
+            Outcome::Replied if !is_rejected && self.restart_scan(index, pending.request) => Value::Null,
+            Outcome::Replied => match self.check_order(&pending, send, is_rejected) {
+                Some(reply) => reply,
+                None => return false,
+            },
+        };
+        self.pass_to_router(send, replacement);
+        true
+    }
+
+    fn complete_send(&mut self, index: usize, send: u64, is_error: bool) -> Processed {
+        let Some(cluster) = &mut self.cluster else {
+            return Processed::Continue;
+        };
+        if !is_error && let Some(request) = cluster.router.answered(send, self.now) {
+            let pending = cluster.finish(request);
+            return pending.map_or(Processed::Continue, |pending| Processed::Reply(pending.request));
+        }
+        let reply = self.connections[index].socket.decoder.last().next();
+        if let Some(reply) = reply.map(|reply| reply.to_value()) {
+            self.pass_to_router(send, reply);
+        }
+        Processed::Continue
+    }
+
+    /// Fails the requests that wait for a node which refuses the handshake or does not speak RESP.
+    pub(super) fn node_refused(&mut self, index: usize, error: Error) {
+        let connection = &self.connections[index];
+        let Some(cluster) = &mut self.cluster else { return };
+        cluster.topology.refusal = Some(error.clone());
+        // Other parts of a split command may have run, which only the router can tell.
+        let sends = connection
+            .queue
+            .iter()
+            .filter(|send| !cluster.router.is_split(send.request));
+        let requests = sends.filter_map(|send| cluster.request_of(send.request));
+        for pending in requests.copied().collect::<Vec<_>>() {
+            if self.cancel_routed(pending.request) {
+                self.fail_routed(&pending, error.clone());
+            }
+        }
+    }
+
+    /// Handles the loss of a node's socket. The router decides what becomes of its sends.
+    pub(super) fn node_lost(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        let Some(cluster) = &mut self.cluster else { return };
+        connection.state = State::Disconnected { retry_at: self.now };
+        if let Some(cause) = connection.last_failure.take() {
+            cluster.last_failure = Some((self.now, format!("{}: {cause}", connection.address)));
+        }
+        let lost = connection.queue.rewind(|_, _| false);
+        let is_member = cluster.router.map().find_address(&connection.address).is_some();
+        if connection.is_retired || connection.is_dedicated() || !(is_member || connection.skips_hello) {
+            cluster.connections.retain(|_, shared| *shared != index);
+            self.release(index);
+        }
+        self.report_lost_sends(lost);
+    }
+
+    /// Moves the sends that can be repeated off a node's silent connection, and lets the next send open a new one.
+    pub(super) fn retire_node(&mut self, index: usize) {
+        let queue = &mut self.connections[index].queue;
+        let Some(cluster) = &mut self.cluster else { return };
+        cluster.connections.retain(|_, shared| *shared != index);
+        let can_resend = |send: u64| send == MAP || cluster.request_of(send).is_some_and(PendingRequest::can_resend);
+        let moved = queue.extract(|send, is_sent| !is_sent || can_resend(send.request));
+        cluster.router.refresh(self.now);
+        self.report_lost_sends(moved.into_iter().map(|(send, _)| (send, false)).collect());
+    }
+
+    fn report_lost_sends(&mut self, sends: Vec<(PendingRequest, bool)>) {
+        let mut has_lost_map = false;
+        for (send, was_sent) in sends {
+            match (send.request, &mut self.cluster) {
+                (MAP, _) => has_lost_map = true,
+                (INTERNAL, _) | (_, None) => self.fail(&send, Error::NoServers),
+                (id, Some(cluster)) => cluster.lost(id, was_sent, self.now),
+            }
+        }
+        if has_lost_map {
+            self.ask_next_node();
+        }
+        self.poll_router();
+    }
+}

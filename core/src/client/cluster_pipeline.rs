@@ -1,0 +1,261 @@
+//! Keeps the commands of a cluster's pipeline in order where they have a key in common.
+//!
+//! Such commands share a connection, so only three things can reorder them:
+//!
+//! - A blocking command has its own connection, and a module's command waits until the router has looked up its keys. These run alone:
+//!   the commands behind them are held back.
+//! - A read may go to a replica. In these pipelines, reads go to primaries.
+//! - A node may reject a command and accept a later one. A read that overtook is repeated. After a write that did, the rest fails.
+
+use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::error::Error;
+use super::machine::{Client, Event};
+use super::queue::PendingRequest;
+use crate::cluster::Router;
+use crate::resp::Value;
+
+/// The send of a delayed command that has not succeeded yet.
+const UNFINISHED: u64 = u64::MAX;
+
+#[derive(Clone, Debug)]
+struct HeldBack {
+    pending: PendingRequest,
+    runs_alone: bool,
+    argv: Vec<Vec<u8>>,
+}
+
+#[derive(Clone, Debug)]
+struct Pipeline {
+    requests: Range<u64>,
+    /// How many of its commands the router has, and whether that is one which runs alone.
+    routed: usize,
+    is_exclusive: bool,
+    held_back: VecDeque<HeldBack>,
+    /// For each key, the commands that were rejected or lost, and the sends in which they then succeeded.
+    delayed: BTreeMap<Vec<u8>, BTreeMap<u64, u64>>,
+    /// The commands that later ones no longer wait for.
+    cancelled: BTreeSet<u64>,
+}
+
+impl Pipeline {
+    /// Counts a command as routed if it can start now, and returns whether it can.
+    fn start(&mut self, runs_alone: bool) -> bool {
+        let can_start = self.routed == 0 || !(runs_alone || self.is_exclusive);
+        if can_start {
+            (self.routed, self.is_exclusive) = (self.routed + 1, runs_alone);
+        }
+        can_start
+    }
+}
+
+/// The pipelines with writes, by their first request.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Pipelines {
+    all: BTreeMap<u64, Pipeline>,
+    /// The first requests of those that hold commands back, and the number of those with delayed commands.
+    holding_back: Vec<u64>,
+    with_delays: usize,
+}
+
+impl Pipelines {
+    pub(super) fn begin(&mut self, requests: Range<u64>) {
+        let pipeline = Pipeline {
+            requests: requests.clone(),
+            routed: 0,
+            is_exclusive: false,
+            held_back: VecDeque::new(),
+            delayed: BTreeMap::new(),
+            cancelled: BTreeSet::new(),
+        };
+        self.all.insert(requests.start, pipeline);
+    }
+
+    /// Forgets a pipeline. Returns its request numbers, and those of the commands that it held back.
+    pub(super) fn remove(&mut self, first: u64) -> Option<(Range<u64>, Vec<u64>)> {
+        let pipeline = self.all.remove(&first)?;
+        self.holding_back.retain(|other| *other != first);
+        self.with_delays -= usize::from(!pipeline.delayed.is_empty());
+        let held_back = pipeline.held_back.iter().map(|held| held.pending.request);
+        Some((pipeline.requests, held_back.collect()))
+    }
+
+    /// Returns whether no command can have overtaken another.
+    pub(super) fn is_in_order(&self) -> bool {
+        self.with_delays == 0
+    }
+
+    /// Returns whether a command can go to the router now. Otherwise it is held back.
+    pub(super) fn admit(
+        &mut self,
+        pending: PendingRequest,
+        is_blocking: bool,
+        argv: &[&[u8]],
+        router: &Router,
+    ) -> bool {
+        let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) else {
+            return true;
+        };
+        let runs_alone = is_blocking || (pending.name.is_empty() && !router.has_learned(argv));
+        if pipeline.held_back.is_empty() {
+            if pipeline.start(runs_alone) {
+                return true;
+            }
+            self.holding_back.push(pipeline.requests.start);
+        }
+        pipeline.held_back.push_back(HeldBack {
+            pending,
+            runs_alone,
+            argv: argv.iter().map(|argument| argument.to_vec()).collect(),
+        });
+        false
+    }
+
+    /// Removes and returns a held-back command that can start now.
+    fn next(&mut self, router: &Router) -> Option<HeldBack> {
+        let (position, held) = self.holding_back.iter().enumerate().find_map(|(position, first)| {
+            let pipeline = self.all.get_mut(first)?;
+            let next = pipeline.held_back.front()?;
+            let is_learned = next.pending.name.is_empty() && router.has_learned(&next.argv);
+            let held = pipeline
+                .start(next.runs_alone && !is_learned)
+                .then(|| pipeline.held_back.pop_front())??;
+            Some((pipeline.held_back.is_empty().then_some(position), held))
+        })?;
+        if let Some(position) = position {
+            self.holding_back.swap_remove(position);
+        }
+        Some(held)
+    }
+
+    /// Cancels a held-back command. Returns whether it was found.
+    pub(super) fn cancel(&mut self, request: u64) -> bool {
+        let Some((&first, pipeline)) = self.all.range_mut(..=request).next_back() else {
+            return false;
+        };
+        let found = pipeline
+            .held_back
+            .binary_search_by_key(&request, |held| held.pending.request);
+        let is_found = found.map(|index| pipeline.held_back.remove(index)).is_ok();
+        if is_found && pipeline.held_back.is_empty() {
+            self.holding_back.retain(|other| *other != first);
+            if pipeline.routed == 0 {
+                self.remove(first);
+            }
+        }
+        is_found
+    }
+
+    /// Records that a command has left the router.
+    pub(super) fn finished(&mut self, pending: &PendingRequest) {
+        let Some(first) = pending.pipeline() else { return };
+        let Some(pipeline) = self.all.get_mut(&first) else {
+            return;
+        };
+        pipeline.routed -= 1;
+        if pipeline.routed == 0 && pipeline.held_back.is_empty() {
+            self.remove(first);
+        }
+    }
+
+    pub(super) fn cancelled(&mut self, pending: &PendingRequest) {
+        if let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) {
+            pipeline.cancelled.insert(pending.request);
+        }
+    }
+
+    /// Records that a send was rejected or lost, so that later commands may overtake it.
+    pub(super) fn delayed(&mut self, pending: &PendingRequest, router: &Router, send: u64) {
+        let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) else {
+            return;
+        };
+        for key in router.keys_of_send(send) {
+            self.with_delays += usize::from(pipeline.delayed.is_empty());
+            let commands = pipeline.delayed.entry(key.to_vec()).or_default();
+            commands.insert(pending.request, UNFINISHED);
+        }
+    }
+
+    /// Records that a send has run. Returns whether it overtook an earlier command with one of its keys.
+    fn succeeded(&mut self, pending: &PendingRequest, router: &Router, send: u64) -> bool {
+        let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) else {
+            return false;
+        };
+        let mut has_overtaken = false;
+        for key in router.keys_of_send(send) {
+            let Some(commands) = pipeline.delayed.get_mut(key) else {
+                continue;
+            };
+            while let Some(earlier) = commands
+                .first_entry()
+                .filter(|earlier| *earlier.key() < pending.request)
+            {
+                if *earlier.get() > send && !pipeline.cancelled.contains(earlier.key()) {
+                    has_overtaken = true;
+                    break;
+                }
+                // Later commands need only compare themselves with this one.
+                earlier.remove();
+            }
+            commands.insert(pending.request, send);
+        }
+        has_overtaken
+    }
+}
+
+impl Client {
+    /// Routes one held-back command that can start now. Returns whether there was one.
+    pub(super) fn resume_pipeline(&mut self) -> bool {
+        let Some(held) = self
+            .cluster
+            .as_mut()
+            .and_then(|cluster| cluster.pipelines.next(&cluster.router))
+        else {
+            return false;
+        };
+        if let Err(error) = self.route_admitted(held.pending, &held.argv) {
+            self.fail_routed(&held.pending, error);
+        }
+        self.poll_router();
+        true
+    }
+
+    /// Checks the order of a send that has got its reply. Returns a reply to give the router in its place, if it overtook a command.
+    pub(super) fn check_order(&mut self, pending: &PendingRequest, send: u64, is_rejected: bool) -> Option<Value> {
+        let cluster = self.cluster.as_mut()?;
+        if is_rejected {
+            cluster.pipelines.delayed(pending, &cluster.router, send);
+            return None;
+        }
+        if !cluster.pipelines.succeeded(pending, &cluster.router, send) {
+            return None;
+        }
+        if pending.is_idempotent {
+            cluster.pipelines.delayed(pending, &cluster.router, send);
+            return Some(Value::SimpleError(b"TRYAGAIN".to_vec().into()));
+        }
+        cluster.cancel(pending.request);
+        self.fail_routed(pending, Error::OutOfOrder);
+        Some(Value::Null)
+    }
+
+    /// Ends a request that has left the router, and with it the unfinished commands of its pipeline.
+    pub(super) fn fail_routed(&mut self, pending: &PendingRequest, mut error: Error) {
+        let mut failed = Vec::from([pending.request]);
+        if let (Some(first), Some(cluster)) = (pending.pipeline(), &mut self.cluster) {
+            // Without a map, no command was sent.
+            if !error.may_be_done() && !cluster.router.map().nodes().is_empty() {
+                error = Error::Pipeline(Box::new(error));
+            }
+            if let Some((requests, held_back)) = cluster.pipelines.remove(first) {
+                failed.extend(requests.filter(|request| cluster.cancel(*request).is_some()));
+                failed.extend(held_back);
+            }
+        }
+        self.events
+            .extend(failed.into_iter().map(|request| Event::Failed(request, error.clone())));
+    }
+}

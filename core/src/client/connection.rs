@@ -1,0 +1,185 @@
+//! A connection, which outlives the sockets that carry it. The [module](super#the-states-of-a-connection) shows its states.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::handshake::Handshake;
+use super::pipeline::HeldReply;
+use super::pubsub::Subscribed;
+use super::queue::{PendingRequest, RequestQueue};
+use super::retries::Retries;
+use super::scan::ServerId;
+use super::session::SessionState;
+use super::transaction::QueuedReplies;
+use crate::cluster::Address;
+use crate::resp::{Decoder, Limits};
+
+/// What a connection carries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Purpose {
+    /// The commands of all callers.
+    Shared,
+    /// The reads that a replica may answer, with sentinels.
+    Reader,
+    /// One blocking command or pipeline at a time.
+    Dedicated,
+    /// The commands of one caller, who may change the connection's state.
+    Session(SessionState),
+    Subscriptions,
+    /// The sends of the cluster router.
+    Node {
+        is_dedicated: bool,
+    },
+    /// The questions of sentinel discovery, which calls the connection `link`.
+    Discovery {
+        link: u64,
+        is_sentinel: bool,
+    },
+    /// `PING` to a server on which blocked commands wait.
+    HealthCheck,
+    /// A free entry of the connection table.
+    Unused,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum State {
+    /// It has no socket. If requests wait, it connects at `retry_at`.
+    Disconnected {
+        retry_at: u64,
+    },
+    /// It waits for sentinels or a slot map to name its server.
+    Resolving,
+    Connecting {
+        deadline: u64,
+    },
+    Handshaking {
+        deadline: u64,
+    },
+    Ready,
+    /// It sends nothing more, and closes after the last reply.
+    Draining,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Connection {
+    pub(super) purpose: Purpose,
+    pub(super) state: State,
+    /// The current or latest server.
+    pub(super) address: Address,
+    pub(super) queue: RequestQueue,
+    pub(super) retries: Retries,
+    /// The replies to a pipeline that may have to be sent again.
+    pub(super) held: Vec<HeldReply>,
+    pub(super) socket: Socket,
+    /// The subscriptions that a server has confirmed, on this socket or an earlier one.
+    pub(super) subscribed: Subscribed,
+    /// In a cluster, the slot of a session's first key, or of a sharded channel.
+    pub(super) slot: Option<u16>,
+    /// In a cluster, whether `address` is known to serve `slot`.
+    pub(super) is_placed: bool,
+    /// Whether it went silent with writes in flight, and another connection has taken its place.
+    pub(super) is_retired: bool,
+    /// Whether the next handshake leaves out `HELLO`, because a server closed the socket on it.
+    pub(super) skips_hello: bool,
+    /// Whether `HELLO` was tried again after a handshake had succeeded without it.
+    pub(super) has_retried_hello: bool,
+    /// The sockets lost since the last successful handshake, and why the latest was.
+    pub(super) failures: u32,
+    pub(super) last_failure: Option<String>,
+    /// The sockets closed for silence since the last reply.
+    pub(super) silences: u32,
+    /// When bytes last came, or when the wait for a reply began.
+    pub(super) last_heard: u64,
+    /// Whether it is among the connections that `poll` will process.
+    pub(super) is_scheduled: bool,
+}
+
+/// What starts afresh with each socket.
+#[derive(Clone, Debug)]
+pub(super) struct Socket {
+    /// The driver's number for the socket, while there is one.
+    pub(super) link: Option<u64>,
+    /// Discovery's number for the socket, if discovery opened it.
+    pub(super) discovery_link: Option<u64>,
+    pub(super) decoder: Decoder,
+    pub(super) handshake: Handshake,
+    /// The replies that preceded the final one of the first request.
+    pub(super) queued: QueuedReplies,
+    pub(super) server_id: ServerId,
+    /// Whether the driver has reported its close. The replies that are still buffered are read first.
+    pub(super) is_closed: bool,
+}
+
+impl Socket {
+    pub(super) fn new(limits: &Limits) -> Self {
+        Self {
+            link: None,
+            discovery_link: None,
+            decoder: Decoder::new(limits.clone()),
+            handshake: Handshake::default(),
+            queued: QueuedReplies::default(),
+            server_id: ServerId::default(),
+            is_closed: false,
+        }
+    }
+}
+
+impl Connection {
+    pub(super) fn new(limits: &Limits, purpose: Purpose, address: Address) -> Self {
+        Self {
+            purpose,
+            state: State::Disconnected { retry_at: 0 },
+            address,
+            queue: RequestQueue::default(),
+            retries: Retries::default(),
+            held: Vec::new(),
+            socket: Socket::new(limits),
+            subscribed: Subscribed::new(),
+            slot: None,
+            is_placed: false,
+            is_retired: false,
+            skips_hello: false,
+            has_retried_hello: false,
+            failures: 0,
+            last_failure: None,
+            silences: 0,
+            last_heard: 0,
+            is_scheduled: false,
+        }
+    }
+
+    /// Returns whether the handshake has succeeded on the current socket.
+    pub(super) fn is_established(&self) -> bool {
+        matches!(self.state, State::Ready | State::Draining)
+    }
+
+    pub(super) fn is_dedicated(&self) -> bool {
+        matches!(self.purpose, Purpose::Dedicated | Purpose::Node { is_dedicated: true })
+    }
+
+    /// Returns whether its request numbers are those of callers.
+    pub(super) fn has_callers(&self) -> bool {
+        !matches!(self.purpose, Purpose::Node { .. } | Purpose::Discovery { .. })
+    }
+
+    pub(super) fn is_idle(&self) -> bool {
+        self.queue.is_empty() && self.retries.due_at().is_none() && self.state != State::Draining
+    }
+
+    /// Removes the first request, whose final reply has come.
+    pub(super) fn pop(&mut self) -> Option<PendingRequest> {
+        self.silences = 0;
+        if self.socket.queued.count > 0 {
+            self.socket.queued = QueuedReplies::default();
+        }
+        self.queue.pop()
+    }
+
+    /// Cancels a caller's request. Returns whether it was found.
+    pub(super) fn cancel(&mut self, request: u64) -> bool {
+        self.has_callers()
+            && (self.queue.cancel(request)
+                || self.retries.cancel(request)
+                || self.held.iter_mut().any(|held| held.cancel(request)))
+    }
+}

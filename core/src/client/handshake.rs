@@ -1,0 +1,237 @@
+//! The first commands on a new socket: protocol, login, name, database and tracking.
+
+use alloc::collections::VecDeque;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::config::Config;
+use super::connection::{Purpose, State};
+use super::error::Error;
+use super::machine::Client;
+use super::sentinel::Sentinels;
+use crate::resp::{View, encode_command};
+
+/// The command that a reply answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Step {
+    Hello,
+    Auth,
+    Select,
+    Tracking,
+    /// Old servers and proxies may refuse it.
+    Optional,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Progress {
+    Waiting,
+    Done,
+    /// The server cannot serve now, and gave this error.
+    Busy(String),
+    Refused(String),
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Handshake {
+    steps: VecDeque<Step>,
+    /// The bytes to write next.
+    pub(super) output: Vec<u8>,
+    /// Whether `HELLO` has failed, so that the handshake is repeated in RESP2.
+    must_fall_back: bool,
+    /// Whether it sends `READONLY`, to read from a replica of a cluster.
+    is_reader: bool,
+    /// Whether the server sends invalidations on this socket.
+    pub(super) is_tracking: bool,
+    /// The role that `HELLO` reported.
+    pub(super) is_master: Option<bool>,
+    /// How often the credentials had changed when it began.
+    pub(super) logins: u64,
+}
+
+impl Handshake {
+    /// Sends `HELLO` and all that follows it in one write.
+    fn begin(&mut self, config: &Config) -> Progress {
+        let mut hello: Vec<&[u8]> = alloc::vec![b"HELLO", b"3"];
+        if let Some(password) = password(config) {
+            let user = config.username.as_deref().unwrap_or("default");
+            hello.extend([&b"AUTH"[..], user.as_bytes(), password]);
+        }
+        if let Some(name) = &config.name {
+            hello.extend([&b"SETNAME"[..], name.as_bytes()]);
+        }
+        self.send(Step::Hello, &hello);
+        self.send(Step::Optional, &[b"CLIENT", b"SETINFO", b"LIB-NAME", b"quorate"]);
+        let version = env!("CARGO_PKG_VERSION").as_bytes();
+        self.send(Step::Optional, &[b"CLIENT", b"SETINFO", b"LIB-VER", version]);
+        self.select(config);
+        if config.cache_bytes > 0 {
+            self.send(Step::Tracking, &[b"CLIENT", b"TRACKING", b"ON"]);
+        }
+        Progress::Waiting
+    }
+
+    fn begin_resp2(&mut self, config: &Config) -> Progress {
+        self.must_fall_back = false;
+        if let Some(auth) = auth_command(config) {
+            self.send(Step::Auth, &auth);
+        }
+        if let Some(name) = &config.name {
+            self.send(Step::Optional, &[b"CLIENT", b"SETNAME", name.as_bytes()]);
+        }
+        self.select(config);
+        match self.steps.is_empty() {
+            true => Progress::Done,
+            false => Progress::Waiting,
+        }
+    }
+
+    fn select(&mut self, config: &Config) {
+        if config.database != 0 {
+            self.send(Step::Select, &[b"SELECT", config.database.to_string().as_bytes()]);
+        }
+        if self.is_reader {
+            self.send(Step::Optional, &[b"READONLY"]);
+        }
+    }
+
+    fn send(&mut self, step: Step, argv: &[&[u8]]) {
+        self.steps.push_back(step);
+        encode_command(argv, &mut self.output);
+    }
+
+    fn reply(&mut self, reply: &View<'_>, config: &Config) -> Progress {
+        let step = self.steps.pop_front();
+        if let Some(error) = reply.as_bytes().filter(|_| reply.is_error()) {
+            let is = |prefixes: &[&[u8]]| prefixes.iter().any(|prefix| error.starts_with(prefix));
+            let message = || String::from_utf8_lossy(error).into_owned();
+            match step {
+                _ if is(&[b"LOADING", b"BUSY", b"ERR max number of clients"]) => return Progress::Busy(message()),
+                // The commands behind a failed `HELLO` ran without a login.
+                _ if self.must_fall_back => {}
+                Some(Step::Hello) if is(&[b"NOAUTH", b"WRONGPASS", b"NOPERM", b"DENIED", b"ERR Client names"]) => {
+                    return Progress::Refused(message());
+                }
+                Some(Step::Hello) => self.must_fall_back = true,
+                Some(Step::Auth | Step::Select) => return Progress::Refused(message()),
+                Some(Step::Optional | Step::Tracking) | None => {}
+            }
+        } else if step == Some(Step::Tracking) {
+            // In RESP2 the server accepts it, and then sends no invalidations.
+            self.is_tracking = !self.must_fall_back;
+        } else if step == Some(Step::Hello) {
+            let role = reply.pairs().find(|(name, _)| name.as_bytes() == Some(b"role"));
+            self.is_master = role.map(|(_, role)| role.as_bytes() == Some(b"master"));
+        }
+        match (self.steps.is_empty(), self.must_fall_back) {
+            (false, _) => Progress::Waiting,
+            (true, true) => self.begin_resp2(config),
+            (true, false) => Progress::Done,
+        }
+    }
+}
+
+/// Returns the password to send. A user without one sends an empty one, or the server would take it for `default`.
+fn password(config: &Config) -> Option<&[u8]> {
+    let has_user = config.username.as_ref().is_some_and(|user| user != "default");
+    let password = config.password.as_deref().or(has_user.then_some(""));
+    password.map(str::as_bytes)
+}
+
+pub(super) fn auth_command(config: &Config) -> Option<Vec<&[u8]>> {
+    let user = config.username.as_deref().map(str::as_bytes);
+    Some(
+        [&b"AUTH"[..]]
+            .into_iter()
+            .chain(user)
+            .chain([password(config)?])
+            .collect(),
+    )
+}
+
+/// Returns the settings for a connection's server: sentinels have their own.
+fn config_for<'a>(purpose: Purpose, config: &'a Config, sentinels: Option<&'a Sentinels>) -> &'a Config {
+    match (purpose, sentinels) {
+        (Purpose::Discovery { is_sentinel: true, .. }, Some(sentinels)) => &sentinels.config,
+        _ => config,
+    }
+}
+
+impl Client {
+    pub(super) fn begin_handshake(&mut self, index: usize) {
+        let is_reader = self.is_replica_connection(index);
+        let connection = &mut self.connections[index];
+        let config = config_for(connection.purpose, &self.config, self.sentinels.as_ref());
+        let handshake = &mut connection.socket.handshake;
+        (handshake.is_reader, handshake.logins) = (is_reader, self.logins);
+        let mut progress = match connection.skips_hello {
+            true => handshake.begin_resp2(config),
+            false => handshake.begin(config),
+        };
+        // A load balancer accepts connections without a server behind it. A write that went there would have an unknown outcome.
+        if progress == Progress::Done && !matches!(connection.purpose, Purpose::Discovery { .. }) {
+            handshake.send(Step::Optional, &[b"PING"]);
+            progress = Progress::Waiting;
+        }
+        self.advance_handshake(index, progress);
+    }
+
+    /// Passes the decoder's last reply to the handshake.
+    pub(super) fn handshake_replied(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        let config = config_for(connection.purpose, &self.config, self.sentinels.as_ref());
+        let socket = &mut connection.socket;
+        if let Some(reply) = socket.decoder.last().next().filter(|reply| !reply.is_push()) {
+            let progress = socket.handshake.reply(&reply, config);
+            self.advance_handshake(index, progress);
+        }
+    }
+
+    fn advance_handshake(&mut self, index: usize, progress: Progress) {
+        let connection = &mut self.connections[index];
+        let is_discovery = matches!(connection.purpose, Purpose::Discovery { .. });
+        match progress {
+            Progress::Waiting => {}
+            // The server may only have been down when `HELLO` came, and RESP2 would change the types of its replies.
+            Progress::Done if connection.skips_hello && !connection.has_retried_hello && !is_discovery => {
+                (
+                    connection.skips_hello,
+                    connection.has_retried_hello,
+                    connection.failures,
+                ) = (false, true, 0);
+                self.was_connected = true;
+                self.close(index);
+            }
+            Progress::Done => {
+                connection.has_retried_hello &= connection.skips_hello;
+                match connection.purpose {
+                    Purpose::Discovery { link, .. } => {
+                        connection.state = State::Ready;
+                        self.discovery_connected(link);
+                    }
+                    _ => self.become_ready(index),
+                }
+            }
+            // The credentials have changed since it began.
+            Progress::Refused(_) if connection.socket.handshake.logins != self.logins => self.close(index),
+            Progress::Busy(message) => self.close_because(index, message),
+            Progress::Refused(message) => {
+                let address = connection.address.clone();
+                self.close_with_error(index, Error::Refused { address, message });
+            }
+        }
+    }
+
+    /// Lets commands use a connection whose handshake has succeeded.
+    pub(super) fn become_ready(&mut self, index: usize) {
+        self.was_connected = true;
+        let connection = &mut self.connections[index];
+        (connection.failures, connection.last_failure) = (0, None);
+        connection.last_heard = self.now;
+        // A session would not survive a new socket. Like an open one, it keeps its credentials.
+        let is_outdated = connection.socket.handshake.logins != self.logins;
+        connection.state = match is_outdated && !matches!(connection.purpose, Purpose::Session(_)) {
+            true => State::Draining,
+            false => State::Ready,
+        };
+    }
+}

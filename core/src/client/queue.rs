@@ -1,0 +1,325 @@
+//! The commands of one connection, in order, from their submission to their replies.
+
+use alloc::collections::{BTreeMap, VecDeque};
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use crate::cluster::{CommandName, Nature, Waits};
+
+/// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
+pub(super) const INTERNAL: u64 = 0;
+
+/// What a reply is for, besides answering its caller.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RequestKind {
+    Command,
+    /// A command of a pipeline that writes, so that its order matters.
+    Pipeline {
+        /// The pipeline's first request.
+        first: u64,
+        /// Whether earlier commands of the pipeline have run.
+        is_partly_done: bool,
+    },
+    /// `PTTL` of the key that this request reads for the cache.
+    Ttl(u64),
+    /// `INFO server`, which tells whether a scan's cursor belongs to this server.
+    ServerId,
+    /// `AUTH` after a change of credentials.
+    Login,
+    /// A subscription that is repeated on a new connection.
+    Resubscribe,
+}
+
+/// A command that has no reply yet.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct PendingRequest {
+    /// The caller's request, or [`INTERNAL`]. On a cluster node's connection it is the router's send.
+    pub(super) request: u64,
+    /// The range of its bytes, counted from the first byte that the queue ever held.
+    pub(super) start: u64,
+    pub(super) end: u64,
+    /// `u64::MAX` for none.
+    pub(super) deadline: u64,
+    pub(super) queued_at: u64,
+    /// The number of replies that precede the final one, as in a transaction.
+    pub(super) skip: u32,
+    /// How often a server has rejected it.
+    pub(super) tries: u32,
+    pub(super) name: CommandName,
+    pub(super) kind: RequestKind,
+    pub(super) is_idempotent: bool,
+    /// Whether the command itself asks the server to wait, as `BLPOP` and `WAIT` do.
+    pub(super) may_block: bool,
+}
+
+impl PendingRequest {
+    /// Returns a request without a caller or a deadline.
+    pub(super) fn internal(kind: RequestKind) -> Self {
+        Self {
+            request: INTERNAL,
+            start: 0,
+            end: 0,
+            deadline: u64::MAX,
+            queued_at: 0,
+            skip: 0,
+            tries: 0,
+            name: "",
+            kind,
+            is_idempotent: false,
+            may_block: false,
+        }
+    }
+
+    /// Fills in what the command table says about the command.
+    pub(super) fn of(self, nature: &Nature) -> Self {
+        Self {
+            name: nature.name,
+            is_idempotent: is_idempotent(nature),
+            may_block: nature.waits != Waits::No,
+            ..self
+        }
+    }
+
+    /// Returns whether it can be sent again after it may have run. A read in a pipeline could then see the writes that follow it.
+    pub(super) fn can_resend(&self) -> bool {
+        self.is_idempotent && !matches!(self.kind, RequestKind::Pipeline { .. })
+    }
+
+    pub(super) fn pipeline(&self) -> Option<u64> {
+        match self.kind {
+            RequestKind::Pipeline { first, .. } => Some(first),
+            _ => None,
+        }
+    }
+}
+
+/// Returns whether running a command twice does no harm. The servers flag only commands with keys as read-only.
+pub(super) fn is_idempotent(nature: &Nature) -> bool {
+    nature.is_readonly || matches!(nature.name, "ping" | "echo" | "time" | "info")
+}
+
+/// How many answered bytes may stay at the front of the buffer, and how much capacity an empty one keeps.
+const SLACK: usize = 64 << 10;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct RequestQueue {
+    pending: VecDeque<PendingRequest>,
+    /// The encoded commands. They are kept until their replies, since they may be sent again.
+    buffer: Vec<u8>,
+    /// The offset of the buffer's first byte.
+    start: u64,
+    /// The offset up to which bytes were given to the driver.
+    sent: u64,
+    /// A lower bound of all deadlines.
+    next_deadline: Option<u64>,
+    /// The offsets of the requests that start before `indexed`. Only cancellation needs and builds this index.
+    starts: BTreeMap<u64, u64>,
+    indexed: u64,
+    /// The bytes of unsent, cancelled commands that are still in the buffer.
+    cancelled: u64,
+}
+
+impl RequestQueue {
+    /// Appends a command, which `write` encodes.
+    pub(super) fn push(&mut self, pending: PendingRequest, write: impl FnOnce(&mut Vec<u8>)) {
+        let start = self.end();
+        write(&mut self.buffer);
+        let end = self.end();
+        if pending.deadline < self.next_deadline.unwrap_or(u64::MAX) {
+            self.next_deadline = Some(pending.deadline);
+        }
+        self.pending.push_back(PendingRequest { start, end, ..pending });
+    }
+
+    fn end(&self) -> u64 {
+        self.start + self.buffer.len() as u64
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.pending.is_empty()
+    }
+
+    pub(super) fn first(&self) -> Option<&PendingRequest> {
+        self.pending.front()
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &PendingRequest> {
+        self.pending.iter()
+    }
+
+    pub(super) fn next_deadline(&self) -> Option<u64> {
+        self.next_deadline.filter(|_| !self.is_empty())
+    }
+
+    /// Returns the number of bytes of commands without a reply.
+    pub(super) fn waiting(&self) -> usize {
+        self.first().map_or(0, |first| (self.end() - first.start) as usize)
+    }
+
+    /// Returns whether a command was given to the driver, and so may have run.
+    pub(super) fn is_sent(&self, pending: &PendingRequest) -> bool {
+        pending.start < self.sent
+    }
+
+    pub(super) fn has_in_flight(&self) -> bool {
+        self.first().is_some_and(|first| self.is_sent(first))
+    }
+
+    fn count_sent(&self) -> usize {
+        self.pending.partition_point(|pending| self.is_sent(pending))
+    }
+
+    pub(super) fn bytes(&self, pending: &PendingRequest) -> &[u8] {
+        self.slice((pending.start - self.start) as usize..(pending.end - self.start) as usize)
+    }
+
+    pub(super) fn slice(&self, range: Range<usize>) -> &[u8] {
+        self.buffer.get(range).unwrap_or_default()
+    }
+
+    /// Marks all commands as sent, and returns the range of those that were not.
+    pub(super) fn send(&mut self) -> Range<usize> {
+        if self.cancelled > 0 {
+            self.drop_cancelled();
+        }
+        let range = (self.sent - self.start) as usize..self.buffer.len();
+        self.sent = self.end();
+        range
+    }
+
+    /// Cancels a request, which is not sent unless it has been. Returns whether it was found.
+    pub(super) fn cancel(&mut self, request: u64) -> bool {
+        let Some(index) = self.index_of(request) else {
+            return false;
+        };
+        self.abandon(index);
+        // In batches, so that cancelling all commands costs no more than submitting them.
+        if self.cancelled > 0 && 2 * self.cancelled >= self.end() - self.sent {
+            self.drop_cancelled();
+        }
+        true
+    }
+
+    /// Detaches a request from its caller. A sent one keeps its place for its reply; a deadline of 0 marks an unsent one for removal.
+    fn abandon(&mut self, index: usize) {
+        let is_sent = self.is_sent(&self.pending[index]);
+        let pending = &mut self.pending[index];
+        (pending.request, pending.deadline) = (INTERNAL, if is_sent { u64::MAX } else { 0 });
+        if !is_sent {
+            self.cancelled += pending.end - pending.start;
+        }
+    }
+
+    fn index_of(&mut self, request: u64) -> Option<usize> {
+        let new = self.pending.partition_point(|pending| pending.start < self.indexed);
+        let new = self
+            .pending
+            .range(new..)
+            .map(|pending| (pending.request, pending.start));
+        self.starts.extend(new);
+        self.indexed = self.end();
+        let start = self.starts.remove(&request)?;
+        let index = self.pending.partition_point(|pending| pending.start < start);
+        (self.pending.get(index)?.request == request).then_some(index)
+    }
+
+    fn drop_cancelled(&mut self) {
+        self.retain(self.count_sent(), |pending| {
+            pending.request != INTERNAL || pending.deadline > 0
+        });
+        self.cancelled = 0;
+    }
+
+    /// Removes the first request, whose final reply has come.
+    pub(super) fn pop(&mut self) -> Option<PendingRequest> {
+        let first = self.pending.pop_front()?;
+        if self.starts.len() > 2 * self.pending.len() {
+            (self.starts, self.indexed) = Default::default();
+        }
+        if self.pending.is_empty() {
+            self.start = self.end();
+            self.buffer.clear();
+            self.buffer.shrink_to(SLACK);
+            self.pending.shrink_to(SLACK / 8);
+            self.next_deadline = None;
+        } else {
+            let done = (first.end - self.start) as usize;
+            if done >= SLACK && done >= self.buffer.len() / 2 {
+                self.buffer.drain(..done);
+                self.start = first.end;
+            }
+        }
+        Some(first)
+    }
+
+    /// Removes and returns all requests.
+    pub(super) fn clear(&mut self) -> VecDeque<PendingRequest> {
+        core::mem::take(self).pending
+    }
+
+    /// Marks the requests that `keep` accepts as unsent. Removes the others, and returns them with whether they had been sent.
+    pub(super) fn rewind(&mut self, keep: impl Fn(&PendingRequest, bool) -> bool) -> Vec<(PendingRequest, bool)> {
+        let sent = core::mem::take(&mut self.sent);
+        let removed = self.retain(0, |pending| keep(pending, pending.start < sent));
+        self.sent = self.first().map_or(self.end(), |first| first.start);
+        let removed = removed.into_iter().map(|pending| (pending, pending.start < sent));
+        removed.collect()
+    }
+
+    /// Cancels the callers' requests that `select` accepts, given whether they were sent. Returns copies of them with their bytes.
+    pub(super) fn extract(&mut self, select: impl Fn(&PendingRequest, bool) -> bool) -> Vec<(PendingRequest, Vec<u8>)> {
+        let mut extracted = Vec::new();
+        for index in 0..self.pending.len() {
+            let pending = self.pending[index];
+            if pending.request != INTERNAL && select(&pending, self.is_sent(&pending)) {
+                extracted.push((pending, self.bytes(&pending).to_vec()));
+                self.abandon(index);
+            }
+        }
+        extracted
+    }
+
+    /// Cancels the requests whose deadline has come. Returns them with whether they had been sent.
+    pub(super) fn expire(&mut self, now: u64) -> Vec<(PendingRequest, bool)> {
+        let sent = self.count_sent();
+        let mut expired = Vec::new();
+        for index in 0..sent {
+            if self.pending[index].deadline <= now {
+                expired.push((self.pending[index], true));
+                self.abandon(index);
+            }
+        }
+        let unsent = self.retain(sent, |pending| pending.deadline > now);
+        expired.extend(unsent.into_iter().map(|pending| (pending, false)));
+        let deadlines = self.pending.iter().map(|pending| pending.deadline);
+        self.next_deadline = deadlines.min().filter(|deadline| *deadline < u64::MAX);
+        expired
+    }
+
+    /// Removes the requests from `from` on that `keep` rejects, with their bytes, and returns them.
+    fn retain(&mut self, from: usize, keep: impl Fn(&PendingRequest) -> bool) -> Vec<PendingRequest> {
+        if self.pending.iter().skip(from).all(&keep) {
+            return Vec::new();
+        }
+        let rest = self.pending.split_off(from);
+        let at = rest
+            .front()
+            .map_or(self.buffer.len(), |first| (first.start - self.start) as usize);
+        let bytes = self.buffer.split_off(at);
+        let base = self.end();
+        self.indexed = self.indexed.min(base);
+        let mut removed = Vec::new();
+        for pending in rest {
+            self.starts.remove(&pending.request);
+            if keep(&pending) {
+                let range = (pending.start - base) as usize..(pending.end - base) as usize;
+                self.push(pending, |buffer| {
+                    buffer.extend_from_slice(bytes.get(range).unwrap_or_default());
+                });
+            } else {
+                removed.push(pending);
+            }
+        }
+        removed
+    }
+}

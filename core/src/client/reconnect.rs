@@ -1,0 +1,174 @@
+//! Lost sockets: which requests fail, which wait for the next socket, and when that is opened.
+
+use alloc::boxed::Box;
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use super::connection::{Purpose, Socket, State};
+use super::error::Error;
+use super::machine::{Client, Event};
+use super::queue::{INTERNAL, PendingRequest, RequestKind};
+
+impl Client {
+    /// Ends a request with an error.
+    pub(super) fn fail(&mut self, pending: &PendingRequest, error: Error) {
+        match (pending.kind, &mut self.cache) {
+            (RequestKind::Ttl(read), Some(cache)) => cache.cancel(read),
+            _ if pending.request == INTERNAL => {}
+            (RequestKind::Pipeline { is_partly_done, .. }, _) if is_partly_done && !error.may_be_done() => {
+                let error = Error::Pipeline(Box::new(error));
+                self.events.push_back(Event::Failed(pending.request, error));
+            }
+            _ => self.events.push_back(Event::Failed(pending.request, error)),
+        }
+    }
+
+    /// Ends all requests in a connection's queue.
+    pub(super) fn fail_all(&mut self, index: usize, error: &Error) {
+        self.release_held_replies(index);
+        for pending in self.connections[index].queue.clear() {
+            self.fail(&pending, error.clone());
+        }
+    }
+
+    pub(super) fn with_cause(&self, error: Error, cause: Option<String>) -> Error {
+        match cause.filter(|_| self.config.names_causes) {
+            Some(cause) => Error::WithCause {
+                error: Box::new(error),
+                cause,
+            },
+            None => error,
+        }
+    }
+
+    /// Closes a connection's socket, and goes on as if it were lost.
+    pub(super) fn close(&mut self, index: usize) {
+        if self.close_socket(index) {
+            self.lose(index, self.was_connected, None);
+        }
+    }
+
+    /// Asks the driver to close a connection's socket. Returns whether there was one.
+    pub(super) fn close_socket(&mut self, index: usize) -> bool {
+        let socket = &self.connections[index].socket;
+        self.events
+            .extend(socket.link.filter(|_| !socket.is_closed).map(Event::Close));
+        socket.link.is_some()
+    }
+
+    pub(super) fn close_because(&mut self, index: usize, cause: String) {
+        self.connections[index].last_failure = Some(cause);
+        self.close(index);
+    }
+
+    /// Closes a connection for an error that another attempt would not cure.
+    pub(super) fn close_with_error(&mut self, index: usize, error: Error) {
+        let cause = error.to_string();
+        match (self.connections[index].purpose, &mut self.sentinels) {
+            (Purpose::Discovery { is_sentinel, .. }, Some(sentinels)) => sentinels.refusal = Some((error, is_sentinel)),
+            (Purpose::Node { .. }, _) => self.node_refused(index, error),
+            _ => {
+                self.report_subscriptions(index, &error);
+                self.fail_all(index, &error);
+            }
+        }
+        self.close_because(index, cause);
+    }
+
+    /// Handles a close that the driver has reported.
+    pub(super) fn closed_by_peer(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        let decoder = &connection.socket.decoder;
+        let is_mute = decoder.offset() == 0 && decoder.buffered() == 0;
+        // Some proxies (twemproxy) answer `HELLO` by closing, and may accept a handshake without it.
+        let closed_on_hello = is_mute && matches!(connection.state, State::Handshaking { .. });
+        connection.skips_hello ^= closed_on_hello;
+        if closed_on_hello {
+            let hint = if self.config.tls { "a client certificate" } else { "TLS" };
+            let cause = connection.last_failure.as_deref().unwrap_or("connection closed");
+            connection.last_failure = Some(format!("{cause} (before any reply; the server may require {hint})"));
+        }
+        let will_reconnect = self.was_connected || (closed_on_hello && connection.skips_hello);
+        self.lose(index, will_reconnect, None);
+    }
+
+    /// Handles the loss of a connection's socket, or a failed search for its server.
+    ///
+    /// If `will_reconnect`, the requests that can be sent over the next socket stay. The unsent ones among the others end with `error`.
+    pub(super) fn lose(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
+        let old = self.discard_socket(index);
+        let connection = &mut self.connections[index];
+        let was_established = connection.is_established();
+        match connection.purpose {
+            Purpose::Discovery { link, .. } => return self.discovery_lost(index, link),
+            Purpose::Node { .. } => return self.node_lost(index),
+            Purpose::HealthCheck => return self.health_check_lost(index),
+            _ => {}
+        }
+        connection.failures = connection.failures.saturating_add(1);
+        connection.is_placed = false;
+        let (failures, is_retired) = (connection.failures, connection.is_retired);
+        self.fail_lost_requests(index, will_reconnect && !is_retired, error);
+        match self.connections[index].purpose {
+            Purpose::Session(_) => self.break_session(index),
+            Purpose::Subscriptions => self.resubscribe(index, was_established),
+            _ => {}
+        }
+        // The first attempt after an established connection is made at once.
+        let backoff = if failures > 1 { self.backoff(failures - 2) } else { 0 };
+        self.connections[index].state = State::Disconnected {
+            retry_at: self.now.saturating_add(backoff),
+        };
+        if is_retired {
+            self.release(index);
+        }
+        if let Some(link) = old.discovery_link {
+            self.discovery_disconnected(link);
+        }
+        self.open(index);
+        self.poll_router();
+    }
+
+    /// Resets a connection's socket, and drops the cache entries that depended on it. Returns the old socket.
+    pub(super) fn discard_socket(&mut self, index: usize) -> Socket {
+        let old = core::mem::replace(&mut self.connections[index].socket, Socket::new(&self.config.limits));
+        if let Some(link) = old.link {
+            self.links.remove(&link);
+            if let Some(cache) = &mut self.cache {
+                cache.disconnected(link);
+                self.events
+                    .extend(old.handshake.is_tracking.then_some(Event::Invalidated(None)));
+            }
+        }
+        old
+    }
+
+    fn fail_lost_requests(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
+        self.release_held_replies(index);
+        let connection = &mut self.connections[index];
+        let is_session = matches!(connection.purpose, Purpose::Session(_));
+        let retry_writes = self.config.retry_writes;
+        let lost = connection.queue.rewind(|pending, was_sent| {
+            let can_stay = will_reconnect && !is_session && pending.request != INTERNAL;
+            can_stay && (!was_sent || pending.can_resend() || retry_writes)
+        });
+        let (address, cause) = (connection.address.clone(), connection.last_failure.clone());
+        for (pending, was_sent) in lost {
+            let address = address.clone();
+            let error = match error {
+                _ if was_sent => Error::unknown(pending.name, address),
+                _ if is_session && will_reconnect => Error::SessionLost(address),
+                Some(error) => error.clone(),
+                None => self.with_cause(Error::Unreachable(address), cause.clone()),
+            };
+            self.fail(&pending, error);
+        }
+    }
+
+    /// Returns the backoff in milliseconds: exponential in `failures`, with 50% jitter.
+    pub(super) fn backoff(&mut self, failures: u32) -> u64 {
+        let wait = self.config.backoff_ms.saturating_mul(1 << failures.min(32));
+        let wait = wait.clamp(1, self.config.max_backoff_ms.max(1));
+        wait - wait / 2 + self.random.below(wait / 2 + 1)
+    }
+}

@@ -1,0 +1,278 @@
+//! The callers' inputs: commands, pipelines, transactions, cancellations and new credentials.
+
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use super::config::Servers;
+use super::connection::{Purpose, State};
+use super::error::Error;
+use super::handshake::auth_command;
+use super::machine::{Client, Event};
+use super::queue::{INTERNAL, PendingRequest, RequestKind, is_idempotent};
+use crate::cluster::{Nature, ReadPolicy, key_slot};
+use crate::resp::{encode_command, with_slices};
+
+impl Client {
+    /// Submits a command, and returns the number that its [`Done`](super::Output::Done) or [`Failed`](super::Output::Failed) will have.
+    ///
+    /// # Errors
+    /// [`Error::EmptyCommand`], [`Error::ChangesConnection`], [`Error::Full`], [`Error::NoServers`]; [`Error::Cluster`] for a command
+    /// that no cluster accepts, such as one with keys of several slots.
+    pub fn submit<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, Error> {
+        self.now = now;
+        with_slices(argv, |argv| {
+            let nature = self.check(argv)?;
+            let pending = self.new_request(nature.waits.most()).of(&nature);
+            let result = self.dispatch(pending, &nature, argv, None);
+            self.poll_router();
+            result.map(|()| pending.request)
+        })
+    }
+
+    /// Submits a pipeline, and returns the numbers of its commands. Either all are accepted or none.
+    ///
+    /// If it has a write, its commands take effect in their order or fail; in a cluster, those with a key in common do. They share one
+    /// deadline, and [`Error::may_be_done`] then speaks for the whole pipeline.
+    ///
+    /// # Errors
+    /// As [`submit`](Self::submit).
+    pub fn submit_all<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<Range<u64>, Error> {
+        self.now = now;
+        let natures = commands.iter().map(|argv| with_slices(argv, |argv| self.check(argv)));
+        let natures: Vec<Nature> = natures.collect::<Result<_, _>>()?;
+        let requests = self.last_request + 1..self.last_request + 1 + commands.len() as u64;
+        let waits = natures
+            .iter()
+            .try_fold(0_u64, |sum, nature| Some(sum.saturating_add(nature.waits.most()?)));
+        let is_ordered = natures.len() > 1 && !natures.iter().all(is_idempotent);
+        let is_blocking = natures.iter().any(|nature| nature.waits.is_alone());
+        let connection = match &mut self.cluster {
+            Some(cluster) => {
+                if is_ordered {
+                    cluster.pipelines.begin(requests.clone());
+                }
+                None
+            }
+            None if is_blocking => Some(self.dedicated_connection()),
+            None => is_ordered.then_some(self.shared),
+        };
+        let mut result = Ok(());
+        for (argv, nature) in commands.iter().zip(&natures) {
+            let mut pending = self.new_request(waits).of(nature);
+            if is_ordered {
+                pending.kind = RequestKind::Pipeline {
+                    first: requests.start,
+                    is_partly_done: false,
+                };
+            }
+            result = with_slices(argv, |argv| self.dispatch(pending, nature, argv, connection));
+            if result.is_err() {
+                self.withdraw(requests.clone());
+                break;
+            }
+        }
+        self.poll_router();
+        result.map(|()| requests)
+    }
+
+    /// Takes back the commands of a pipeline that the router has refused. None of them has left the router yet.
+    fn withdraw(&mut self, requests: Range<u64>) {
+        if let Some(cluster) = &mut self.cluster {
+            cluster.pipelines.remove(requests.start);
+        }
+        for request in requests.clone() {
+            self.cancel_routed(request);
+            self.forget(request);
+        }
+        self.events
+            .retain(|event| !matches!(event, Event::Reply(request, _) if requests.contains(request)));
+    }
+
+    /// Answers a command from the cache, or queues it: on `connection` if that is given.
+    fn dispatch(
+        &mut self,
+        pending: PendingRequest,
+        nature: &Nature,
+        argv: &[&[u8]],
+        connection: Option<usize>,
+    ) -> Result<(), Error> {
+        let is_ordered = pending.pipeline().is_some();
+        if let Some(cache) = &mut self.cache {
+            cache.invalidate_written(argv);
+            // A cached reply would not wait for its turn.
+            let is_cacheable = !is_ordered && connection.is_none();
+            if is_cacheable && let Some(reply) = cache.get(pending.request, argv, self.now) {
+                self.events.push_back(Event::Reply(pending.request, reply));
+                return Ok(());
+            }
+        }
+        if nature.name.ends_with("scan") {
+            self.scans.begin(pending, argv, self.cluster.is_some());
+        }
+        if self.cluster.is_some() {
+            let result = self.route_command(pending, nature.waits.is_alone(), argv);
+            return result.inspect_err(|_| self.forget(pending.request));
+        }
+        let index = connection.unwrap_or_else(|| self.connection_for(nature));
+        self.identify_server(index, pending.request);
+        self.push(index, pending, |buffer| encode_command(argv, buffer));
+        self.request_ttl(index, pending.request);
+        Ok(())
+    }
+
+    fn connection_for(&mut self, nature: &Nature) -> usize {
+        if nature.waits.is_alone() {
+            self.dedicated_connection()
+        } else if nature.is_readonly && self.sentinels.is_some() && self.config.reads != ReadPolicy::Primary {
+            let index = self.existing_or_new(self.reader, Purpose::Reader);
+            *self.reader.insert(index)
+        } else {
+            self.shared
+        }
+    }
+
+    /// Submits a command whose keys no table knows, such as a module's. In a cluster it goes to the node of `key`, and counts as a write.
+    ///
+    /// # Errors
+    /// As [`submit`](Self::submit).
+    pub fn submit_for<A: AsRef<[u8]>>(&mut self, key: &[u8], argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.cluster.is_none() {
+            return self.submit(argv, now);
+        }
+        self.now = now;
+        with_slices(argv, |argv| {
+            let nature = self.check(argv)?;
+            let pending = PendingRequest {
+                is_idempotent: false,
+                ..self.new_request(nature.waits.most()).of(&nature)
+            };
+            if let Some(cache) = &mut self.cache {
+                cache.invalidate_written(&[b"DEL", key]);
+            }
+            let result = self.route(pending, |router| router.submit_to_slot(argv, key_slot(key), now));
+            self.poll_router();
+            result.map(|()| pending.request)
+        })
+    }
+
+    /// Submits the commands of a transaction, without `MULTI` and `EXEC`. The reply is that of `EXEC`; an `EXECABORT` ends with the
+    /// error that caused it.
+    ///
+    /// # Errors
+    /// As [`submit`](Self::submit).
+    pub fn submit_transaction<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<u64, Error> {
+        self.now = now;
+        let commands: Vec<Vec<&[u8]>> = commands
+            .iter()
+            .map(|argv| argv.iter().map(AsRef::as_ref).collect())
+            .collect();
+        for argv in &commands {
+            self.check(argv)?;
+        }
+        if let Some(cache) = &mut self.cache {
+            commands.iter().for_each(|argv| cache.invalidate_written(argv));
+        }
+        let pending = PendingRequest {
+            name: "exec",
+            skip: u32::try_from(commands.len() + 1).unwrap_or(u32::MAX),
+            ..self.new_request(Some(0))
+        };
+        if self.cluster.is_some() {
+            let result = self.route(pending, |router| router.submit_transaction(&commands, now));
+            self.poll_router();
+            return result.map(|()| pending.request);
+        }
+        self.push(self.shared, pending, |buffer| {
+            encode_command(&[b"MULTI"], buffer);
+            commands.iter().for_each(|argv| encode_command(argv, buffer));
+            encode_command(&[b"EXEC"], buffer);
+        });
+        Ok(pending.request)
+    }
+
+    /// Cancels a request: it gets neither [`Done`](super::Output::Done) nor [`Failed`](super::Output::Failed), and is not sent unless it
+    /// has been. A blocked command loses its connection, or it would take an element that no caller receives.
+    ///
+    /// # Errors
+    /// [`Error::UnknownRequest`].
+    pub fn cancel(&mut self, request: u64, now: u64) -> Result<(), Error> {
+        self.now = now;
+        let unknown = Error::UnknownRequest(request);
+        if request == INTERNAL {
+            return Err(unknown);
+        }
+        self.forget(request);
+        if self.cancel_routed(request) {
+            self.poll_router();
+            return Ok(());
+        }
+        let mut connections = self.connections.iter_mut();
+        let index = connections
+            .position(|connection| connection.cancel(request))
+            .ok_or(unknown)?;
+        let connection = &self.connections[index];
+        if connection.purpose == Purpose::Dedicated && connection.queue.has_in_flight() {
+            self.close(index);
+        }
+        Ok(())
+    }
+
+    /// Changes the credentials of open and future connections, except for open sessions and sentinels. Without `username`, the user
+    /// stays the same. A connection that refuses them is replaced, so later commands report the refusal.
+    pub fn login(&mut self, username: Option<&str>, password: &str, now: u64) {
+        self.now = now;
+        self.logins += 1;
+        self.config.username = username.map(Into::into).or(self.config.username.take());
+        self.config.password = Some(password.into());
+        let mut auth = Vec::new();
+        encode_command(&auth_command(&self.config).unwrap_or_default(), &mut auth);
+        for index in 0..self.connections.len() {
+            let connection = &self.connections[index];
+            let is_exempt = matches!(connection.purpose, Purpose::Session(_) | Purpose::Discovery { .. });
+            if !is_exempt && connection.state == State::Ready {
+                self.push_bytes(index, PendingRequest::internal(RequestKind::Login), &auth);
+            }
+        }
+    }
+
+    /// Returns what the command table says about a command, if the command can be accepted now.
+    pub(super) fn check(&mut self, argv: &[&[u8]]) -> Result<Nature, Error> {
+        if argv.is_empty() {
+            return Err(Error::EmptyCommand);
+        }
+        let has_servers = match self.config.servers {
+            Servers::One(_) => true,
+            Servers::Sentinels { .. } => self.sentinels.is_some(),
+            Servers::Cluster { .. } => self.cluster.is_some(),
+        };
+        if !has_servers {
+            return Err(Error::NoServers);
+        }
+        let waiting = match self.cluster {
+            Some(_) => self.waiting(),
+            None => self.connections[self.shared].queue.waiting(),
+        };
+        if waiting > self.config.max_waiting {
+            return Err(Error::Full(waiting));
+        }
+        let nature = self.recent.nature(argv);
+        match nature.instead {
+            Some((name, instead)) => Err(Error::changes(name, instead)),
+            None => Ok(nature),
+        }
+    }
+
+    /// Returns a request with a new number and its deadline. `waits` is how long the command may block, or `None` for no limit.
+    pub(super) fn new_request(&mut self, waits: Option<u64>) -> PendingRequest {
+        self.last_request += 1;
+        let deadline = match (self.config.timeout_ms, waits) {
+            (0, _) | (_, None) => u64::MAX,
+            (timeout, Some(waits)) => self.now.saturating_add(timeout).saturating_add(waits),
+        };
+        PendingRequest {
+            request: self.last_request,
+            deadline,
+            ..PendingRequest::internal(RequestKind::Command)
+        }
+    }
+}

@@ -1,0 +1,171 @@
+//! Scans that outlive their server. A cursor is a position in one process's hash table, so another server would skip elements.
+//!
+//! The client remembers which server issued each recent cursor. If another one answers, the scan starts again, which `SCAN` allows:
+//! it may return an element twice.
+
+use alloc::collections::{BTreeMap, VecDeque};
+use alloc::string::ToString;
+use alloc::vec::Vec;
+
+use super::connection::Connection;
+use super::machine::Client;
+use super::queue::{PendingRequest, RequestKind};
+use crate::cluster::{Address, scan_restart_cursor};
+use crate::resp::{View, encode_command};
+
+/// How many issued cursors are remembered.
+const MAX_CURSORS: usize = 1024;
+
+/// The `run_id` of a socket's server.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ServerId {
+    is_requested: bool,
+    run_id: Option<Vec<u8>>,
+}
+
+impl ServerId {
+    /// Reads the reply to `INFO server`.
+    pub(super) fn replied(&mut self, reply: &View<'_>) {
+        let mut lines = reply.as_bytes().unwrap_or_default().split(|byte| *byte == b'\n');
+        self.run_id = lines.find_map(|line| line.strip_prefix(b"run_id:")).map(<[u8]>::to_vec);
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Server {
+    address: Address,
+    /// Whether `INFO` was sent on the socket. It was not if the scan was sent again after a lost connection.
+    was_asked: bool,
+    run_id: Option<Vec<u8>>,
+}
+
+impl Server {
+    fn of(connection: &Connection) -> Self {
+        let id = &connection.socket.server_id;
+        Self {
+            address: connection.address.clone(),
+            was_asked: id.is_requested,
+            run_id: id.run_id.clone(),
+        }
+    }
+
+    /// Returns whether this is the process that `issuer` was. Where `INFO` is forbidden, the address decides.
+    fn is(&self, issuer: &Self) -> bool {
+        match (&self.run_id, &issuer.run_id) {
+            (Some(one), Some(other)) => one == other,
+            _ => self.was_asked && self.address == issuer.address,
+        }
+    }
+}
+
+/// The scanned key, if there is one, and a cursor.
+type Cursor = (Option<Vec<u8>>, Vec<u8>);
+
+#[derive(Clone, Debug)]
+struct Scan {
+    pending: PendingRequest,
+    key: Option<Vec<u8>>,
+    /// The server that issued its cursor, and the command that starts again.
+    origin: Option<(Server, Vec<Vec<u8>>)>,
+    answered_by: Option<Server>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Scans {
+    in_flight: BTreeMap<u64, Scan>,
+    issuers: BTreeMap<Cursor, Server>,
+    /// The keys of `issuers`, oldest first.
+    order: VecDeque<Cursor>,
+}
+
+impl Scans {
+    pub(super) fn is_empty(&self) -> bool {
+        self.in_flight.is_empty()
+    }
+
+    /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`.
+    pub(super) fn begin(&mut self, pending: PendingRequest, argv: &[&[u8]], is_cluster: bool) {
+        let position = if pending.name == "scan" { 1 } else { 2 };
+        let Some(cursor) = argv.get(position) else { return };
+        let key = (position == 2).then(|| argv[1].to_vec());
+        let start = match is_cluster && key.is_none() {
+            true => scan_restart_cursor(cursor),
+            false => 0,
+        };
+        let start = start.to_string().into_bytes();
+        // In a pipeline that writes, a second attempt would be out of order.
+        let can_restart = **cursor != start && pending.can_resend();
+        let issuer = self
+            .issuers
+            .get(&(key.clone(), cursor.to_vec()))
+            .filter(|_| can_restart);
+        let origin = issuer.map(|issuer| {
+            let mut restart: Vec<Vec<u8>> = argv.iter().map(|argument| argument.to_vec()).collect();
+            restart[position] = start;
+            (issuer.clone(), restart)
+        });
+        let scan = Scan {
+            pending,
+            key,
+            origin,
+            answered_by: None,
+        };
+        self.in_flight.insert(pending.request, scan);
+    }
+
+    /// Forgets a request if it is a scan, and remembers the cursor in its reply.
+    #[inline]
+    pub(super) fn finish(&mut self, request: u64, reply: Option<&View<'_>>) {
+        if !self.is_empty() {
+            self.remember(request, reply);
+        }
+    }
+
+    fn remember(&mut self, request: u64, reply: Option<&View<'_>>) -> Option<()> {
+        let scan = self.in_flight.remove(&request)?;
+        let cursor = reply?.items().next()?.as_bytes().filter(|cursor| *cursor != b"0")?;
+        let cursor = (scan.key, cursor.to_vec());
+        if self.issuers.insert(cursor.clone(), scan.answered_by?).is_none() {
+            self.order.push_back(cursor);
+        }
+        if self.order.len() > MAX_CURSORS {
+            self.issuers.remove(&self.order.pop_front()?);
+        }
+        Some(())
+    }
+}
+
+impl Client {
+    /// Asks a connection's server for its `run_id`, ahead of the first scan on its socket.
+    pub(super) fn identify_server(&mut self, index: usize, request: u64) {
+        if self.scans.in_flight.contains_key(&request)
+            && !core::mem::replace(&mut self.connections[index].socket.server_id.is_requested, true)
+        {
+            let info = PendingRequest::internal(RequestKind::ServerId);
+            self.push(index, info, |buffer| encode_command(&[b"INFO", b"server"], buffer));
+        }
+    }
+
+    /// Starts a scan again if the server that has answered it did not issue its cursor. Returns whether it did.
+    #[inline]
+    pub(super) fn restart_scan(&mut self, index: usize, request: u64) -> bool {
+        let Some(scan) = self.scans.in_flight.get_mut(&request) else {
+            return false;
+        };
+        let server = scan.answered_by.insert(Server::of(&self.connections[index]));
+        let Some((_, argv)) = scan.origin.take_if(|(issuer, _)| !server.is(issuer)) else {
+            return false;
+        };
+        let pending = scan.pending;
+        let argv: Vec<&[u8]> = argv.iter().map(Vec::as_slice).collect();
+        if self.cancel_routed(request) {
+            if let Err(error) = self.route_command(pending, false, &argv) {
+                self.fail(&pending, error);
+            }
+        } else {
+            self.identify_server(index, request);
+            self.push(index, pending, |buffer| encode_command(&argv, buffer));
+        }
+        true
+    }
+}

@@ -1,0 +1,245 @@
+//! Sentinels: discovery asks them over its own connections, and hands over the socket that leads to the master.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::config::{Config, Servers};
+use super::connection::{Purpose, Socket, State};
+use super::error::Error;
+use super::machine::Client;
+use super::queue::{PendingRequest, RequestKind};
+use crate::cluster::Address;
+use crate::resp::{Value, encode_command};
+use crate::sentinel::discovery::{self, Discovery, Failure, Output, ReadPreference};
+use crate::sentinel::{self, Millis};
+
+#[derive(Clone, Debug)]
+pub(super) struct Sentinels {
+    discovery: Discovery,
+    name: String,
+    /// The connection that waits for each of discovery's requests.
+    waiting: BTreeMap<u64, usize>,
+    /// The connection of each of discovery's links.
+    links: BTreeMap<u64, usize>,
+    /// The latest refusal, and whether a sentinel gave it.
+    pub(super) refusal: Option<(Error, bool)>,
+    /// Why one of discovery's connections last failed.
+    last_failure: Option<String>,
+    /// The settings for handshakes with sentinels.
+    pub(super) config: Config,
+}
+
+impl Sentinels {
+    /// Returns `None` unless the settings name sentinels and a master.
+    pub(super) fn new(config: &Config) -> Option<Self> {
+        let Servers::Sentinels { name, sentinels } = &config.servers else {
+            return None;
+        };
+        let sentinels = sentinels.iter().map(|at| sentinel::Address::new(&at.host, at.port));
+        let mut settings = discovery::Config::new(name, &sentinels.collect::<Vec<_>>());
+        settings.give_up_after_ms = Some(millis(config.connect_timeout_ms));
+        settings.seed = config.seed;
+        let mut discovery = Discovery::new(settings).ok()?;
+        discovery.set_first_turn(config.seed as u32);
+        Some(Self {
+            discovery,
+            name: name.clone(),
+            waiting: BTreeMap::new(),
+            links: BTreeMap::new(),
+            refusal: None,
+            last_failure: None,
+            config: config.for_sentinels(),
+        })
+    }
+
+    pub(super) fn next_tick_ms(&self) -> Option<u64> {
+        let next = self.discovery.next_tick_ms()?;
+        Some(u64::try_from(next).unwrap_or(0))
+    }
+}
+
+fn millis(time: u64) -> Millis {
+    Millis::try_from(time).unwrap_or(Millis::MAX)
+}
+
+impl Client {
+    /// Asks discovery for a socket to the master, or to a replica.
+    pub(super) fn discover(&mut self, index: usize) {
+        let Some(sentinels) = &mut self.sentinels else { return };
+        let preference = match self.connections[index].purpose {
+            Purpose::Reader => ReadPreference::ReplicaOrPrimary,
+            _ => ReadPreference::Primary,
+        };
+        self.connections[index].state = match sentinels.discovery.request(preference, millis(self.now)) {
+            Ok(request) => {
+                sentinels.waiting.insert(request, index);
+                State::Resolving
+            }
+            // Too many requests are pending.
+            Err(_) => State::Disconnected {
+                retry_at: self.now.saturating_add(self.config.max_backoff_ms),
+            },
+        };
+        self.poll_discovery();
+    }
+
+    /// Gives discovery an input, and carries out its outputs. It refuses inputs about links that it has given up.
+    fn tell_discovery<T>(&mut self, input: impl FnOnce(&mut Discovery, Millis) -> T) {
+        if let Some(sentinels) = &mut self.sentinels {
+            input(&mut sentinels.discovery, millis(self.now));
+            self.poll_discovery();
+        }
+    }
+
+    pub(super) fn tick_discovery(&mut self) {
+        self.tell_discovery(Discovery::tick);
+    }
+
+    pub(super) fn discovery_connected(&mut self, link: u64) {
+        self.tell_discovery(|discovery, now| discovery.connected(link, now));
+    }
+
+    pub(super) fn discovery_replied(&mut self, index: usize, link: u64, mut reply: Value) {
+        let connection = &mut self.connections[index];
+        let is_info = connection.pop().is_some_and(|pending| pending.name == "info");
+        // An ACL without `@dangerous` forbids both `ROLE` and `INFO`. `HELLO` has told the role.
+        if is_info && reply.is_error() {
+            reply = match connection.socket.handshake.is_master {
+                Some(true) => Value::bulk("role:master"),
+                Some(false) => Value::bulk("role:slave\r\nmaster_link_status:up"),
+                None => reply,
+            };
+        }
+        self.tell_discovery(|discovery, now| discovery.reply(link, &reply, now));
+    }
+
+    /// Handles the loss of one of discovery's own connections.
+    pub(super) fn discovery_lost(&mut self, index: usize, link: u64) {
+        let connection = &self.connections[index];
+        if let (Some(sentinels), Some(cause)) = (&mut self.sentinels, &connection.last_failure) {
+            sentinels.last_failure = Some(format!("{}: {cause}", connection.address));
+        }
+        self.release(index);
+        self.discovery_disconnected(link);
+    }
+
+    pub(super) fn discovery_disconnected(&mut self, link: u64) {
+        if let Some(sentinels) = &mut self.sentinels {
+            sentinels.links.remove(&link);
+        }
+        self.tell_discovery(|discovery, now| discovery.disconnected(link, now));
+    }
+
+    fn poll_discovery(&mut self) {
+        while let Some(sentinels) = &mut self.sentinels
+            && let Some(output) = sentinels.discovery.poll()
+        {
+            match output {
+                Output::Connect { link, address, purpose } => {
+                    // A certificate is issued to a name.
+                    let host = if self.config.tls {
+                        &address.host
+                    } else {
+                        address.target()
+                    };
+                    let is_sentinel = purpose != discovery::Purpose::Node;
+                    self.connect_for_discovery(link, Address::new(host, address.port), is_sentinel);
+                }
+                Output::Send { link, argv } => {
+                    if let Some(&index) = sentinels.links.get(&link) {
+                        let argv: Vec<&[u8]> = argv.iter().map(|argument| &**argument).collect();
+                        let pending = PendingRequest {
+                            name: if argv.first() == Some(&&b"INFO"[..]) {
+                                "info"
+                            } else {
+                                ""
+                            },
+                            ..PendingRequest::internal(RequestKind::Command)
+                        };
+                        self.push(index, pending, |buffer| encode_command(&argv, buffer));
+                    }
+                }
+                Output::Resolved { request, link, .. } => {
+                    (sentinels.refusal, sentinels.last_failure) = (None, None);
+                    let waiting = sentinels.waiting.remove(&request);
+                    if let (Some(to), Some(&from)) = (waiting, sentinels.links.get(&link)) {
+                        sentinels.links.insert(link, to);
+                        self.hand_over(from, to, link);
+                    }
+                }
+                Output::Failed { request, failure } => self.discovery_failed(request, failure),
+                Output::Invalidate { link, .. } => {
+                    if let Some(index) = sentinels.links.remove(&link) {
+                        self.master_replaced(index);
+                    }
+                }
+                Output::Close { link } => {
+                    if let Some(index) = sentinels.links.remove(&link) {
+                        self.close_socket(index);
+                        self.release(index);
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn connect_for_discovery(&mut self, link: u64, address: Address, is_sentinel: bool) {
+        let index = self.add_connection(Purpose::Discovery { link, is_sentinel }, address);
+        // Discovery reads the replies of sentinels as RESP2.
+        self.connections[index].skips_hello = is_sentinel;
+        if let Some(sentinels) = &mut self.sentinels {
+            sentinels.links.insert(link, index);
+        }
+        self.connect(index);
+    }
+
+    /// Moves the socket that discovery has verified to the connection that waits for it.
+    fn hand_over(&mut self, from: usize, to: usize, link: u64) {
+        let probe = &mut self.connections[from];
+        let mut socket = core::mem::replace(&mut probe.socket, Socket::new(&self.config.limits));
+        let address = probe.address.clone();
+        self.release(from);
+        socket.discovery_link = Some(link);
+        self.links.extend(socket.link.map(|link| (link, to)));
+        let connection = &mut self.connections[to];
+        // Its queue may already hold a scan's `INFO`.
+        socket.server_id = core::mem::take(&mut connection.socket.server_id);
+        (connection.socket, connection.address) = (socket, address);
+        self.become_ready(to);
+        self.schedule(to);
+    }
+
+    fn discovery_failed(&mut self, request: u64, failure: Failure) {
+        let Some(sentinels) = &mut self.sentinels else { return };
+        let Some(index) = sentinels.waiting.remove(&request) else {
+            return;
+        };
+        let (name, cause) = (sentinels.name.clone(), sentinels.last_failure.clone());
+        let (error, is_final) = match sentinels.refusal.take() {
+            // Another sentinel may yet name the master.
+            Some((refusal, is_sentinel)) => (refusal, !is_sentinel),
+            None => {
+                let failure = failure.into();
+                (self.with_cause(Error::NoMaster { name, failure }, cause), false)
+            }
+        };
+        if matches!(error, Error::Refused { .. }) {
+            self.report_subscriptions(index, &error);
+        }
+        self.connections[index].last_failure = Some(error.to_string());
+        self.lose(index, self.was_connected && !is_final, Some(&error));
+    }
+
+    /// Leaves a server that sentinels have replaced. A blocked command might wait there for ever, so it does not hold the connection.
+    fn master_replaced(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        connection.socket.discovery_link = None;
+        match connection.is_retired || connection.queue.first().is_some_and(|first| first.may_block) {
+            true => self.close(index),
+            false => self.drain(index),
+        }
+    }
+}

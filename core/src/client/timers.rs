@@ -1,0 +1,152 @@
+//! A connection's timers: deadlines, silence, idleness and retries.
+
+use alloc::format;
+
+use super::connection::{Connection, Purpose, State};
+use super::error::Error;
+use super::machine::Client;
+use super::queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::resp::encode_command;
+
+impl Client {
+    /// Returns when [`tick_connection`](Self::tick_connection) or the health check has something to do for a connection.
+    pub(super) fn next_timer(&self, connection: &Connection) -> Option<u64> {
+        let of_state = match connection.state {
+            State::Disconnected { retry_at } => (!connection.queue.is_empty()).then_some(retry_at),
+            State::Connecting { deadline } | State::Handshaking { deadline } => Some(deadline),
+            State::Resolving => None,
+            State::Ready | State::Draining => self.silent_at(connection).or_else(|| self.idle_at(connection)),
+        };
+        let timers = [
+            of_state,
+            connection.queue.next_deadline(),
+            connection.retries.due_at(),
+            self.health_check_at(connection),
+        ];
+        timers.into_iter().flatten().min()
+    }
+
+    pub(super) fn tick_connection(&mut self, index: usize) {
+        let now = self.now;
+        let is_due = |at: Option<u64>| at.is_some_and(|at| at <= now);
+        let connection = &self.connections[index];
+        let limit = self.config.connect_timeout_ms;
+        match connection.state {
+            State::Connecting { deadline } if deadline <= now => {
+                self.unresponsive(index, format!("not connected within {limit} ms"));
+            }
+            State::Handshaking { deadline } if deadline <= now => {
+                self.unresponsive(index, format!("no reply to the handshake within {limit} ms"));
+            }
+            State::Ready | State::Draining if is_due(self.silent_at(connection)) => self.went_silent(index),
+            State::Ready if is_due(self.idle_at(connection)) => self.close(index),
+            _ => {}
+        }
+        if is_due(self.connections[index].queue.next_deadline()) {
+            self.expire(index);
+        }
+        self.open(index);
+        for (pending, bytes) in self.connections[index].retries.take_due(now) {
+            if pending.deadline <= now {
+                let connection = &self.connections[index];
+                let error = Error::timed_out(pending.name, connection.address.clone(), false);
+                self.fail(&pending, self.with_cause(error, connection.retries.cause.clone()));
+            } else if pending.kind != RequestKind::Resubscribe || self.is_subscribed(index, &bytes) {
+                self.push_bytes(index, pending, &bytes);
+            }
+        }
+    }
+
+    /// Ends the requests whose deadline has come.
+    fn expire(&mut self, index: usize) {
+        let expired = self.connections[index].queue.expire(self.now);
+        if expired
+            .iter()
+            .any(|(pending, sent)| *sent && pending.pipeline().is_some())
+        {
+            self.release_held_replies(index);
+        }
+        for (pending, sent) in &expired {
+            let connection = &self.connections[index];
+            let error = Error::timed_out(pending.name, connection.address.clone(), *sent);
+            let cause = connection.last_failure.clone().filter(|_| !sent);
+            self.fail(pending, self.with_cause(error, cause));
+        }
+        // The server would pop an element for a caller that has gone.
+        if self.connections[index].purpose == Purpose::Dedicated && expired.iter().any(|(_, sent)| *sent) {
+            self.close(index);
+        }
+    }
+
+    /// Returns when an established connection will have been silent for too long.
+    fn silent_at(&self, connection: &Connection) -> Option<u64> {
+        let limit = self.config.silence_ms;
+        let is_legacy = self.config.silence_fails_writes;
+        let limit = match connection.purpose {
+            _ if limit == 0 || connection.is_retired || connection.is_dedicated() => return None,
+            // Discovery and the router have their own timers.
+            Purpose::Discovery { .. } => return None,
+            Purpose::Node { .. } if is_legacy => return None,
+            // Messages may be rare, so the server gets a `PING` at half the limit.
+            Purpose::Subscriptions if !connection.queue.has_in_flight() && !connection.subscribed.is_empty() => {
+                limit.div_ceil(2)
+            }
+            _ if !connection.queue.has_in_flight() => return None,
+            Purpose::Session(_) if connection.queue.iter().any(|pending| self.outlasts_silence(pending)) => {
+                return None;
+            }
+            _ if is_legacy => limit,
+            // A read that takes longer than the limit would otherwise be repeated until its deadline.
+            _ => limit.saturating_mul(1 << connection.silences.min(8)),
+        };
+        Some(connection.last_heard.saturating_add(limit))
+    }
+
+    /// Returns whether a sent request stays on a silent socket: closing that would end it before its deadline or its own wait.
+    pub(super) fn outlasts_silence(&self, pending: &PendingRequest) -> bool {
+        let config = &self.config;
+        let would_fail = pending.request != INTERNAL && !pending.can_resend() && !config.retry_writes;
+        would_fail && (config.timeout_ms != 0 || pending.may_block) && !config.silence_fails_writes
+    }
+
+    fn went_silent(&mut self, index: usize) {
+        let connection = &self.connections[index];
+        if !connection.queue.has_in_flight() {
+            let ping = PendingRequest::internal(RequestKind::Command);
+            return self.push(index, ping, |buffer| encode_command(&[b"PING"], buffer));
+        }
+        let outlasts = |pending: &PendingRequest| {
+            connection.queue.is_sent(pending) && self.outlasts_silence(&self.original(connection, pending))
+        };
+        // A draining connection leads to a server that has been replaced.
+        if connection.state == State::Ready && connection.queue.iter().any(outlasts) {
+            return self.retire(index);
+        }
+        self.connections[index].silences += 1;
+        self.unresponsive(index, format!("no reply for {} ms", self.config.silence_ms));
+    }
+
+    /// Leaves the writes in flight on a silent connection until their deadlines. A new connection takes everything else.
+    fn retire(&mut self, index: usize) {
+        let old = &mut self.connections[index];
+        (old.state, old.is_retired) = (State::Draining, true);
+        if let Purpose::Node { .. } = old.purpose {
+            return self.retire_node(index);
+        }
+        let moved = old.queue.extract(|pending, is_sent| !is_sent || pending.can_resend());
+        let retries = core::mem::take(&mut old.retries);
+        self.shared = self.existing_or_new(None, Purpose::Shared);
+        self.connections[self.shared].retries = retries;
+        for (pending, bytes) in moved {
+            self.push_bytes(self.shared, pending, &bytes);
+        }
+    }
+
+    /// Returns when an idle connection is closed. The shared connection to each server stays open.
+    fn idle_at(&self, connection: &Connection) -> Option<u64> {
+        let is_unsubscribed = connection.purpose == Purpose::Subscriptions && connection.subscribed.is_empty();
+        let is_surplus = (connection.is_dedicated() || is_unsubscribed) && connection.is_idle();
+        let limit = self.config.idle_timeout_ms;
+        (is_surplus && limit > 0).then(|| connection.last_heard.saturating_add(limit))
+    }
+}

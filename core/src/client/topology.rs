@@ -1,0 +1,145 @@
+//! Fetches a cluster's slot map, from one node after the other.
+
+use alloc::collections::{BTreeSet, VecDeque};
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::connection::State;
+use super::error::Error;
+use super::machine::Client;
+use super::queue::{PendingRequest, RequestKind};
+use super::replies::error_text;
+use crate::cluster::{Address, NodeRole, SlotMap};
+use crate::resp::encode_command;
+
+/// The request for the map has this in place of a send's number.
+pub(super) const MAP: u64 = u64::MAX;
+
+/// How many milliseconds a node has to give the map before the next one is asked too.
+const MAP_TIMEOUT: u64 = 1_000;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Topology {
+    /// The nodes that have not been asked yet.
+    candidates: VecDeque<Address>,
+    /// When the next one is asked.
+    pub(super) deadline: Option<u64>,
+    /// The connections that need a map to find their node.
+    waiting: Vec<usize>,
+    /// The latest refusal of a handshake or of `CLUSTER SLOTS`.
+    pub(super) refusal: Option<Error>,
+}
+
+fn addresses(map: &SlotMap) -> BTreeSet<Address> {
+    map.nodes().iter().filter_map(|node| node.address.clone()).collect()
+}
+
+impl Client {
+    pub(super) fn owner_of(&self, slot: u16) -> Option<Address> {
+        self.map()?.node_for_slot(slot)?.address.clone()
+    }
+
+    /// Returns a node: another one after each failure, and for each seed.
+    pub(super) fn any_node(&self, failures: u32) -> Option<Address> {
+        let nodes = self.map()?.nodes().iter();
+        let known: Vec<&Address> = nodes.filter_map(|node| node.address.as_ref()).collect();
+        let index = self
+            .config
+            .seed
+            .wrapping_add(failures.into())
+            .checked_rem(known.len() as u64)?;
+        known.get(index as usize).map(|address| (*address).clone())
+    }
+
+    /// Has the router ask for a new map. Call [`poll_router`](Self::poll_router) afterwards.
+    pub(super) fn refresh_map(&mut self) {
+        if let Some(cluster) = &mut self.cluster {
+            cluster.router.refresh(self.now);
+        }
+    }
+
+    pub(super) fn wait_for_map(&mut self, index: usize) {
+        let Some(cluster) = &mut self.cluster else { return };
+        self.connections[index].state = State::Resolving;
+        cluster.topology.waiting.push(index);
+        self.refresh_map();
+        self.poll_router();
+    }
+
+    pub(super) fn no_map_error(&self) -> Error {
+        let refusal = self
+            .cluster
+            .as_ref()
+            .and_then(|cluster| cluster.topology.refusal.clone());
+        refusal.unwrap_or_else(|| self.with_node_failure(Error::Unreachable(self.config.servers.first().clone())))
+    }
+
+    pub(super) fn ask_for_map(&mut self, candidates: Vec<Address>) {
+        if let Some(cluster) = &mut self.cluster {
+            cluster.topology.candidates = candidates.into();
+            self.ask_next_node();
+        }
+    }
+
+    /// Asks the next node for the map. Those that were asked before may still answer.
+    pub(super) fn ask_next_node(&mut self) {
+        let Some(cluster) = &mut self.cluster else { return };
+        let topology = &mut cluster.topology;
+        let Some(node) = topology.candidates.pop_front() else {
+            topology.deadline = None;
+            cluster.router.topology_failed(self.now);
+            for index in core::mem::take(&mut topology.waiting) {
+                self.connections[index].state = State::Disconnected { retry_at: self.now };
+                self.fail_all(index, &self.no_map_error());
+            }
+            return;
+        };
+        let timeout = match topology.candidates.is_empty() {
+            true => self.config.connect_timeout_ms.max(MAP_TIMEOUT),
+            false => MAP_TIMEOUT,
+        };
+        topology.deadline = Some(self.now.saturating_add(timeout));
+        let index = self.node_connection(node, false, false);
+        let pending = PendingRequest {
+            request: MAP,
+            ..PendingRequest::internal(RequestKind::Command)
+        };
+        self.push(index, pending, |buffer| encode_command(&[b"CLUSTER", b"SLOTS"], buffer));
+    }
+
+    /// Handles the decoder's last reply, which answers `CLUSTER SLOTS`.
+    pub(super) fn map_replied(&mut self, index: usize) {
+        let connection = &self.connections[index];
+        let (Some(cluster), Some(reply)) = (&mut self.cluster, connection.socket.decoder.last().next()) else {
+            return;
+        };
+        let topology = &mut cluster.topology;
+        if let Some(message) = error_text(&reply) {
+            topology.refusal = Some(Error::Refused {
+                address: connection.address.clone(),
+                message: String::from_utf8_lossy(message).into_owned(),
+            });
+        }
+        let map = SlotMap::from_slots(reply, &connection.address).ok();
+        let Some(map) = map.filter(|map| !map.nodes().is_empty()) else {
+            return self.ask_next_node();
+        };
+        let waiting = core::mem::take(topology).waiting;
+        let gone = &addresses(cluster.router.map()) - &addresses(&map);
+        cluster.router.topology(map, self.now);
+        for index in waiting {
+            self.connections[index].state = State::Disconnected { retry_at: self.now };
+            self.open(index);
+        }
+        gone.iter().for_each(|node| self.drain_node(node));
+        // Its writes were waiting for a silent node, which has now been replaced.
+        for index in self.indexes(|other| other.is_retired && !self.is_primary(&other.address)) {
+            self.close(index);
+        }
+    }
+
+    fn is_primary(&self, address: &Address) -> bool {
+        let node = self.map().and_then(|map| map.node(map.find_address(address)?));
+        node.is_some_and(|node| node.role == NodeRole::Primary)
+    }
+}

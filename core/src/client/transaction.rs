@@ -1,0 +1,66 @@
+//! What the replies between `MULTI` and `EXEC` say about a transaction.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::error::Error;
+use super::replies::error_text;
+use crate::cluster::{CommandName, Redirect};
+use crate::resp::{Value, View};
+
+/// The replies that precede a request's final one.
+#[derive(Clone, Debug, Default)]
+pub(super) struct QueuedReplies {
+    pub(super) count: u32,
+    first_error: Option<Vec<u8>>,
+    /// Whether a command was queued, which shows that `MULTI` succeeded.
+    has_queued: bool,
+    /// Whether a command succeeded after an error, without being queued.
+    has_run: bool,
+}
+
+pub(super) enum Outcome {
+    /// The final reply tells all.
+    Replied,
+    /// The transaction was discarded. This reply adds the reason.
+    Aborted(Value),
+    /// `MULTI` failed, and commands ran one by one.
+    NotAtomic(Error),
+}
+
+impl QueuedReplies {
+    pub(super) fn push(&mut self, reply: &View<'_>) {
+        self.count += 1;
+        match error_text(reply) {
+            Some(error) => _ = self.first_error.get_or_insert_with(|| error.to_vec()),
+            None if reply.as_bytes() == Some(b"QUEUED") => self.has_queued = true,
+            None => self.has_run |= self.first_error.is_some(),
+        }
+    }
+
+    /// Returns the outcome, given the final reply and the name of its command.
+    pub(super) fn outcome(&self, last: &View<'_>, name: CommandName) -> Outcome {
+        let Some(first_error) = &self.first_error else {
+            return Outcome::Replied;
+        };
+        // A cluster session sends its `MULTI` together with the next command.
+        let has_run = self.has_run || (!matches!(name, "" | "exec") && !last.is_error());
+        if has_run && !self.has_queued {
+            return Outcome::NotAtomic(Error::NotAtomic(String::from_utf8_lossy(first_error).into_owned()));
+        }
+        match error_text(last).filter(|text| text.starts_with(b"EXECABORT")) {
+            Some(text) => Outcome::Aborted(Value::SimpleError(
+                [text, b" First error: ", first_error].concat().into(),
+            )),
+            None => Outcome::Replied,
+        }
+    }
+
+    /// Returns the rejection that made a request fail, if it was one. Nothing of the request has run then.
+    pub(super) fn redirect(&self, last: &View<'_>) -> Option<Redirect> {
+        let last = error_text(last)?;
+        // A server that rejects `EXEC` itself gives its reason after this prefix (`execCommandAbort`).
+        let reason = last.strip_prefix(b"EXECABORT Transaction discarded because of: ");
+        Redirect::parse(self.first_error.as_deref().or(reason).unwrap_or(last))
+    }
+}

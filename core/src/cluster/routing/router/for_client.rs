@@ -1,0 +1,54 @@
+//! What [`Client`](crate::client::Client) needs of the router to keep pipelines in order and scans on one node.
+
+use alloc::vec::Vec;
+
+use super::{NOBODY, RouteError, Router};
+use crate::cluster::command::keys_of;
+use crate::cluster::key_slot;
+
+impl Router {
+    /// Lets round-robin reads begin elsewhere, so that clients do not all choose the same node first.
+    pub(crate) fn set_first_turn(&mut self, turn: u32) {
+        *self.reads.first_turn = turn;
+    }
+
+    /// As [`submit`](Self::submit), but a read goes to the primary under every read policy.
+    pub(crate) fn submit_to_primary<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, RouteError> {
+        let mut request = self.request_for(argv)?;
+        *request.primary_only = true;
+        self.take(request, now)
+    }
+
+    /// Returns whether a command that the table lacks can be planned without asking a node about it.
+    pub(crate) fn has_learned<A: AsRef<[u8]>>(&self, argv: &[A]) -> bool {
+        argv.first().is_some_and(|name| self.learning.knows(name.as_ref()))
+    }
+
+    /// Returns the request of a send, unless that was given up.
+    pub(crate) fn request_of(&self, send: u64) -> Option<u64> {
+        let flight = self.flights.get(&send)?;
+        (flight.request != NOBODY && !*flight.given_up).then_some(flight.request)
+    }
+
+    /// Returns whether a send is one of several parts of its request.
+    pub(crate) fn is_split(&self, send: u64) -> bool {
+        let request = self.request_of(send).and_then(|request| self.requests.get(request));
+        request.is_some_and(|request| request.parts.len() > 1)
+    }
+
+    /// Returns the keys in a send of a single command.
+    pub(crate) fn keys_of_send(&self, send: u64) -> Vec<&[u8]> {
+        let found = self.flights.get(&send).and_then(|flight| {
+            let request = self.requests.get(flight.request)?;
+            Some((request.commands.first()?, request.parts.get(flight.part)?.slot))
+        });
+        let Some((argv, slot)) = found else {
+            return Vec::new();
+        };
+        let keys = keys_of(argv).unwrap_or_else(|_| self.learning.keys_of(argv));
+        let keys = keys.iter().filter_map(|key| argv.get(key.index as usize));
+        keys.map(Vec::as_slice)
+            .filter(|key| Some(key_slot(key)) == slot)
+            .collect()
+    }
+}

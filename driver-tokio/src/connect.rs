@@ -1,0 +1,71 @@
+//! Opens TCP connections: to whichever address of a name answers first, with keepalive.
+
+use std::io;
+use std::net::SocketAddr;
+use std::time::Duration;
+
+use socket2::{SockRef, TcpKeepalive};
+use tokio::net::{TcpStream, lookup_host};
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+
+/// How long an attempt has before the next address is tried as well (RFC 8305, section 5).
+const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
+
+/// After how much idle time the system probes a connection.
+const KEEPALIVE: Duration = Duration::from_secs(15);
+
+pub(crate) async fn connect(host: &str, port: u16) -> io::Result<TcpStream> {
+    let stream = connect_to_any(lookup_host((host, port)).await?).await?;
+    stream.set_nodelay(true)?;
+    SockRef::from(&stream).set_tcp_keepalive(&TcpKeepalive::new().with_time(KEEPALIVE))?;
+    Ok(stream)
+}
+
+async fn connect_to_any(addresses: impl Iterator<Item = SocketAddr>) -> io::Result<TcpStream> {
+    let mut addresses = addresses.fuse();
+    let mut attempts = JoinSet::new();
+    let mut error = io::Error::new(io::ErrorKind::NotFound, "the host name has no address");
+    loop {
+        if let Some(address) = addresses.next() {
+            attempts.spawn(TcpStream::connect(address));
+        }
+        match timeout(ATTEMPT_DELAY, attempts.join_next()).await {
+            Ok(Some(attempt)) => match attempt? {
+                Ok(stream) => return Ok(stream),
+                Err(failure) => error = failure,
+            },
+            Ok(None) => return Err(error),
+            Err(_elapsed) => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::net::{TcpListener, TcpSocket};
+
+    use super::*;
+
+    #[tokio::test]
+    #[cfg(target_os = "linux")]
+    async fn a_silent_address_does_not_hide_the_next() -> io::Result<()> {
+        let socket = TcpSocket::new_v4()?;
+        socket.bind(([127, 0, 0, 1], 0).into())?;
+        // With its queue full, Linux drops further attempts without an answer.
+        let silent = socket.listen(0)?;
+        let _filler = TcpStream::connect(silent.local_addr()?).await?;
+        let open = TcpListener::bind("127.0.0.1:0").await?;
+        let stream = connect_to_any([silent.local_addr()?, open.local_addr()?].into_iter()).await?;
+        assert_eq!(stream.peer_addr()?, open.local_addr()?);
+        Ok(())
+    }
+
+    #[tokio::test]
+    async fn a_connection_has_keepalive() -> io::Result<()> {
+        let listener = TcpListener::bind("127.0.0.1:0").await?;
+        let stream = connect("127.0.0.1", listener.local_addr()?.port()).await?;
+        assert!(SockRef::from(&stream).keepalive()?);
+        Ok(())
+    }
+}

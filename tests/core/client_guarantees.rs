@@ -1,0 +1,663 @@
+//! The guarantees of `docs/client.md`, against scripted servers.
+
+use std::collections::BTreeSet;
+
+use quorate::client::{Channels, Client, Config, Error, Output};
+
+use crate::client_servers::{Net, OK, cluster, sentinel};
+
+const READONLY: &str = "-READONLY You can't write against a read only replica.\r\n";
+const LOADING: &str = "-LOADING wait\r\n";
+
+type Ended = Vec<(u64, Result<String, Error>)>;
+
+fn net(url: &str) -> Net {
+    let mut net = Net::new(url);
+    net.client = Client::new(Config::from_url(url).unwrap().for_driver(0));
+    net
+}
+
+/// Returns a client whose first connection is established.
+fn connected(url: &str) -> Net {
+    let mut net = net(url);
+    net.submit("GET bar");
+    net.settle(&mut cluster);
+    net.asked.clear();
+    net
+}
+
+fn split<'a>(commands: &[&'a str]) -> Vec<Vec<&'a str>> {
+    commands.iter().map(|command| command.split(' ').collect()).collect()
+}
+
+fn pipeline(net: &mut Net, commands: &[&str]) -> Vec<u64> {
+    net.client.submit_all(&split(commands), net.now).unwrap().collect()
+}
+
+/// Returns the replies, or the codes of the errors, in the order of the requests.
+fn results(mut ended: Ended) -> Vec<String> {
+    ended.sort_by_key(|(request, _)| *request);
+    let results = ended.into_iter().map(|(_, result)| match result {
+        Ok(reply) => reply.trim_matches('"').into(),
+        Err(error) => error.code().into(),
+    });
+    results.collect()
+}
+
+fn only_error(ended: Ended) -> Error {
+    let [(_, Err(error))] = &ended[..] else {
+        panic!("{ended:?}")
+    };
+    error.clone()
+}
+
+/// Accepts connections, gives the map, and answers commands with `answer`.
+fn server(mut answer: impl FnMut(&str, &str) -> Option<String>) -> impl FnMut(&str, &str) -> Option<String> {
+    move |address, command| match command {
+        "" | "CLUSTER SLOTS" => cluster(address, command),
+        _ => answer(address, command),
+    }
+}
+
+fn close_all(net: &mut Net) {
+    for link in std::mem::take(&mut net.links).into_keys() {
+        _ = net.client.closed(link, net.now);
+    }
+}
+
+// ---- a reply belongs to its command
+
+#[test]
+fn a_protocol_error_of_a_node_fails_only_the_requests_that_were_sent_there() {
+    let mut net = connected("redis-cluster://a:1");
+    let (broken, other) = (net.submit("GET foo"), net.submit("GET bar"));
+    let mut ended = net.settle(&mut server(|address, _| {
+        Some(if address == "b:1" { "?\r\n" } else { OK }.into())
+    }));
+    ended.sort_by_key(|(request, _)| *request);
+    assert!(
+        matches!(&ended[..], [(one, Err(Error::Protocol { .. })), (two, Ok(_))] if (*one, *two) == (broken, other)),
+        "{ended:?}"
+    );
+}
+
+#[test]
+fn a_reply_that_arrives_with_the_close_counts() {
+    let mut net = connected("redis://a:1");
+    net.submit("INCR a");
+    net.submit("INCR b");
+    net.settle(&mut |_, _| None);
+    net.client.received(1, b":7\r\n", 0).unwrap();
+    net.client.closed(1, 0).unwrap();
+    assert_eq!(results(net.settle(&mut |_, _| None)), ["7", "unknown_outcome"]);
+}
+
+// ---- at most once, and truthful errors
+
+#[test]
+fn ping_is_sent_again_after_a_lost_connection() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        net.submit("PING");
+        net.settle(&mut server(|_, _| None));
+        close_all(&mut net);
+        assert_eq!(results(net.wait(3_000, &mut cluster)), ["OK"], "{url}");
+    }
+}
+
+#[test]
+fn a_transaction_whose_multi_was_refused_says_that_its_commands_ran() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        net.client.submit_transaction(&split(&["INCR n"]), 0).unwrap();
+        let error = only_error(net.settle(&mut server(|_, command| {
+            Some(match command {
+                "MULTI" => "-NOPERM no multi\r\n".into(),
+                "EXEC" => "-EXECABORT Transaction discarded because of: NOPERM\r\n".into(),
+                _ => ":1\r\n".into(),
+            })
+        })));
+        assert!(
+            error.may_be_done() && error.to_string().contains("NOPERM no multi"),
+            "{url}: {error}"
+        );
+    }
+}
+
+fn transaction_reply(command: &str, queued: &str) -> Option<String> {
+    Some(match (command, queued.starts_with('-')) {
+        ("MULTI", _) => OK.into(),
+        ("EXEC", true) => "-EXECABORT Transaction discarded because of previous errors.\r\n".into(),
+        ("EXEC", false) => "*1\r\n:1\r\n".into(),
+        _ => queued.into(),
+    })
+}
+
+#[test]
+fn a_transaction_leaves_a_demoted_master() {
+    let mut net = connected("redis://a:1");
+    net.client.submit_transaction(&split(&["INCR n"]), 0).unwrap();
+    let mut queued = READONLY;
+    let ended = net.wait(3_000, &mut |_, command| {
+        if command.is_empty() {
+            queued = "+QUEUED\r\n";
+        }
+        transaction_reply(command, queued)
+    });
+    assert_eq!(results(ended), ["[1]"]);
+}
+
+// ---- pipelines
+
+#[test]
+fn a_read_is_repeated_behind_the_write_that_a_replica_rejected() {
+    let mut net = connected("redis://a:1");
+    pipeline(&mut net, &["SET k x", "GET k"]);
+    let (mut is_master, mut value) = (false, "_\r\n");
+    let ended = net.wait(3_000, &mut |_, command| {
+        is_master |= command.is_empty();
+        Some(match command {
+            "SET k x" if !is_master => READONLY.into(),
+            "SET k x" => {
+                value = "+x\r\n";
+                OK.into()
+            }
+            _ => value.into(),
+        })
+    });
+    assert_eq!(results(ended), ["OK", "x"]);
+}
+
+#[test]
+fn a_rejected_write_is_not_repeated_behind_a_later_one_that_ran() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        pipeline(&mut net, &["SET k 1", "SET k 2"]);
+        let mut replies = [LOADING].into_iter();
+        let ended = net.wait(3_000, &mut server(|_, _| Some(replies.next().unwrap_or(OK).into())));
+        assert_ne!(results(ended)[0], "OK", "{url}");
+        net.asked.retain(|asked| asked.contains("SET"));
+        assert_eq!(net.asked, ["a:1: SET k 1", "a:1: SET k 2"], "{url}");
+    }
+}
+
+#[test]
+fn a_read_that_overtook_a_write_in_a_cluster_is_repeated() {
+    let mut net = connected("redis-cluster://a:1");
+    pipeline(&mut net, &["MSET {k}1 x {k}2 x", "GET {k}1", "SET {k}3 x"]);
+    let mut attempts = 0;
+    let mut answer = server(|_, command| {
+        attempts += usize::from(command.starts_with("MSET"));
+        Some(match &command[..3] {
+            "MSE" if attempts < 3 => "-TRYAGAIN\r\n".into(),
+            "GET" if attempts < 3 => "_\r\n".into(),
+            "GET" => "+x\r\n".into(),
+            _ => OK.into(),
+        })
+    });
+    assert_eq!(results(net.wait(3_000, &mut answer)), ["OK", "x", "OK"]);
+}
+
+#[test]
+fn a_pipeline_follows_a_moved_slot_in_order() {
+    let mut net = connected("redis-cluster://a:1");
+    pipeline(&mut net, &["SET foo 1", "GET foo", "SET foo 2"]);
+    let mut moved = server(|address, _| Some(if address == "b:1" { "-ASK 12182 a:1\r\n" } else { OK }.into()));
+    assert_eq!(results(net.wait(3_000, &mut moved)), ["OK"; 3]);
+    net.asked
+        .retain(|asked| asked.starts_with("a:1") && asked.contains("foo"));
+    assert_eq!(net.asked, ["a:1: SET foo 1", "a:1: GET foo", "a:1: SET foo 2"]);
+}
+
+#[test]
+fn commands_do_not_overtake_a_blocking_one() {
+    let mut net = connected("redis://a:1");
+    pipeline(&mut net, &["RPUSH q x", "BLPOP q 1", "LLEN q"]);
+    net.settle(&mut cluster);
+    assert_eq!(net.asked, ["a:1: RPUSH q x", "a:1: BLPOP q 1", "a:1: LLEN q"]);
+
+    let mut net = connected("redis-cluster://a:1");
+    let requests = pipeline(&mut net, &["RPUSH b x", "BLPOP b 1", "LLEN b"]);
+    let mut blocked = server(|_, command| (!command.starts_with("BLPOP")).then(|| OK.into()));
+    assert_eq!(results(net.settle(&mut blocked)), ["OK"]);
+    for request in &requests[1..] {
+        net.client.cancel(*request, 0).unwrap();
+    }
+    net.settle(&mut blocked);
+    assert_eq!(net.asked, ["a:1: RPUSH b x", "a:1: BLPOP b 1"]);
+}
+
+#[test]
+fn commands_do_not_overtake_one_whose_keys_are_being_looked_up() {
+    let mut net = connected("redis-cluster://a:1");
+    pipeline(&mut net, &["JSON.SET b $ 1", "EXPIRE b 9"]);
+    let mut answer = server(|_, command| {
+        let info = "*1\r\n*6\r\n+json.set\r\n:-4\r\n*0\r\n:1\r\n:1\r\n:1\r\n";
+        Some(if command.starts_with("COMMAND") { info } else { OK }.into())
+    });
+    assert_eq!(results(net.settle(&mut answer)), ["OK"; 2]);
+    assert_eq!(net.asked[1..], ["a:1: JSON.SET b $ 1", "a:1: EXPIRE b 9"]);
+}
+
+#[test]
+fn a_read_is_not_repeated_behind_a_later_write_that_may_have_run() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        pipeline(&mut net, &["GET b", "SET b 1"]);
+        net.settle(&mut server(|_, _| None));
+        close_all(&mut net);
+        assert_eq!(results(net.wait(3_000, &mut cluster)), ["unknown_outcome"; 2], "{url}");
+    }
+}
+
+#[test]
+fn the_error_of_a_pipeline_says_that_an_earlier_write_ran() {
+    for url in ["redis://a:1?timeout_ms=500", "redis-cluster://a:1?timeout_ms=500"] {
+        let mut net = connected(url);
+        pipeline(&mut net, &["INCR bar", "INCR foo"]);
+        let mut answer = server(|_, command| Some(if command == "INCR bar" { OK } else { LOADING }.into()));
+        let mut ended = net.wait(3_000, &mut answer);
+        assert!(ended.remove(0).1.is_ok());
+        let error = only_error(ended);
+        assert!(
+            error.may_be_done() && error.to_string().contains("LOADING"),
+            "{url}: {error}"
+        );
+    }
+}
+
+// ---- deadlines
+
+#[test]
+fn silence_does_not_end_a_write_before_its_deadline_nor_hold_up_others() {
+    for url in ["redis://a:1?timeout_ms=120000", "redis-cluster://a:1?timeout_ms=120000"] {
+        let mut net = connected(url);
+        let write = net.submit("SET b slow");
+        net.submit("GET b");
+        assert_eq!(net.wait(9_000, &mut server(|_, _| None)), []);
+        assert_eq!(
+            results(net.wait(100_000, &mut server(|_, _| Some("+new\r\n".into())))),
+            ["new"],
+            "{url}"
+        );
+        net.client.received(1, b"+OK\r\n+old\r\n", net.now).unwrap();
+        assert_eq!(net.settle(&mut cluster), [(write, Ok("\"OK\"".into()))], "{url}");
+        net.wait(20_000, &mut cluster);
+        assert_eq!((net.links.len(), net.client.next_tick_ms()), (1, None), "{url}");
+    }
+}
+
+#[test]
+fn a_cluster_that_is_down_is_waited_for_until_the_deadline() {
+    let mut net = connected("redis-cluster://a:1?timeout_ms=300000");
+    net.submit("SET b 1");
+    let mut down = server(|_, _| Some("-CLUSTERDOWN The cluster is down\r\n".into()));
+    assert_eq!(net.wait(299_000, &mut down), []);
+    let error = only_error(net.wait(2_000, &mut down));
+    assert!(
+        error.code() == "timed_out" && error.to_string().contains("CLUSTERDOWN"),
+        "{error}"
+    );
+}
+
+#[test]
+fn a_blocked_call_waits_while_its_server_lives_and_ends_when_it_freezes() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        for (in_session, command) in [(false, "BLPOP b 0"), (true, "BLPOP b 0"), (false, "WAIT 1 0")] {
+            let mut net = connected(url);
+            let session = net.client.session();
+            match in_session {
+                true => _ = net.client.submit_in(session, &split(&[command])[0], 0).unwrap(),
+                false => _ = net.submit(command),
+            }
+            let mut alive = server(|_, command| (command == "PING").then(|| OK.into()));
+            assert_eq!(net.wait(600_000, &mut alive), [], "{url} {command}");
+            let error = only_error(net.wait(15_000, &mut server(|_, _| None)));
+            assert!(error.may_be_done(), "{url} {command}: {error}");
+        }
+    }
+}
+
+#[test]
+fn a_blocked_call_ends_when_sentinels_replace_its_master() {
+    let mut net = net("redis-sentinel://s1?master=orders&silence_ms=0");
+    let answer = |master: &'static str| {
+        move |address: &str, command: &str| sentinel(address, command, master).filter(|_| !command.starts_with("BLPOP"))
+    };
+    net.submit("BLPOP jobs 0");
+    assert_eq!(net.wait(1_000, &mut answer("m1:1")), []);
+    net.submit("SET a 1");
+    assert_eq!(results(net.wait(1_000, &mut answer("m2:1"))), ["unknown_outcome", "OK"]);
+}
+
+// ---- subscriptions
+
+const SUBSCRIBED: &str = ">3\r\n+subscribe\r\n+news\r\n:1\r\n";
+
+#[test]
+fn a_refused_resubscription_is_reported_once_and_retried() {
+    let mut net = net("redis://a:1");
+    net.client.subscribe(Channels::Named, b"news", 0);
+    let mut accepts = server(|_, command| Some(if command == "PING" { OK } else { SUBSCRIBED }.into()));
+    net.settle(&mut accepts);
+    close_all(&mut net);
+    net.wait(4_000, &mut server(|_, _| Some("-NOPERM no channel\r\n".into())));
+    let error = net.client.subscription_error(Channels::Named, b"news").unwrap();
+    assert!(error.to_string().contains("NOPERM no channel"), "{error}");
+    assert_eq!(net.interrupted, 2);
+    net.wait(2_000, &mut accepts);
+    assert_eq!(net.client.subscription_error(Channels::Named, b"news"), None);
+
+    close_all(&mut net);
+    net.hello = "-WRONGPASS no\r\n";
+    net.wait(4_000, &mut accepts);
+    let error = net.client.subscription_error(Channels::Named, b"news").unwrap();
+    assert!(error.to_string().contains("WRONGPASS"), "{error}");
+}
+
+#[test]
+fn a_first_sharded_subscription_tries_every_seed() {
+    let mut net = net("redis-cluster://gone:1,a:1");
+    net.client.subscribe(Channels::Sharded, b"foo", 0);
+    let ended = net.settle(&mut |address, command| match (address, command) {
+        ("gone:1", _) => None,
+        ("b:1", "SSUBSCRIBE foo") => Some(">3\r\n+ssubscribe\r\n+foo\r\n:1\r\n".into()),
+        _ => cluster(address, command),
+    });
+    assert!(matches!(&ended[..], [(_, Ok(_))]), "{ended:?}");
+    assert_eq!(net.asked.last().unwrap(), "b:1: SSUBSCRIBE foo");
+}
+
+#[test]
+fn a_subscriber_asks_the_seed_again_when_all_addresses_have_changed() {
+    let mut net = net("redis-cluster://seed:1");
+    net.client.subscribe(Channels::Named, b"news", 0);
+    for node in ["old", "new"] {
+        net.wait(4_000, &mut |address, command| match command {
+            _ if address != "seed:1" && !address.starts_with(node) => None,
+            "CLUSTER SLOTS" => Some(format!(
+                "*1\r\n*3\r\n:0\r\n:16383\r\n*3\r\n+{node}\r\n:1\r\n+{node}\r\n"
+            )),
+            _ => Some(SUBSCRIBED.into()),
+        });
+        assert!(
+            net.asked.contains(&format!("{node}:1: SUBSCRIBE news")),
+            "{:?}",
+            net.asked
+        );
+        close_all(&mut net);
+    }
+}
+
+#[test]
+fn subscribers_with_different_seeds_spread_over_the_nodes() {
+    let nodes = (1..=4).map(|seed| {
+        let mut net = net(&format!("redis-cluster://a:1?seed={seed}"));
+        net.client.subscribe(Channels::Named, b"news", 0);
+        net.settle(&mut server(|_, _| Some(SUBSCRIBED.into())));
+        net.asked.pop().unwrap()
+    });
+    assert_eq!(nodes.collect::<BTreeSet<_>>().len(), 2);
+}
+
+// ---- scans
+
+#[test]
+fn a_scan_starts_again_on_another_server_and_goes_on_with_the_same() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        for (run_id, last) in [("one", "a:1: HSCAN b 17"), ("two", "a:1: HSCAN b 0")] {
+            let answer = |run_id: &'static str| {
+                server(move |_, command| match command {
+                    "INFO server" => Some(format!("$12\r\nrun_id:{run_id}\r\n\r\n")),
+                    _ => Some("*2\r\n+17\r\n*0\r\n".into()),
+                })
+            };
+            let mut net = connected(url);
+            net.submit("HSCAN b 0");
+            net.settle(&mut answer("one"));
+            close_all(&mut net);
+            net.submit("HSCAN b 17");
+            assert_eq!(net.wait(3_000, &mut answer(run_id)).len(), 1);
+            assert_eq!(net.asked.last().unwrap(), last, "{url}");
+        }
+    }
+}
+
+#[test]
+fn scans_and_the_reads_of_a_pipeline_that_writes_go_to_the_primary() {
+    let mut net = net("redis-cluster://a:1?reads=replica");
+    for command in ["GET k", "HSCAN k 0", "SSCAN k 0", "ZSCAN k 0"] {
+        net.submit(command);
+    }
+    pipeline(&mut net, &["SET k 1", "GET k"]);
+    let ended = net.settle(&mut |address, command| match command {
+        "CLUSTER SLOTS" => Some("*1\r\n*4\r\n:0\r\n:16383\r\n*3\r\n+a\r\n:1\r\n+a\r\n*3\r\n+r\r\n:1\r\n+r\r\n".into()),
+        _ => Some(format!("+{address}\r\n")),
+    });
+    assert_eq!(results(ended), ["r:1", "a:1", "a:1", "a:1", "a:1", "a:1"]);
+}
+
+// ---- credentials
+
+/// Returns the first write to a new connection.
+fn handshake(client: &mut Client) -> String {
+    client.submit(&["PING"], 0).unwrap();
+    let Some(Output::Connect { link, .. }) = client.poll() else {
+        panic!("no connection")
+    };
+    client.connected(link, 0).unwrap();
+    let Some(Output::Send { bytes, .. }) = client.poll() else {
+        panic!("no handshake")
+    };
+    String::from_utf8_lossy(bytes).into_owned()
+}
+
+#[test]
+fn the_user_is_kept_without_a_password_and_after_login() {
+    let mut client = net("redis://ada@a:1").client;
+    assert!(handshake(&mut client).contains("AUTH\r\n$3\r\nada\r\n$0\r\n"));
+    let mut client = net("redis://ada:old@a:1").client;
+    client.login(None, "new", 0);
+    assert!(handshake(&mut client).contains("AUTH\r\n$3\r\nada\r\n$3\r\nnew\r\n"));
+}
+
+#[test]
+fn a_refused_name_is_an_error_and_no_change_of_protocol() {
+    let mut net = net("redis://a:1?client_name=a%20b");
+    net.hello = "-ERR Client names cannot contain spaces, newlines or special characters.\r\n";
+    net.submit("GET k");
+    assert_eq!(results(net.settle(&mut cluster)), ["refused"]);
+}
+
+#[test]
+fn a_login_that_is_refused_later_fails_commands_at_once() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        close_all(&mut net);
+        net.hello = "-WRONGPASS no\r\n";
+        net.submit("GET b");
+        assert_eq!(results(net.settle(&mut cluster)), ["refused"], "{url}");
+    }
+}
+
+#[test]
+fn the_role_comes_from_hello_where_role_and_info_are_forbidden() {
+    let mut net = net("redis-sentinel://s1?master=orders");
+    net.hello = "%1\r\n+role\r\n+master\r\n";
+    net.submit("SET a 1");
+    let ended = net.settle(&mut |address, command| match command {
+        "ROLE" | "INFO replication" => Some("-NOPERM no\r\n".into()),
+        _ => sentinel(address, command, "m1:1"),
+    });
+    assert_eq!(results(ended), ["OK"]);
+}
+
+#[test]
+fn no_url_error_shows_a_password() {
+    for url in [
+        "redis://:hunter/x@db",
+        "redis://:12/hunter@db",
+        "redis://:hunter?x@db",
+        "redis://:12?hunter@db",
+        "my-user:hunter@db",
+        "hunter@db",
+        "redis://user:hunter",
+        "redis-sentinel://s?master=m&sentinel_password=x&hunter",
+    ] {
+        let error = Config::from_url(url).unwrap_err();
+        assert!(!format!("{error} {error:?}").contains("hunter"), "{url}: {error}");
+    }
+}
+
+#[test]
+fn options_for_sentinels_are_refused_without_sentinels() {
+    for url in ["redis://db?master=m", "redis-cluster://db?sentinel_password=x"] {
+        assert!(
+            Config::from_url(url)
+                .unwrap_err()
+                .to_string()
+                .contains("needs sentinels"),
+            "{url}"
+        );
+    }
+}
+
+// ---- causes
+
+#[test]
+fn errors_name_the_full_server_and_the_command_that_aborted_a_transaction() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = net(url);
+        net.hello = "-ERR max number of clients reached\r\n";
+        net.submit("PING");
+        let error = only_error(net.settle(&mut cluster));
+        assert!(
+            error.code() == "unreachable" && error.to_string().contains("max number"),
+            "{url}: {error}"
+        );
+
+        let mut net = connected(url);
+        net.client.submit_transaction(&split(&["SET b 1"]), 0).unwrap();
+        let replies = results(net.settle(&mut |_, command| transaction_reply(command, "-OOM no memory\r\n")));
+        assert!(
+            replies[0].contains("EXECABORT") && replies[0].contains("OOM no memory"),
+            "{url}: {replies:?}"
+        );
+    }
+}
+
+#[test]
+fn a_timeout_names_why_no_connection_could_be_made() {
+    for url in [
+        "redis://a:1",
+        "redis-cluster://a:1",
+        "redis-sentinel://s1?master=orders",
+    ] {
+        let mut net = net(url);
+        net.submit("GET bar");
+        net.settle(&mut |address, command| match command {
+            "CLUSTER SLOTS" => cluster(address, command),
+            _ => sentinel(address, command, "a:1"),
+        });
+        close_all(&mut net);
+        net.submit("SET b 1");
+        let error = only_error(net.wait(70_000, &mut |_, _| None));
+        assert!(
+            error.code() == "timed_out" && error.to_string().contains("no route"),
+            "{url}: {error}"
+        );
+    }
+}
+
+// ---- resources and sessions
+
+#[test]
+fn idle_connections_for_blocking_commands_are_closed() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        for _ in 0..40 {
+            net.submit("BLPOP b 1");
+        }
+        net.wait(9_000, &mut cluster);
+        assert_eq!(net.links.len(), 41);
+        net.wait(2_000, &mut cluster);
+        assert_eq!((net.links.len(), net.client.next_tick_ms()), (1, None), "{url}");
+    }
+}
+
+fn run_session(net: &mut Net, commands: &[&str]) {
+    let session = net.client.session();
+    for argv in split(commands) {
+        net.client.submit_in(session, &argv, net.now).unwrap();
+        assert!(net.settle(&mut cluster)[0].1.is_ok());
+    }
+    net.client.end_session(session, net.now).unwrap();
+    net.settle(&mut cluster);
+}
+
+#[test]
+fn sessions_reuse_a_connection_only_if_nothing_is_left_on_it() {
+    let mut net = connected("redis://a:1");
+    for _ in 0..3 {
+        run_session(&mut net, &["WATCH k", "MULTI", "SET k 1", "EXEC"]);
+        run_session(&mut net, &["WATCH k", "UNWATCH"]);
+    }
+    assert_eq!(net.links.keys().collect::<Vec<_>>(), [&1, &2]);
+    for commands in [
+        &["WATCH k"][..],
+        &["MULTI"],
+        &["WATCH k", "EXEC"],
+        &["WATCH k", "MULTI", "UNWATCH"],
+    ] {
+        run_session(&mut net, commands);
+        assert_eq!(net.links.len(), 1, "{commands:?}");
+    }
+}
+
+#[test]
+fn a_cluster_session_goes_to_the_node_of_its_first_key_whatever_precedes_that() {
+    for first in ["MULTI", "PING"] {
+        let mut net = connected("redis-cluster://a:1");
+        run_session(&mut net, &[first, "SET foo 1"]);
+        assert_eq!(net.asked.last().unwrap(), "b:1: SET foo 1");
+        assert_eq!(net.asked.contains(&"b:1: MULTI".into()), first == "MULTI");
+    }
+}
+
+#[test]
+fn a_tick_does_not_time_out_a_reply_that_was_received_and_not_yet_polled() {
+    let mut net = connected("redis://a:1?timeout_ms=100");
+    net.submit("INCR a");
+    net.submit("INCR b");
+    net.settle(&mut |_, _| None);
+    net.client.received(1, b":7\r\n", 200).unwrap();
+    net.client.tick(200);
+    assert_eq!(results(net.settle(&mut |_, _| None)), ["7", "timed_out"]);
+}
+
+#[test]
+fn clients_with_different_seeds_read_from_different_replicas_first() {
+    let replica = |host| {
+        format!(
+            "*10\r\n+name\r\n+{host}:1\r\n+ip\r\n+{host}\r\n+port\r\n+1\r\n+flags\r\n+slave\r\n+master-link-status\r\n+ok\r\n"
+        )
+    };
+    let [a, r, s] = ["a", "r", "s"].map(|host| format!("*3\r\n+{host}\r\n:1\r\n+{host}\r\n"));
+    for url in ["redis-cluster://a:1?", "redis-sentinel://s1?master=orders&"] {
+        let chosen = (1..=2).flat_map(|seed| {
+            let mut net = net(&format!("{url}reads=replica&seed={seed}"));
+            net.submit("GET k");
+            results(net.settle(&mut |address, command| match command {
+                "CLUSTER SLOTS" => Some(format!("*1\r\n*5\r\n:0\r\n:16383\r\n{a}{r}{s}")),
+                "SENTINEL REPLICAS orders" => Some(format!("*2\r\n{}{}", replica("r"), replica("s"))),
+                "GET k" => Some(format!("+{address}\r\n")),
+                _ => sentinel(address, command, "a:1"),
+            }))
+        });
+        assert_eq!(
+            chosen.collect::<BTreeSet<_>>(),
+            ["r:1".into(), "s:1".into()].into(),
+            "{url}"
+        );
+    }
+}
