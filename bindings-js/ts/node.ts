@@ -23,7 +23,7 @@ import type { CommandArgument } from "./argument.js";
 import { Connections, checkTls } from "./client/connections.js";
 import { type Channels, Client, ClientError, type ClientOutput, type Reply, ReplyError, type ReplyShape } from "./client/index.js";
 import { Messages } from "./client/messages.js";
-import { checkNoExtra, checkOptions, nonNegative } from "./client/options.js";
+import { checkNoExtra, checkOptions, isFromMap, nonNegative } from "./client/options.js";
 import { Subscribers, type Topic } from "./client/subscribers.js";
 import { Timer } from "./client/timer.js";
 import { dataOf } from "./packed.js";
@@ -53,6 +53,7 @@ export interface RedisOptions extends ReplyShape {
  */
 export function connect(url?: string, options?: RedisOptions): Redis;
 export function connect(url = "redis://localhost", options: RedisOptions = {}, ...extra: unknown[]): Redis {
+  if (isFromMap(options, extra[0])) return new Redis(url);
   checkNoExtra(extra, "connect(url, options)");
   return new Redis(url, options);
 }

@@ -13,7 +13,13 @@ export function checkOptions(options: unknown, known: readonly string[], method:
 
 /** Throws if a method was given `extra` arguments after those in its `signature`. */
 export function checkNoExtra(extra: readonly unknown[], signature: string): void {
-  if (extra.length > 0 && extra.some((argument) => argument !== undefined)) throw new ArgumentError(`too many arguments for ${signature}`);
+  if (extra.length === 0 || isFromMap(extra[0], extra[1])) return;
+  if (extra.some((argument) => argument !== undefined)) throw new ArgumentError(`too many arguments for ${signature}`);
+}
+
+/** Returns whether two arguments are the index and the array that `Array.prototype.map` passes after each element. */
+export function isFromMap(index: unknown, array: unknown): boolean {
+  return typeof index === "number" && Array.isArray(array) && index < array.length;
 }
 
 /** Throws unless a username or password is a string without NUL. */

@@ -172,6 +172,8 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
       ];
       for (const call of calls) await assert.rejects(async () => call(), ArgumentError, String(call));
       assert.equal(await redis.get("lock"), "theirs");
+      const [other] = [server.url].map(connect);
+      assert.deepEqual(await Promise.all(["lock"].map(other.get, other)).finally(() => other.close()), ["theirs"]);
       assert.ok((await redis.call("TTL", "lock")) > 0);
       assert.equal(await redis.call("PUBLISH", "one", ""), 0);
     });

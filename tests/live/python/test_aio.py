@@ -163,12 +163,14 @@ def test_who_asks_as_the_client_closes_is_told_and_opens_nothing(url: str) -> No
                 await redis.get(KEY)
             asked = asyncio.ensure_future(redis.get(KEY))
             await asyncio.sleep(0)
+            driver = redis._driver
             await redis.aclose()
             with pytest.raises(ClientError) as caught:
                 await asked
             assert caught.value.code == "closed"
             await asyncio.sleep(0.05)
-            assert (faults, asyncio.all_tasks()) == ([], {asyncio.current_task()})
+            assert (faults, driver._connections, driver._opening) == ([], {}, {})
+            assert asyncio.all_tasks() == {asyncio.current_task()}
 
     asyncio.run(main())
 

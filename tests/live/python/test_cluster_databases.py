@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from clusters import Group, Member, cluster
 from quorate.cluster import planning, tag_for_slot
+from quorate.resp import ReplyError
 from sentinels import eventually
 
 pytestmark = pytest.mark.server("Valkey")
@@ -65,7 +66,7 @@ def await_gossip(group: Group) -> None:
 def test_a_plan_without_databases_stops_before_a_key_is_lost(group: Group) -> None:
     from_ = group.owner(SLOT)
     to = next(member for member in group.members if member is not from_)
-    with pytest.raises(AssertionError, match="still hold keys"):
+    with pytest.raises(ReplyError, match="still hold keys"):
         group.run(group.steps_of(SLOT, to))
     await_gossip(group)
     assert group.owner(SLOT) is from_
@@ -91,7 +92,7 @@ def test_fix_without_databases_loses_no_key_on_either_side(group: Group, keys_mo
     group.run(group.steps_of(SLOT, to)[:2])
     assert group.migrate_some(SLOT, from_.address, to.address, keys_moved) == keys_moved
     assert group.migrate_some(SLOT, from_.address, to.address, 3, database=1) == 3
-    with pytest.raises(AssertionError, match="still hold keys"):
+    with pytest.raises(ReplyError, match="still hold keys"):
         group.run(planning.fix(group.survey(SLOT)))
     await_gossip(group)
     assert total(from_, to) == KEYS
@@ -104,7 +105,7 @@ def test_who_passes_over_what_he_does_not_know_loses_nothing(group: Group) -> No
     to = next(member for member in group.members if member is not from_)
     steps = group.steps_of(SLOT, to, DATABASES)
     known = [step for step in steps if not isinstance(step, planning.MigrateKeysInDatabases)]
-    with pytest.raises(AssertionError, match="still hold keys"):
+    with pytest.raises(ReplyError, match="still hold keys"):
         group.run(known)
     assert held(from_) == KEYS
     group.run(steps)
@@ -131,5 +132,5 @@ def test_servers_move_slots_as_a_whole(group: Group) -> None:
     assert group.owner(SLOT - 1) is from_
     assert (held(from_), held(to)) == ({}, KEYS)
     # Whoever has no slots to give is told so, and nothing moved.
-    with pytest.raises(AssertionError, match="not served by this node"):
+    with pytest.raises(ReplyError, match="not served by this node"):
         group.run(planning.migrate(from_.view(), moves, "valkey"))
