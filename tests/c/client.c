@@ -121,8 +121,10 @@ static void refused(void) {
     quorate_client *client = NULL;
     quorate_client_output output;
     char text[200];
-    CHECK_STATUS(quorate_client_new("redis://db:port", &client, text, sizeof text), QUORATE_ERR_INVALID_URL);
-    CHECK_TEXT(text, "a port is a number from 1 to 65535, not \"port\"");
+    CHECK_STATUS(quorate_client_new("redis://db:65536", &client, text, sizeof text), QUORATE_ERR_INVALID_URL);
+    CHECK_TEXT(text, "a port is a number from 1 to 65535, not \"65536\"");
+    CHECK_STATUS(quorate_client_new("redis://ada:secret", &client, text, sizeof text), QUORATE_ERR_INVALID_URL);
+    CHECK(strstr(text, "port") != NULL && strstr(text, "secret") == NULL);
     CHECK_STATUS(quorate_client_new(NULL, &client, NULL, 0), QUORATE_ERR_NULL);
     CHECK_STATUS(quorate_client_new("redis://db", NULL, NULL, 0), QUORATE_ERR_NULL);
     CHECK_STATUS(quorate_client_poll(NULL, &output), QUORATE_ERR_NULL);

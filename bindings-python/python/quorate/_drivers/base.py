@@ -17,7 +17,7 @@ from . import sockets
 from .messages import Channel, MessageQueue, channel_of
 
 Argv: TypeAlias = Sequence[str | bytes | float]
-Operation: TypeAlias = "Callable[[Driver, Waiter, Any, int], Sequence[int]]"
+Operation: TypeAlias = Callable[["Driver", "Waiter", Any, int], Sequence[int]]
 """A method of `Driver` that takes a waiter, one argument and the time. It returns the requests that `Driver.cancel` needs."""
 
 CLEANUP_SECONDS = 1.0

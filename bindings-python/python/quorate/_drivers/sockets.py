@@ -7,7 +7,6 @@ import socket
 import ssl
 import weakref
 from collections.abc import Iterable
-from functools import lru_cache
 from itertools import zip_longest
 from typing import Any, TypeAlias
 
@@ -77,15 +76,16 @@ def new_socket(address: AddressInfo) -> socket.socket:
     return new
 
 
+_tls_contexts: dict[tuple[str | None, str | None], ssl.SSLContext] = {}
+
+
 def default_tls_context() -> ssl.SSLContext:
     """Returns a context that verifies servers. It is shared, because loading the system's certificates is slow."""
-    return _tls_context_for(os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR"))
-
-
-@lru_cache(maxsize=1)
-def _tls_context_for(file: str | None, directory: str | None) -> ssl.SSLContext:
-    # OpenSSL reads the two variables itself. They are the cache's key.
-    return ssl.create_default_context()
+    # OpenSSL reads these two variables itself.
+    key = os.environ.get("SSL_CERT_FILE"), os.environ.get("SSL_CERT_DIR")
+    if key not in _tls_contexts:
+        _tls_contexts[key] = ssl.create_default_context()
+    return _tls_contexts[key]
 
 
 def track(connection: socket.socket) -> None:
