@@ -134,3 +134,26 @@ fn a_state_has_version_4_only_while_it_uses_a_field_of_that_version() {
     assert!(bytes.starts_with(b"quorate-state 3 sentinel "));
     assert!(Sentinel::from_state(&bytes).unwrap() == sentinel);
 }
+
+/// Returns a machine's JSON as a release without the field wrote it, read back.
+fn without_field<T: serde::Serialize + serde::de::DeserializeOwned>(machine: &T, field: &str) -> T {
+    let json = serde_json::to_string(machine).unwrap();
+    assert!(json.contains(field), "{field}");
+    serde_json::from_str(&json.replace(field, "")).unwrap()
+}
+
+#[test]
+fn json_without_the_fields_of_version_4_opens() {
+    let discovery = Discovery::from_state(&sample("3/discovery-from-rust")).unwrap();
+    assert!(without_field(&discovery, r#","first_turn":0"#) == discovery);
+
+    let mut router = quorate::cluster::Router::new(quorate::cluster::RouterConfig {
+        seeds: vec![quorate::cluster::Address::new("a", 1)],
+        ..Default::default()
+    })
+    .unwrap();
+    router.submit(&["GET", "k"], 0).unwrap();
+    for field in [r#","first_turn":0"#, r#","primary_only":false"#] {
+        assert_eq!(without_field(&router, field).state_hash(), router.state_hash());
+    }
+}

@@ -47,6 +47,7 @@ pub struct ReadRouter {
     /// Microseconds, smoothed, by the node's name or address.
     latencies: BTreeMap<String, u64>,
     /// Where each shard's turns begin.
+    #[cfg_attr(feature = "serde", serde(default))]
     pub(super) first_turn: Added<u32, 4>,
 }
 

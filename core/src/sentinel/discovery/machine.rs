@@ -43,6 +43,7 @@ pub struct Discovery {
     any_turns: Turns,
     out: VecDeque<Output>,
     /// Where the turns of the replicas begin.
+    #[cfg_attr(feature = "serde", serde(default))]
     first_turn: Added<u32, 4>,
 }
 

@@ -84,6 +84,7 @@ pub(super) struct Request {
     /// Whether it is a `SCAN` of the whole cluster, which is at the node of `slot`.
     pub(super) scan: Added<bool>,
     /// Whether it goes to a primary even if it only reads.
+    #[cfg_attr(feature = "serde", serde(default))]
     pub(super) primary_only: Added<bool, 4>,
 }
 
