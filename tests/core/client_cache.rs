@@ -42,13 +42,16 @@ fn ask(net: &mut Net, keys: &BTreeMap<String, String>, command: &str) -> (String
     let [(_, Ok(reply))] = &ended[..] else {
         panic!("{ended:?}")
     };
-    (
-        reply.trim_matches('"').into(),
-        net.asked[before..]
-            .iter()
-            .filter(|asked| asked.ends_with(command))
-            .count(),
-    )
+    let sent = net.asked[before..].iter().filter_map(|asked| asked.split_once(": "));
+    let sent: Vec<&str> = sent
+        .map(|(_, sent)| sent)
+        .filter(|sent| *sent != "CLUSTER SLOTS")
+        .collect();
+    // A hit sends nothing, and a miss adds only its key's `PTTL`.
+    let ttl = command.strip_prefix("GET ").map(|key| format!("PTTL {key}"));
+    let expected: Vec<&str> = [command].into_iter().chain(ttl.as_deref()).collect();
+    assert!(sent.is_empty() || sent == expected, "{sent:?}");
+    (reply.trim_matches('"').into(), usize::from(!sent.is_empty()))
 }
 
 fn keys<const N: usize>(keys: [(&str, &str); N]) -> BTreeMap<String, String> {
