@@ -295,17 +295,23 @@ static void stop(cluster *it) {
     CHECK_INT(system(command), 0);
 }
 
-/* The client knows one node. Its keys lie in slots of all three primaries; of those that will move, there are many more. */
-static void connect_client(cluster *it) {
+/* Replaces the client with one that knows one node, and asks for the map at most once in `refresh_every_ms`. */
+static void connect_client(cluster *it, uint64_t refresh_every_ms) {
     quorate_cluster_router_config config;
-    quorate_bytes set[3];
-    int at, more;
+    client_close(&it->client);
+    memset(&it->client, 0, sizeof it->client);
     quorate_cluster_router_config_init(&config, &it->addresses[5], 1);
     /* A failover takes seconds on a busy machine; whoever waits for one has to have the patience. */
     config.max_retries = 120;
-    config.refresh_every_ms = 200;
+    config.refresh_every_ms = refresh_every_ms;
     CHECK_STATUS(quorate_cluster_router_new(&config, &it->client.router, NULL, 0), QUORATE_OK);
     CHECK_STATUS(quorate_cluster_router_set_answer_timeout(it->client.router, 2000), QUORATE_OK);
+}
+
+/* The keys lie in slots of all three primaries; of those that will move, there are many more. */
+static void create_keys(cluster *it) {
+    quorate_bytes set[3];
+    int at, more;
     for (at = 0; at < KEYS; at++) {
         char tag[QUORATE_CLUSTER_TAG_SIZE];
         it->counters[at].slot = (uint32_t)(at % 3 * 5462 + at / 3);
@@ -381,10 +387,14 @@ int main(void) {
     it.victim = -1;
     signal(SIGPIPE, SIG_IGN);
     start(&it);
-    connect_client(&it);
+    /* Without a second map, only MOVED can tell this client of a slot's new owner. */
+    connect_client(&it, 3600000);
+    create_keys(&it);
     printf("%6u ms: the cluster stands\n", (unsigned)(now_ms() - begun));
     reshard(&it);
     printf("%6u ms: %u writes while slots moved\n", (unsigned)(now_ms() - begun), it.writes);
+    connect_client(&it, 200);
+    traffic(&it);
     lose(&it, 5462, SIGKILL);
     printf("%6u ms: %u writes, of which %u have an outcome that nobody knows\n", (unsigned)(now_ms() - begun), it.writes, it.unknown);
     lose(&it, 10924, SIGSTOP);
