@@ -52,6 +52,8 @@ mod raft_driver;
 mod raft_features;
 #[path = "raft_fuzz.rs"]
 mod raft_fuzz;
+#[path = "raft_lease.rs"]
+mod raft_lease;
 #[path = "raft_memory.rs"]
 mod raft_memory;
 #[path = "raft_paper.rs"]

@@ -541,6 +541,58 @@ fn a_driver_that_never_applies_its_own_change_is_told() {
 }
 
 #[test]
+fn a_ready_node_tells_a_driver_that_never_applies_its_own_change() {
+    /// Reports everything as done, and returns the report that was refused.
+    fn finish(node: &mut ReadyNode, is_async: bool) -> Option<(Error, Option<Message>)> {
+        while node.has_ready() {
+            let ready = node.ready();
+            if !is_async && let Err(error) = node.advance() {
+                return Some((error, None));
+            }
+            for response in ready.messages.into_iter().flat_map(|message| message.responses) {
+                if let Err(error) = node.step(response.clone()) {
+                    return Some((error, Some(response)));
+                }
+            }
+        }
+        None
+    }
+
+    for is_async in [false, true] {
+        let mut node = ReadyNode::new(Config::new(1, 1), Stored::group(&[1]), is_async).unwrap();
+        node.campaign().unwrap();
+        assert_eq!(finish(&mut node, is_async), None);
+        let learner = change(ConfChangeKind::AddLearnerNode, 2);
+        node.propose_conf_change(&learner).unwrap();
+        let (error, report) = finish(&mut node, is_async).unwrap();
+        assert_eq!((error, node.status().log.applied), (Error::ConfChangeSkipped(3), 2));
+        node.apply_conf_change(&learner).unwrap();
+        match report {
+            Some(report) => node.step(report).unwrap(),
+            None => node.advance().unwrap(),
+        }
+        assert_eq!(node.status().log.applied, 3);
+    }
+}
+
+#[test]
+fn a_ready_node_refuses_a_missing_hard_state_that_no_torn_write_explains() {
+    let start = |snapshot, applied| {
+        let stored = Stored {
+            snapshot,
+            entries: vec![entry(2, 2)],
+            applied,
+            ..Stored::default()
+        };
+        ReadyNode::new(Config::new(1, 1), stored, false).map(|node| node.status().hard_state.term)
+    };
+    let first = Stored::group(&[1, 2, 3]).snapshot;
+    assert_eq!(start(first.clone(), 1), Ok(2), "the first write may be torn");
+    let error = start(first, 2).unwrap_err();
+    assert!(error.to_string().contains("no hard state"), "{error}");
+}
+
+#[test]
 fn the_last_member_learns_that_a_removed_leader_is_gone() {
     for dialect in [wire::Dialect::Etcd, wire::Dialect::RaftRs] {
         let config = |id| Config {

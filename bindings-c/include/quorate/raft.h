@@ -213,7 +213,7 @@ typedef enum quorate_raft_output_kind {
      */
     QUORATE_RAFT_OUTPUT_APPLY = 3,
     /**
-     * `as.read_ready`: serve the read of that context now, or later. It is linearizable, unless reads go by a lease.
+     * `as.read_ready`: serve the read of that context now, or later. It is linearizable; with a lease, that relies on clocks.
      */
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
     /**
@@ -284,7 +284,7 @@ typedef enum quorate_raft_read_only {
      */
     QUORATE_RAFT_READ_SAFE = 0,
     /**
-     * By the leader's lease; needs check_quorum. Not linearizable: a leader that is cut off serves stale reads until it steps down.
+     * By the leader's lease; needs check_quorum. All members must use it, and tick on time at nearly the same rate.
      */
     QUORATE_RAFT_READ_LEASE_BASED = 1,
 } quorate_raft_read_only;

@@ -14,7 +14,7 @@ use crate::handle::put;
 pub enum quorate_raft_read_only {
     /// By asking a quorum whether the leader still leads.
     QUORATE_RAFT_READ_SAFE = 0,
-    /// By the leader's lease; needs check_quorum. Not linearizable: a leader that is cut off serves stale reads until it steps down.
+    /// By the leader's lease; needs check_quorum. All members must use it, and tick on time at nearly the same rate.
     QUORATE_RAFT_READ_LEASE_BASED = 1,
 }
 

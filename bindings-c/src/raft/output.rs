@@ -40,7 +40,7 @@ pub enum quorate_raft_output_kind {
     /// quorate_raft_node_applied with the index of the last. One that is not QUORATE_RAFT_ENTRY_NORMAL goes to
     /// quorate_raft_node_apply_entry before that.
     QUORATE_RAFT_OUTPUT_APPLY = 3,
-    /// `as.read_ready`: serve the read of that context now, or later. It is linearizable, unless reads go by a lease.
+    /// `as.read_ready`: serve the read of that context now, or later. It is linearizable; with a lease, that relies on clocks.
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
     /// `as.read_lost`: the read of that context will not be answered: the leader changed, or did not answer in time. Ask again.
     QUORATE_RAFT_OUTPUT_READ_LOST = 5,

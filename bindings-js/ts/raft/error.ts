@@ -65,7 +65,7 @@ export class NotApplying extends RaftError {
   declare readonly last: number;
 }
 
-/** A membership change did not go to `applyConfChange` before `applied`. `code` is `conf_change_skipped`. */
+/** A membership change did not go to `applyConfChange` before `applied` or `advance`. `code` is `conf_change_skipped`. */
 export class ConfChangeSkipped extends RaftError {
   /** The entry that holds it. */
   declare readonly index: number;

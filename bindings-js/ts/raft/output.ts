@@ -39,7 +39,7 @@ export interface Apply {
   readonly entries: readonly Entry[];
 }
 
-/** Serve the read of that context now, or later. It is linearizable, unless reads go by a lease. */
+/** Serve the read of that context now, or later. It is linearizable; with a lease, that relies on clocks. */
 export interface ReadReady {
   readonly kind: "read_ready";
   /** The entry that must be applied before the read. */

@@ -87,7 +87,7 @@ export const TRANSITIONS: readonly ConfChangeTransition[] = ["auto", "joint_impl
 export type ProgressState = "probe" | "replicate" | "snapshot";
 export const PROGRESS_STATES: readonly ProgressState[] = ["probe", "replicate", "snapshot"];
 
-/** How a leader confirms a read: by a quorum, which is linearizable, or by its lease, which needs `checkQuorum` and is stale while the leader is cut off. */
+/** How a leader confirms a read: by a quorum, or by its lease, which needs `checkQuorum`, all members to use it, and ticks at nearly the same rate. */
 export type ReadOnly = "safe" | "lease_based";
 export const READ_ONLY: readonly ReadOnly[] = ["safe", "lease_based"];
 

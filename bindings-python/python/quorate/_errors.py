@@ -230,7 +230,7 @@ class NotApplying(RaftError, ValueError):
 
 
 class ConfChangeSkipped(RaftError, ValueError):
-    """A membership change did not go to `apply_conf_change` before `applied` (code ``conf_change_skipped``)."""
+    """A membership change did not go to `apply_conf_change` before `applied` or `advance` (code ``conf_change_skipped``)."""
 
     _fields = ("index",)
     index: int

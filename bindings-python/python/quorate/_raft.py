@@ -39,7 +39,7 @@ class ReadOnly(enum.StrEnum):
     SAFE = "safe"
     """By asking a quorum whether the leader still leads."""
     LEASE_BASED = "lease_based"
-    """By the leader's lease; needs `Config.check_quorum`. Not linearizable: a leader that is cut off serves stale reads."""
+    """By the leader's lease; needs `Config.check_quorum`. All members must use it, and tick on time at nearly the same rate."""
 
 
 class Dialect(enum.StrEnum):
@@ -551,7 +551,7 @@ class Apply:
 
 @dataclass(frozen=True, slots=True)
 class ReadReady:
-    """Serve the read of that context now, or later. It is linearizable, unless reads go by a lease."""
+    """Serve the read of that context now, or later. It is linearizable; with a lease, that relies on clocks."""
 
     index: int
     """The entry that must be applied before the read."""

@@ -1,6 +1,7 @@
 //! Detects a driver that proposes membership changes and forgets to apply them.
 
 use super::error::Error;
+use super::log::Log;
 use super::saved::{Saved, Sink, Source};
 
 /// What the driver has done with membership changes since the node started.
@@ -13,6 +14,26 @@ pub(super) enum ConfChangeUse {
     None,
     Proposed,
     Applied,
+}
+
+impl ConfChangeUse {
+    pub(super) fn proposed(&mut self) {
+        if matches!(self, Self::None) {
+            *self = Self::Proposed;
+        }
+    }
+
+    /// Checks the driver's report that it has applied the log up to `index`.
+    #[inline]
+    pub(super) fn check_applied(self, log: &Log, index: u64) -> Result<(), Error> {
+        if matches!(self, Self::Proposed)
+            && index > log.applied
+            && let Some((skipped, _)) = log.conf_changes(log.applied, index).next()
+        {
+            return Err(Error::ConfChangeSkipped(skipped));
+        }
+        Ok(())
+    }
 }
 
 /// It describes the driver and not the node, so it is neither compared nor saved.

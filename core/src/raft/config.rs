@@ -12,8 +12,8 @@ pub enum ReadOnly {
     /// By asking a quorum whether the leader still leads.
     #[default]
     Safe,
-    /// By the leader's lease; needs [`Config::check_quorum`]. Not linearizable: as in etcd, a leader that is cut off serves stale reads
-    /// until it steps down.
+    /// By the leader's lease; needs [`Config::check_quorum`]. It is linearizable only if all members use it, with the same
+    /// `election_tick`, and tick at nearly the same rate. Without a lease, the leader asks a quorum.
     LeaseBased,
 }
 

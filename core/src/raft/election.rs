@@ -52,6 +52,11 @@ impl Raft {
             self.tracer.emit(|| Trace::HupPendingConfChange { term });
             return Ok(());
         }
+        // Rule 40: its own vote is bound by its promise too, so the election starts when that ends.
+        if campaign != Campaign::Transfer && self.promised_ticks() > 0 {
+            self.election_timeout = self.election_elapsed + self.promised_ticks();
+            return Ok(());
+        }
         self.tracer.emit(|| Trace::ElectionStarted { term, campaign });
         self.campaign(campaign);
         Ok(())
@@ -235,7 +240,9 @@ impl Raft {
 
     /// Rule 3: who may not have this vote. Rule 9: a learner votes too, for it may be a voter without knowing it.
     fn vote_refusal(&self, message: &Message) -> Option<VoteRefusal> {
-        let first = self.vote == NONE && self.lead == NONE;
+        // Rule 40: a promise to a leader outlasts a restart and a change of term.
+        let is_promised = self.promised_ticks() > 0 && message.context != CAMPAIGN_TRANSFER;
+        let first = self.vote == NONE && self.lead == NONE && !is_promised;
         let about_future = message.kind == MessageKind::PreVote && message.term > self.term;
         if self.vote != message.from && !first && !about_future {
             return Some(if self.vote == NONE {

@@ -23,7 +23,7 @@ pub enum Error {
     ConfChangeDropped(ConfChangeRefusal),
     /// The entry at this index is a membership change that did not go to `apply_conf_change`.
     #[error(
-        "entry {0} changes the membership: pass it to apply_conf_change before applied; to decline it, pass a change of node 0"
+        "entry {0} changes the membership: pass it to apply_conf_change before you report it as applied; to decline it, pass a change of node 0"
     )]
     ConfChangeSkipped(u64),
     /// A snapshot's metadata contradicts the log. Its code is that of [`UselessSnapshot`](Self::UselessSnapshot).

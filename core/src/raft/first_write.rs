@@ -5,6 +5,7 @@ use super::error::Error;
 use super::log::Log;
 use super::message::{HardState, NONE, Snapshot};
 use super::ready::Ready;
+use super::restart::NO_HARD_STATE;
 use super::saved::saved;
 
 /// What the disk holds before the first write. Both fields are false afterwards.
@@ -22,9 +23,7 @@ impl FirstWrite {
         let lacks_hard_state = stored.hard_state.is_empty() && !stored.snapshot.is_empty();
         // No crash leaves this: see `prepare`.
         if lacks_hard_state && stored.last().index > stored.snapshot.metadata.index {
-            return Err(Error::Stored(
-                "there are entries but no hard state; pass the last hard state that was persisted",
-            ));
+            return Err(Error::Stored(NO_HARD_STATE));
         }
         // `Stored::group` sets `applied`, which a driver that reads the same from its disk leaves out.
         let must_be_stored = stored.is_new_group() && (stored.applied == 1 || has_group_id);

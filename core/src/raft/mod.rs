@@ -54,6 +54,7 @@ mod election;
 mod error;
 mod first_write;
 mod group_id;
+mod lease;
 mod log;
 mod membership;
 mod memory;

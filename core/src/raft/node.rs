@@ -52,7 +52,7 @@ pub enum Output {
     /// Apply these committed entries to the state machine, then call [`Node::applied`]. A change of membership
     /// ([`Entry::conf_change`]) goes to [`Node::apply_conf_change`] before that.
     Apply(Vec<Entry>),
-    /// Serve the read of that context now, or later. It is linearizable, unless reads go by a [lease](super::ReadOnly).
+    /// Serve the read of that context now, or later. It is linearizable; with a [lease](super::ReadOnly), that relies on clocks.
     ReadReady {
         /// The entry that the read had to wait for. It is applied.
         index: u64,
@@ -448,11 +448,7 @@ impl Node {
         if index < from || index > to {
             return Err(Error::NotApplying { index, from, to });
         }
-        if matches!(self.conf_changes, ConfChangeUse::Proposed)
-            && let Some((skipped, _)) = self.raft.log.conf_changes(from, index).next()
-        {
-            return Err(Error::ConfChangeSkipped(skipped));
-        }
+        self.conf_changes.check_applied(&self.raft.log, index)?;
         let (size, payload) = self.raft.log.sizes(from + 1, index + 1);
         self.raft.forget_overtaken_entries(index);
         self.raft.applied_to(index, size, payload)?;
@@ -503,8 +499,8 @@ impl Node {
             self.raft.check_own_conf_changes(&entries)?;
         }
         self.raft.propose(entries)?;
-        if changes_members && matches!(self.conf_changes, ConfChangeUse::None) {
-            self.conf_changes = ConfChangeUse::Proposed;
+        if changes_members {
+            self.conf_changes.proposed();
         }
         Ok(match self.raft.role {
             Role::Leader => Proposed::At(self.raft.last()),
@@ -546,10 +542,12 @@ impl Node {
         Ok(())
     }
 
-    /// Reports a [`Output::ReadReady`] for every answer of a leader, even if the read has ended. The simulator's saved runs depend on it.
+    /// Reports a [`Output::ReadReady`] for every answer of a leader, even if the read has ended, and lets a lease last as long as the
+    /// leadership. The simulator's saved runs depend on both.
     #[doc(hidden)]
-    pub fn repeat_reads(&mut self) {
+    pub fn use_legacy_reads(&mut self) {
         self.repeats_reads = true;
+        self.raft.lease.is_unchecked = true;
     }
 
     /// Hands leadership over to `to`. Asked of a follower, it asks the leader.
@@ -560,7 +558,7 @@ impl Node {
         self.raft.local(MessageKind::TransferLeader, to)
     }
 
-    /// Stands for election now.
+    /// Stands for election now. With lease reads, it first waits until a leader's lease has surely ended.
     ///
     /// # Errors
     /// [`Error::Corrupt`].

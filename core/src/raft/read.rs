@@ -3,7 +3,6 @@
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use super::config::ReadOnly;
 use super::error::Error;
 use super::message::{Data, Entry, Message, MessageKind, NONE, NodeId};
 use super::rules::BrokenRule;
@@ -28,7 +27,7 @@ pub struct ReadState {
 /// of the same name would confirm a later one, and a read could be stale (etcd #20418).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Reads {
-    round: u64,
+    pub(super) round: u64,
     /// The latest round that each member answered.
     answered: Vec<(NodeId, u64)>,
     waiting: VecDeque<Waiting>,
@@ -57,19 +56,12 @@ impl Reads {
         }
     }
 
-    /// What heartbeats carry: the latest round that waits, if one does.
-    pub(super) fn pending_context(&self) -> Vec<u8> {
-        self.waiting
-            .back()
-            .map_or(Vec::new(), |last| last.round.to_le_bytes().to_vec())
-    }
-
     /// What everything here counts on.
     pub(super) fn is_sound(&self) -> bool {
         self.round < LIMIT && self.waiting.iter().all(|read| read.round <= self.round)
     }
 
-    fn answered(&self, id: NodeId) -> u64 {
+    pub(super) fn answered(&self, id: NodeId) -> u64 {
         self.answered
             .iter()
             .find(|(other, _)| *other == id)
@@ -92,6 +84,14 @@ fn context(message: &Message) -> Data {
 }
 
 impl Raft {
+    /// Returns what heartbeats carry: the current round, if a read or the lease needs the answers.
+    pub(super) fn heartbeat_context(&self) -> Vec<u8> {
+        match self.uses_lease() || !self.reads.waiting.is_empty() {
+            true => self.reads.round.to_le_bytes().to_vec(),
+            false => Vec::new(),
+        }
+    }
+
     /// Someone asks the leader for an index.
     pub(super) fn handle_read(&mut self, message: Message) {
         // Rule 31: also alone, the term's first commit comes first: what was acknowledged before a restart may be in the log
@@ -103,7 +103,7 @@ impl Raft {
         }
         let (from, index, context) = (message.from, self.log.committed, context(&message));
         if self.members.config.is_singleton() && self.members.config.is_voter(self.id())
-            || self.config.read_only == ReadOnly::LeaseBased
+            || self.holds_lease()
             || self.rules.broken(BrokenRule::ReadWithoutAsking)
         {
             self.answer_read(from, index, context);
@@ -137,7 +137,7 @@ impl Raft {
             return;
         };
         let round = u64::from_le_bytes(round);
-        if self.config.read_only != ReadOnly::Safe || round > self.reads.round {
+        if round > self.reads.round {
             return;
         }
         self.reads.answer(message.from, round);

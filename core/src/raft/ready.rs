@@ -6,6 +6,7 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use super::conf_change_use::ConfChangeUse;
 use super::config::{Config, Stored};
 use super::context::without_contexts;
 use super::error::Error;
@@ -171,6 +172,7 @@ pub struct ReadyNode {
     async_storage: bool,
     /// What the node says to itself once a [`Ready`] is done with.
     on_advance: Vec<Message>,
+    conf_changes: ConfChangeUse,
 }
 
 impl ReadyNode {
@@ -190,6 +192,7 @@ impl ReadyNode {
             before,
             async_storage,
             on_advance: Vec::new(),
+            conf_changes: ConfChangeUse::None,
         })
     }
 
@@ -284,21 +287,35 @@ impl ReadyNode {
     /// The last [`Ready`] is done with: written, sent and applied. Not for asynchronous storage.
     ///
     /// # Errors
-    /// [`Error::Corrupt`].
+    /// [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] as for [`Node::applied`](super::Node::applied): apply the change, and call
+    /// this again.
     pub fn advance(&mut self) -> Result<(), Error> {
+        self.on_advance
+            .iter()
+            .try_for_each(|report| self.check_report(report))?;
         for message in core::mem::take(&mut self.on_advance) {
             self.raft.step(message)?;
         }
         Ok(())
     }
 
+    fn check_report(&self, report: &Message) -> Result<(), Error> {
+        match report.entries.last() {
+            Some(last) if report.kind == MessageKind::StorageApplyResp => {
+                self.conf_changes.check_applied(&self.raft.log, last.index)
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// A message from another member, or from one of the two threads.
     ///
     /// # Errors
-    /// Only [`Error::Corrupt`] is about this node; see [`Node::step`](super::Node::step) for the others.
+    /// As [`Node::step`](super::Node::step). For the apply thread's response, as [`advance`](Self::advance).
     pub fn step(&mut self, message: Message) -> Result<(), Error> {
         let from_thread = message.from == APPEND_THREAD || message.from == APPLY_THREAD;
         if self.async_storage && from_thread {
+            self.check_report(&message)?;
             return self.raft.step(message);
         }
         self.raft.step_from_network(message)
@@ -335,7 +352,12 @@ impl ReadyNode {
     /// # Errors
     /// [`Error::ProposalDropped`], [`Error::Corrupt`].
     pub fn propose_entries(&mut self, entries: Vec<Entry>) -> Result<(), Error> {
-        self.raft.propose(entries)
+        let changes_members = entries.iter().any(Entry::is_conf_change);
+        self.raft.propose(entries)?;
+        if changes_members {
+            self.conf_changes.proposed();
+        }
+        Ok(())
     }
 
     /// Proposes a change of membership.
@@ -343,7 +365,9 @@ impl ReadyNode {
     /// # Errors
     /// As [`Node::propose_conf_change`](super::Node::propose_conf_change).
     pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> Result<(), Error> {
-        self.raft.propose_change(change)
+        self.raft.propose_change(change)?;
+        self.conf_changes.proposed();
+        Ok(())
     }
 
     /// Applies a change of membership that was handed out to be applied.
@@ -351,6 +375,7 @@ impl ReadyNode {
     /// # Errors
     /// [`Error::Membership`].
     pub fn apply_conf_change(&mut self, change: &ConfChangeV2) -> Result<ConfState, Error> {
+        self.conf_changes = ConfChangeUse::Applied;
         self.raft.apply_conf_change(change)
     }
 
@@ -451,15 +476,17 @@ impl Machine for ReadyNode {
 
     fn save_later(&self, to: &mut Vec<u8>) {
         self.raft.save_later_fields(to);
+        self.save_later_fields(to);
     }
 
     fn load_later(&mut self, from: &mut Source<'_>) -> Result<(), Error> {
-        self.raft.load_later_fields(from)
+        self.raft.load_later_fields(from)?;
+        self.load_later_fields(from)
     }
 }
 
 saved!(struct Before { soft, hard });
-saved!(struct ReadyNode { raft, before, async_storage, on_advance });
+saved!(struct ReadyNode { raft, before, async_storage, on_advance } later { conf_changes });
 
 #[cfg(feature = "serde")]
 impl serde::Serialize for ReadyNode {

@@ -99,7 +99,7 @@ impl Raft {
 
     /// A leader's heartbeat (§5.2). It commits no more than the member is known to have.
     pub(super) fn broadcast_heartbeat(&mut self) {
-        let context = self.reads.pending_context();
+        let context = self.heartbeat_context();
         self.broadcast_heartbeat_with(context);
     }
 

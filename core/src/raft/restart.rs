@@ -6,6 +6,9 @@ use super::log::EntryId;
 use super::message::{ConfState, Entry};
 use super::rules::{BrokenRule, Rules};
 
+pub(super) const NO_HARD_STATE: &str =
+    "there are entries but no hard state; pass the last hard state that was persisted";
+
 impl Stored {
     /// Returns the state that the node starts from.
     ///
@@ -13,7 +16,7 @@ impl Stored {
     pub(super) fn recovered(mut self, one_change_at_a_time: bool, rules: Rules) -> Result<Self, Error> {
         self.drop_covered_entries();
         self.check_entries()?;
-        self.recover_term();
+        self.recover_term()?;
         self.recover_commit(one_change_at_a_time, rules)?;
         self.recover_members()?;
         Ok(self)
@@ -63,10 +66,15 @@ impl Stored {
     }
 
     /// Terms in a log never fall. As in etcd, a group may start at term 0 from a snapshot of term 1.
-    fn recover_term(&mut self) {
+    fn recover_term(&mut self) -> Result<(), Error> {
+        // A torn write can leave entries without a hard state, but none of them has been applied then.
+        if self.hard_state.is_empty() && !self.entries.is_empty() && self.applied > self.snapshot.metadata.index {
+            return Err(Error::Stored(NO_HARD_STATE));
+        }
         if self.hard_state.is_empty() && (!self.entries.is_empty() || self.last().term > 1) {
             self.hard_state.term = self.last().term;
         }
+        Ok(())
     }
 
     /// Rule 23: the commit index on disk may be behind.

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::config::{Config, Stored};
 use super::error::Error;
+use super::lease::Lease;
 use super::log::{Conflict, EntryId, Log, payload_sizes};
 use super::membership::Members;
 use super::message::{Entry, HardState, Message, MessageKind, NONE, NodeId};
@@ -85,6 +86,7 @@ pub(super) struct Raft {
     pub(super) rules: Rules,
     pub(super) overtaken: Option<Overtaken>,
     pub(super) snapshot_timers: Vec<SnapshotTimer>,
+    pub(super) lease: Lease,
 }
 
 impl Raft {
@@ -129,6 +131,7 @@ impl Raft {
             rules,
             overtaken: None,
             snapshot_timers: Vec::new(),
+            lease: Lease::default(),
             config,
         };
         let members = Members::restore(window, &stored.conf_state, last).map_err(Error::Membership)?;
@@ -138,6 +141,7 @@ impl Raft {
         raft.log.applied = raft.log.applied.max(stored.applied);
         raft.log.applying = raft.log.applied;
         raft.become_follower(raft.term, NONE);
+        raft.restore_lease_promise();
         let (term, committed, applied) = (raft.term, raft.log.committed, raft.log.applied);
         let (voters, last) = (raft.members.config.voters(), raft.log.last());
         raft.tracer.emit(|| Trace::Started {
@@ -258,6 +262,7 @@ impl Raft {
         self.reset(self.term);
         self.lead = self.id();
         self.role = Role::Leader;
+        self.start_lease();
         if let Some(progress) = self.members.get_mut(self.config.id) {
             progress.become_replicate();
             progress.recent_active = true;
@@ -367,6 +372,7 @@ impl Raft {
             && self.log.is_sound()
             && self.members.is_sound()
             && self.reads.is_sound()
+            && self.lease.is_sound()
             && self.overtaken.as_ref().is_none_or(Overtaken::is_sound)
     }
 
@@ -388,6 +394,7 @@ impl Raft {
     /// One tick of the clock.
     pub(super) fn tick(&mut self) -> Result<(), Error> {
         self.election_elapsed += 1;
+        self.tick_lease();
         if self.role == Role::Leader {
             self.tick_leader()
         } else if self.is_promotable() && self.election_elapsed >= self.election_timeout {
@@ -454,4 +461,4 @@ saved!(struct Raft {
     config, term, vote, lead, role, log, members, votes, is_learner, messages, after_append, reads, read_states, transferee,
     pending_conf_index, uncommitted_size, election_elapsed, heartbeat_elapsed, election_timeout, random, request_snapshot,
     append_pending, fetches, fenced, tracer, rules
-} later { overtaken, snapshot_timers });
+} later { overtaken, snapshot_timers, lease });

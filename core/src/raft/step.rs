@@ -205,6 +205,7 @@ impl Raft {
 
     #[inline(always)]
     fn step_from_leader(&mut self, message: Message) -> Result<(), Error> {
+        self.promise_lease();
         match message.kind {
             MessageKind::App => self.handle_append(message),
             MessageKind::Heartbeat => self.handle_heartbeat(message),

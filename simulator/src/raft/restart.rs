@@ -122,7 +122,7 @@ impl<S: Replicated> RaftMachine<S> {
             Node::with_broken_rules(config, stored, &rules)?
         };
         if !matches!(self.pace, Pace::Worst(_)) {
-            node.repeat_reads();
+            node.use_legacy_reads();
         }
         Ok(node)
     }

@@ -1,0 +1,104 @@
+//! The leader's lease, for reads that ask no quorum (§6.4.1 of the dissertation; rule 40).
+//!
+//! A member that hears a leader promises to elect no other for `election_tick` ticks. The leader relies on a quorum of promises for a
+//! shorter time, which it counts from when it sent the messages.
+
+use super::config::ReadOnly;
+use super::message::NONE;
+use super::saved::saved;
+use super::state::Raft;
+use super::step::LIMIT;
+
+/// The bits of a read round above these count the leader's ticks, so the answer to a heartbeat tells how long ago it was sent.
+const TICK_SHIFT: u32 = 20;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Lease {
+    /// The read round in which this node became leader. `None` if it may not rely on a lease in this term.
+    first_round: Option<u64>,
+    /// For how many more ticks this node helps to elect no leader. A change of term does not end that.
+    promised_ticks: u64,
+    /// Whether reads are answered as in etcd, for as long as the node leads. The simulator's saved runs depend on it.
+    pub(super) is_unchecked: bool,
+}
+
+impl Lease {
+    pub(super) fn is_sound(&self) -> bool {
+        self.promised_ticks < LIMIT
+    }
+
+    /// Gives up the lease for the rest of the term.
+    pub(super) fn revoke(&mut self) {
+        self.first_round = None;
+    }
+}
+
+impl Raft {
+    #[inline]
+    pub(super) fn uses_lease(&self) -> bool {
+        self.config.read_only == ReadOnly::LeaseBased && !self.lease.is_unchecked
+    }
+
+    /// Call this when a leader is heard.
+    #[inline]
+    pub(super) fn promise_lease(&mut self) {
+        if self.uses_lease() {
+            self.lease.promised_ticks = self.config.election_tick;
+        }
+    }
+
+    /// Promises are not stored, so a node that may have answered a leader before its restart makes a new one.
+    pub(super) fn restore_lease_promise(&mut self) {
+        let is_new_group = self.log.first_snapshot().is_some() && (self.term, self.vote) == (self.last().term, NONE);
+        if self.term != 0 && !is_new_group {
+            self.promise_lease();
+        }
+    }
+
+    /// Returns for how many more ticks this node must neither vote nor stand for election.
+    pub(super) fn promised_ticks(&self) -> u64 {
+        if self.uses_lease() {
+            self.lease.promised_ticks
+        } else {
+            0
+        }
+    }
+
+    /// Call this on becoming leader.
+    pub(super) fn start_lease(&mut self) {
+        self.lease.first_round = self.uses_lease().then_some(self.reads.round);
+    }
+
+    #[inline]
+    pub(super) fn tick_lease(&mut self) {
+        if self.uses_lease() {
+            self.lease.promised_ticks = self.lease.promised_ticks.saturating_sub(1);
+            self.reads.round = ((self.reads.round >> TICK_SHIFT) + 1) << TICK_SHIFT;
+        }
+    }
+
+    /// Returns whether this leader may answer a read without asking a quorum.
+    #[inline]
+    pub(super) fn holds_lease(&self) -> bool {
+        self.config.read_only == ReadOnly::LeaseBased && (self.lease.is_unchecked || self.has_quorum_of_promises())
+    }
+
+    fn has_quorum_of_promises(&self) -> bool {
+        let Some(first_round) = self.lease.first_round else {
+            return false;
+        };
+        // A member's first tick may come at once, and its clock may be a tenth faster.
+        let promised = self.config.election_tick;
+        let duration = promised.saturating_sub(1 + promised.div_ceil(10));
+        let now = self.reads.round >> TICK_SHIFT;
+        let end = self.members.config.committed(|id| match id == self.id() {
+            true => u64::MAX,
+            // Until it has stored something of this term, a restart could make it forget that it has ever run.
+            false if self.members.matched(id) == 0 => 0,
+            false => (self.reads.answered(id).max(first_round) >> TICK_SHIFT).saturating_add(duration),
+        });
+        now < end
+    }
+}
+
+saved!(struct Lease { first_round, promised_ticks, is_unchecked });
