@@ -3,6 +3,7 @@
 #[path = "client.rs"]
 mod client;
 mod client_cache;
+mod client_cluster_scan;
 mod client_guarantees;
 #[path = "client_servers.rs"]
 mod client_servers;

@@ -400,6 +400,32 @@ fn subscribers_with_different_seeds_spread_over_the_nodes() {
     assert_eq!(nodes.collect::<BTreeSet<_>>().len(), 2);
 }
 
+#[test]
+fn a_strict_pipeline_keeps_its_order_across_the_nodes_of_a_cluster() {
+    let commands = ["SET foo 1", "SET bar 2", "GET foo"];
+    let mut net = connected("redis-cluster://a:1?strict_pipelines=1");
+    pipeline(&mut net, &commands);
+    let mut is_loading = true;
+    let mut answer = server(|_, _| Some(if std::mem::take(&mut is_loading) { LOADING } else { OK }.into()));
+    assert_eq!(results(net.wait(3_000, &mut answer)), ["OK"; 3]);
+    net.asked.retain(|command| !command.ends_with("CLUSTER SLOTS"));
+    assert_eq!(
+        net.asked,
+        ["b:1: SET foo 1", "b:1: SET foo 1", "a:1: SET bar 2", "b:1: GET foo"]
+    );
+
+    net.asked.clear();
+    pipeline(&mut net, &commands);
+    net.settle(&mut server(|_, _| None));
+    close_all(&mut net);
+    assert_eq!(results(net.wait(3_000, &mut cluster)), ["unknown_outcome"; 3]);
+    assert!(
+        !net.asked.iter().any(|command| command.contains("bar")),
+        "{:?}",
+        net.asked
+    );
+}
+
 // ---- scans
 
 #[test]

@@ -107,11 +107,11 @@ impl Client {
     // ---- requests
 
     /// Gives a command to the router, unless its pipeline holds it back.
-    pub(super) fn route_command(
+    pub(super) fn route_command<A: AsRef<[u8]>>(
         &mut self,
         pending: PendingRequest,
         is_blocking: bool,
-        argv: &[&[u8]],
+        argv: &[A],
     ) -> Result<(), Error> {
         let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
         match cluster.pipelines.admit(pending, is_blocking, argv, &cluster.router) {
@@ -192,7 +192,7 @@ impl Client {
                 readonly,
             } => {
                 let Some(cluster) = &self.cluster else { return };
-                let needs_request = self.cache.is_some() || !self.scans.is_empty();
+                let needs_request = self.cache.is_some() || self.is_scanning();
                 let request = needs_request.then(|| cluster.request_of(id)).flatten();
                 let request = request.map_or(INTERNAL, |pending| pending.request);
                 let index = self.node_connection(node, readonly, cluster.router.is_blocking(id));
@@ -202,6 +202,7 @@ impl Client {
                     ..PendingRequest::internal(RequestKind::Command)
                 };
                 self.identify_server(index, request);
+                self.begin_pass(index, request);
                 self.push_bytes(index, pending, &bytes);
                 self.request_ttl(index, request);
             }
@@ -313,7 +314,7 @@ impl Client {
             cluster.last_failure = Some((self.now, cause));
         }
         connection.pop();
-        let is_usual = !is_error && cluster.pipelines.is_in_order() && self.scans.is_empty();
+        let is_usual = !is_error && cluster.pipelines.is_in_order() && !self.is_scanning();
         let mut processed = Processed::Continue;
         if send == MAP {
             self.map_replied(index);
@@ -338,6 +339,7 @@ impl Client {
             return false;
         };
         let replacement = match outcome {
+            Outcome::Replied if !is_rejected && self.scan_replied(index, send, pending) => return true,
             Outcome::Aborted(reply) => reply,
             Outcome::NotAtomic(error) => {
                 self.cancel_routed(pending.request);

@@ -6,6 +6,8 @@
 //!   the commands behind them are held back.
 //! - A read may go to a replica. In these pipelines, reads go to primaries.
 //! - A node may reject a command and accept a later one. A read that overtook is repeated. After a write that did, the rest fails.
+//!
+//! With `strict_pipelines`, every command runs alone, which orders them across keys and nodes too.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -34,6 +36,7 @@ struct Pipeline {
     /// How many of its commands the router has, and whether that is one which runs alone.
     routed: usize,
     is_exclusive: bool,
+    is_strict: bool,
     held_back: VecDeque<HeldBack>,
     /// For each key, the commands that were rejected or lost, and the sends in which they then succeeded.
     delayed: BTreeMap<Vec<u8>, BTreeMap<u64, u64>>,
@@ -44,7 +47,7 @@ struct Pipeline {
 impl Pipeline {
     /// Counts a command as routed if it can start now, and returns whether it can.
     fn start(&mut self, runs_alone: bool) -> bool {
-        let can_start = self.routed == 0 || !(runs_alone || self.is_exclusive);
+        let can_start = self.routed == 0 || !(runs_alone || self.is_exclusive || self.is_strict);
         if can_start {
             (self.routed, self.is_exclusive) = (self.routed + 1, runs_alone);
         }
@@ -62,11 +65,12 @@ pub(super) struct Pipelines {
 }
 
 impl Pipelines {
-    pub(super) fn begin(&mut self, requests: Range<u64>) {
+    pub(super) fn begin(&mut self, requests: Range<u64>, is_strict: bool) {
         let pipeline = Pipeline {
             requests: requests.clone(),
             routed: 0,
             is_exclusive: false,
+            is_strict,
             held_back: VecDeque::new(),
             delayed: BTreeMap::new(),
             cancelled: BTreeSet::new(),
@@ -89,11 +93,11 @@ impl Pipelines {
     }
 
     /// Returns whether a command can go to the router now. Otherwise it is held back.
-    pub(super) fn admit(
+    pub(super) fn admit<A: AsRef<[u8]>>(
         &mut self,
         pending: PendingRequest,
         is_blocking: bool,
-        argv: &[&[u8]],
+        argv: &[A],
         router: &Router,
     ) -> bool {
         let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) else {
@@ -109,7 +113,7 @@ impl Pipelines {
         pipeline.held_back.push_back(HeldBack {
             pending,
             runs_alone,
-            argv: argv.iter().map(|argument| argument.to_vec()).collect(),
+            argv: argv.iter().map(|argument| argument.as_ref().to_vec()).collect(),
         });
         false
     }

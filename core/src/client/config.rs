@@ -95,6 +95,9 @@ pub struct Config {
     pub max_backoff_ms: u64,
     /// Whether a command that writes is sent again when nobody knows if it was carried out. Default false.
     pub retry_writes: bool,
+    /// Whether every pipeline takes effect in order, also across the keys of a cluster, where each command then costs a round trip.
+    /// Default false.
+    pub strict_pipelines: bool,
     /// The most bytes of commands that wait for their replies; beyond it none is taken. Default 256 MiB.
     pub max_waiting: usize,
     /// The most bytes of replies that are kept, to be given again until the server says that their keys changed (client-side caching, from Redis 6 on). What others
@@ -131,6 +134,7 @@ impl Default for Config {
             backoff_ms: 8,
             max_backoff_ms: 1_000,
             retry_writes: false,
+            strict_pipelines: false,
             max_waiting: 256 << 20,
             cache_bytes: 0,
             cache_stale_ms: 500,
@@ -195,6 +199,7 @@ impl fmt::Debug for Config {
             .field("backoff_ms", &self.backoff_ms)
             .field("max_backoff_ms", &self.max_backoff_ms)
             .field("retry_writes", &self.retry_writes)
+            .field("strict_pipelines", &self.strict_pipelines)
             .field("max_waiting", &self.max_waiting)
             .field("cache_bytes", &self.cache_bytes)
             .field("cache_stale_ms", &self.cache_stale_ms)

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::cache::Cache;
 use super::cluster::Cluster;
+use super::cluster_scan::ClusterScans;
 use super::config::Config;
 use super::connection::{Connection, Purpose, State};
 use super::error::Error;
@@ -77,6 +78,7 @@ pub struct Client {
     pub(super) cluster: Option<Cluster>,
     pub(super) cache: Option<Cache>,
     pub(super) scans: Scans,
+    pub(super) cluster_scans: ClusterScans,
     /// Why subscriptions cannot be resumed.
     pub(super) subscription_errors: BTreeMap<Subscription, Error>,
     pub(super) recent: Recent,
@@ -112,6 +114,7 @@ impl Client {
             cluster: Cluster::new(&config),
             cache: (config.cache_bytes > 0).then(|| Cache::new(&config)),
             scans: Scans::default(),
+            cluster_scans: ClusterScans::default(),
             subscription_errors: BTreeMap::new(),
             recent: Recent::default(),
             random: Random::new(config.seed),
@@ -281,6 +284,7 @@ impl Client {
                 _ = self.lent.decoder.poll();
                 let reply = self.lent.decoder.last().next()?;
                 self.scans.finish(request, Some(&reply));
+                self.cluster_scans.forget(request);
                 if let Some(cache) = &mut self.cache {
                     cache.cancel(request);
                 }
@@ -332,6 +336,7 @@ impl Client {
     /// Drops what the cache and the scans keep for a request that ends without a reply.
     pub(super) fn forget(&mut self, request: u64) {
         self.scans.finish(request, None);
+        self.cluster_scans.forget(request);
         if let Some(cache) = &mut self.cache {
             cache.cancel(request);
         }

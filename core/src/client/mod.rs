@@ -72,6 +72,7 @@
 mod cache;
 mod cluster;
 mod cluster_pipeline;
+mod cluster_scan;
 mod config;
 mod connection;
 mod error;
@@ -88,6 +89,7 @@ mod replies;
 mod requests;
 mod retries;
 mod scan;
+mod scan_progress;
 mod sentinel;
 mod session;
 mod subscriptions;

@@ -24,6 +24,8 @@ pub(super) enum RequestKind {
     Ttl(u64),
     /// `INFO server`, which tells whether a scan's cursor belongs to this server.
     ServerId,
+    /// `CLUSTER NODES`, ahead of this request's first `SCAN` of a node.
+    PassStart(u64),
     /// `AUTH` after a change of credentials.
     Login,
     /// A subscription that is repeated on a new connection.

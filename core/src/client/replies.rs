@@ -134,6 +134,7 @@ impl Client {
         match (first.kind, &mut self.cache) {
             (RequestKind::Ttl(read), Some(cache)) => cache.ttl_replied(read, socket.link, first.queued_at, &reply),
             (RequestKind::ServerId, _) => socket.server_id.replied(&reply),
+            (RequestKind::PassStart(scan), _) => self.pass_started(index, scan),
             (RequestKind::Login, _) if reply.is_error() => self.drain(index),
             _ => return false,
         }

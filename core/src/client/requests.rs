@@ -44,12 +44,12 @@ impl Client {
         let waits = natures
             .iter()
             .try_fold(0_u64, |sum, nature| Some(sum.saturating_add(nature.waits.most()?)));
-        let is_ordered = natures.len() > 1 && !natures.iter().all(is_idempotent);
+        let is_ordered = natures.len() > 1 && (self.config.strict_pipelines || !natures.iter().all(is_idempotent));
         let is_blocking = natures.iter().any(|nature| nature.waits.is_alone());
         let connection = match &mut self.cluster {
             Some(cluster) => {
                 if is_ordered {
-                    cluster.pipelines.begin(requests.clone());
+                    cluster.pipelines.begin(requests.clone(), self.config.strict_pipelines);
                 }
                 None
             }
@@ -107,6 +107,15 @@ impl Client {
             }
         }
         if nature.name.ends_with("scan") {
+            // In a pipeline that writes, a second attempt would be out of order.
+            if self.cluster.is_some()
+                && nature.name == "scan"
+                && pending.can_resend()
+                && let Some(command) = self.cluster_scans.begin(pending.request, argv)
+            {
+                let result = self.route_command(pending, false, &command);
+                return result.inspect_err(|_| self.forget(pending.request));
+            }
             self.scans.begin(pending, argv, self.cluster.is_some());
         }
         if self.cluster.is_some() {

@@ -31,8 +31,8 @@ impl ServerId {
     }
 }
 
-#[derive(Clone, Debug)]
-struct Server {
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Server {
     address: Address,
     /// Whether `INFO` was sent on the socket. It was not if the scan was sent again after a lost connection.
     was_asked: bool,
@@ -40,7 +40,7 @@ struct Server {
 }
 
 impl Server {
-    fn of(connection: &Connection) -> Self {
+    pub(super) fn of(connection: &Connection) -> Self {
         let id = &connection.socket.server_id;
         Self {
             address: connection.address.clone(),
@@ -50,7 +50,7 @@ impl Server {
     }
 
     /// Returns whether this is the process that `issuer` was. Where `INFO` is forbidden, the address decides.
-    fn is(&self, issuer: &Self) -> bool {
+    pub(super) fn is(&self, issuer: &Self) -> bool {
         match (&self.run_id, &issuer.run_id) {
             (Some(one), Some(other)) => one == other,
             _ => self.was_asked && self.address == issuer.address,
@@ -60,6 +60,38 @@ impl Server {
 
 /// The scanned key, if there is one, and a cursor.
 type Cursor = (Option<Vec<u8>>, Vec<u8>);
+
+/// What is known of the cursors that were issued last.
+#[derive(Clone, Debug)]
+pub(super) struct RecentCursors<T> {
+    /// The newest are at the front, where a scan finds its next one at once.
+    entries: VecDeque<(Cursor, T)>,
+}
+
+impl<T> Default for RecentCursors<T> {
+    fn default() -> Self {
+        Self {
+            entries: VecDeque::new(),
+        }
+    }
+}
+
+impl<T> RecentCursors<T> {
+    fn find(&self, key: Option<&[u8]>, cursor: &[u8]) -> Option<usize> {
+        let is_wanted = |(other, _): &(Cursor, T)| other.1 == cursor && other.0.as_deref() == key;
+        self.entries.iter().position(is_wanted)
+    }
+
+    pub(super) fn get(&self, key: Option<&[u8]>, cursor: &[u8]) -> Option<&T> {
+        self.entries.get(self.find(key, cursor)?).map(|(_, value)| value)
+    }
+
+    pub(super) fn insert(&mut self, key: Option<Vec<u8>>, cursor: Vec<u8>, value: T) {
+        let evicted = self.find(key.as_deref(), &cursor).unwrap_or(MAX_CURSORS - 1);
+        self.entries.remove(evicted);
+        self.entries.push_front(((key, cursor), value));
+    }
+}
 
 #[derive(Clone, Debug)]
 struct Scan {
@@ -73,9 +105,7 @@ struct Scan {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Scans {
     in_flight: BTreeMap<u64, Scan>,
-    issuers: BTreeMap<Cursor, Server>,
-    /// The keys of `issuers`, oldest first.
-    order: VecDeque<Cursor>,
+    issuers: RecentCursors<Server>,
 }
 
 impl Scans {
@@ -95,10 +125,7 @@ impl Scans {
         let start = start.to_string().into_bytes();
         // In a pipeline that writes, a second attempt would be out of order.
         let can_restart = **cursor != start && pending.can_resend();
-        let issuer = self
-            .issuers
-            .get(&(key.clone(), cursor.to_vec()))
-            .filter(|_| can_restart);
+        let issuer = self.issuers.get(key.as_deref(), cursor).filter(|_| can_restart);
         let origin = issuer.map(|issuer| {
             let mut restart: Vec<Vec<u8>> = argv.iter().map(|argument| argument.to_vec()).collect();
             restart[position] = start;
@@ -124,21 +151,21 @@ impl Scans {
     fn remember(&mut self, request: u64, reply: Option<&View<'_>>) -> Option<()> {
         let scan = self.in_flight.remove(&request)?;
         let cursor = reply?.items().next()?.as_bytes().filter(|cursor| *cursor != b"0")?;
-        let cursor = (scan.key, cursor.to_vec());
-        if self.issuers.insert(cursor.clone(), scan.answered_by?).is_none() {
-            self.order.push_back(cursor);
-        }
-        if self.order.len() > MAX_CURSORS {
-            self.issuers.remove(&self.order.pop_front()?);
-        }
+        self.issuers.insert(scan.key, cursor.to_vec(), scan.answered_by?);
         Some(())
     }
 }
 
 impl Client {
+    /// Returns whether any scan is in flight.
+    #[inline]
+    pub(super) fn is_scanning(&self) -> bool {
+        !(self.scans.is_empty() && self.cluster_scans.is_empty())
+    }
+
     /// Asks a connection's server for its `run_id`, ahead of the first scan on its socket.
     pub(super) fn identify_server(&mut self, index: usize, request: u64) {
-        if self.scans.in_flight.contains_key(&request)
+        if (self.scans.in_flight.contains_key(&request) || self.cluster_scans.contains(request))
             && !core::mem::replace(&mut self.connections[index].socket.server_id.is_requested, true)
         {
             let info = PendingRequest::internal(RequestKind::ServerId);

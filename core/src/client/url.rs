@@ -124,6 +124,7 @@ impl Config {
                 "idle_timeout_ms" => config.idle_timeout_ms = number()?,
                 "cache_stale_ms" => config.cache_stale_ms = number()?,
                 "cache_max_age_ms" => config.cache_max_age_ms = number()?,
+                "strict_pipelines" => config.strict_pipelines = number()? != 0,
                 "seed" => config.seed = number()?,
                 // As lettuce, go-redis and rueidis call it.
                 "master" | "sentinelMasterId" | "master_name" | "master_set" => master = decoded(value)?,

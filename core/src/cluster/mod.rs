@@ -74,14 +74,14 @@ pub use merge::{Merged, NoPlurality};
 #[cfg(feature = "cluster")]
 pub use moved::Moved;
 pub use redirect::Redirect;
-#[cfg(feature = "client")]
-pub(crate) use routing::scan_restart_cursor;
 #[cfg(feature = "cluster")]
 pub use routing::{
     Asked, Decision, Expected, MergeError, Owner, Part, PartFailure, Plan, PlanError, ReadPolicy, ReadRouter,
     RouteError, Router, RouterConfig, RouterOutput, Scope, ShardSubscriptions, SlotServing, SubscriptionOutput, decide,
     merge, plan,
 };
+#[cfg(feature = "client")]
+pub(crate) use routing::{scan_cursor, scan_restart_cursor};
 pub use slots::{
     SLOTS, SlotGroups, SlotGroupsIter, SlotsError, group_by_slot, hash_tag, key_slot, key_slot_const, key_slots,
     key_slots_into,

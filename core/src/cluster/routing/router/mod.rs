@@ -19,7 +19,7 @@ use learning::Learning;
 pub use output::{RouteError, RouterOutput};
 use request::{Part, PartState, Request, Requests};
 #[cfg(feature = "client")]
-pub(crate) use scan::restart_cursor as scan_restart_cursor;
+pub(crate) use scan::{cursor as scan_cursor, restart_cursor as scan_restart_cursor};
 use silence::Nodes;
 use zones::Zones;
 

@@ -25,6 +25,11 @@ pub(super) fn request(mut argv: Vec<Vec<u8>>) -> Request {
     request
 }
 
+/// Returns the cluster's cursor for a node's cursor and a slot of that node.
+pub(crate) fn cursor(node_cursor: u64, slot: u16) -> u64 {
+    node_cursor << SLOT_BITS | u64::from(slot)
+}
+
 /// Returns the cursor at which the scan of a cursor's node began.
 #[cfg(feature = "client")]
 pub(crate) fn restart_cursor(cursor: &[u8]) -> u64 {
@@ -45,13 +50,13 @@ pub(super) fn reply(reply: Value, slot: u16, map: &SlotMap) -> Value {
     };
     let own = items.first().and_then(Value::as_bytes).and_then(number::<u64>);
     // Nodes count their buckets: a table would need 2^50 of them for more.
-    let cursor = match own {
+    let next = match own {
         Some(0) => next_node(map, slot).map(u64::from).unwrap_or(0),
-        Some(own) => own << SLOT_BITS | u64::from(slot),
+        Some(own) => cursor(own, slot),
         None => return Value::Array(items),
     };
     if let Some(place) = items.first_mut() {
-        *place = Value::bulk(cursor.to_string());
+        *place = Value::bulk(next.to_string());
     }
     Value::Array(items)
 }

@@ -1,0 +1,243 @@
+//! `SCAN` of a cluster whose slots move. It scans nodes, some of them again, until [every slot is covered](super::scan_progress).
+//!
+//! A cursor has the router's format: the node's cursor, then a slot of that node. The client remembers the scan's position under it.
+//! If another position has that cursor, the next slot is taken. Unknown cursors are left to the router.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::ToString;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::error::Error;
+use super::machine::{Client, Event};
+use super::queue::{PendingRequest, RequestKind};
+use super::scan::{RecentCursors, Server};
+use super::scan_progress::{Ownership, Progress};
+use crate::cluster::{RouteError, SLOTS, SlotMap, key_slot, scan_cursor};
+use crate::resp::{Value, encode_command};
+
+/// For how many milliseconds a scan repeats passes that cover nothing, before it fails.
+const MAX_STALL_MS: u64 = 60_000;
+
+#[derive(Clone, Debug, Default, PartialEq)]
+struct Position {
+    /// A slot of the node that is being scanned, and that node's cursor.
+    slot: u16,
+    node_cursor: u64,
+    /// The process that issued `node_cursor`, and its slots when the pass began.
+    server: Option<Server>,
+    start: Option<Arc<Ownership>>,
+    progress: Arc<Progress>,
+    stalled_since: Option<u64>,
+}
+
+impl Position {
+    /// Returns the start of a pass of the node that owns `slot`.
+    fn new_pass(self, slot: u16) -> Self {
+        Self {
+            slot,
+            progress: self.progress,
+            stalled_since: self.stalled_since,
+            ..Self::default()
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+struct ClusterScan {
+    argv: Vec<Vec<u8>>,
+    position: Position,
+    /// The send that ended the pass, and its keys. They wait for the node's view of the cluster.
+    last_page: Option<(u64, Vec<Value>)>,
+}
+
+impl ClusterScan {
+    /// Returns the command for the router.
+    fn command(&self) -> Vec<Vec<u8>> {
+        let cursor = scan_cursor(self.position.node_cursor, self.position.slot);
+        let mut argv = self.argv.clone();
+        argv[1] = cursor.to_string().into_bytes();
+        argv
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct ClusterScans {
+    in_flight: BTreeMap<u64, ClusterScan>,
+    positions: RecentCursors<Position>,
+}
+
+impl ClusterScans {
+    pub(super) fn is_empty(&self) -> bool {
+        self.in_flight.is_empty()
+    }
+
+    pub(super) fn contains(&self, request: u64) -> bool {
+        self.in_flight.contains_key(&request)
+    }
+
+    pub(super) fn forget(&mut self, request: u64) {
+        self.in_flight.remove(&request);
+    }
+
+    /// Records a `SCAN` whose cursor is 0 or remembered. Returns the command for the router.
+    pub(super) fn begin(&mut self, request: u64, argv: &[&[u8]]) -> Option<Vec<Vec<u8>>> {
+        let position = match *argv.get(1)? {
+            b"0" => Position::default(),
+            cursor => self.positions.get(None, cursor)?.clone(),
+        };
+        let scan = ClusterScan {
+            argv: argv.iter().map(|argument| argument.to_vec()).collect(),
+            position,
+            last_page: None,
+        };
+        let command = scan.command();
+        self.in_flight.insert(request, scan);
+        Some(command)
+    }
+
+    /// Remembers a position, and returns its cursor.
+    fn issue(&mut self, position: Position) -> Vec<u8> {
+        let slots = (position.slot..SLOTS).chain(0..position.slot);
+        let cursors = slots.map(|slot| scan_cursor(position.node_cursor, slot));
+        // A cursor of 0 would end the scan. There are more slots than remembered cursors, so one is free.
+        let mut cursors = cursors
+            .filter(|cursor| *cursor != 0)
+            .map(|cursor| cursor.to_string().into_bytes());
+        let is_free = |cursor: &Vec<u8>| self.positions.get(None, cursor).is_none_or(|other| *other == position);
+        let cursor = cursors.find(is_free).unwrap_or_default();
+        self.positions.insert(None, cursor.clone(), position);
+        cursor
+    }
+}
+
+/// Returns a node's cursor and keys.
+fn page(reply: Value) -> Option<(u64, Vec<Value>)> {
+    let Value::Array(mut items) = reply else { return None };
+    let Value::Array(keys) = items.pop()? else { return None };
+    let cursor = str::from_utf8(items.first()?.as_bytes()?).ok()?.parse().ok()?;
+    Some((cursor, keys.into_vec()))
+}
+
+impl Client {
+    /// Asks a node for its view of the cluster, if this request begins a pass of it.
+    pub(super) fn begin_pass(&mut self, index: usize, request: u64) {
+        let scan = self.cluster_scans.in_flight.get(&request);
+        if scan.is_some_and(|scan| scan.position.node_cursor == 0) {
+            self.ask_for_view(index, PendingRequest::internal(RequestKind::PassStart(request)));
+        }
+    }
+
+    fn ask_for_view(&mut self, index: usize, pending: PendingRequest) {
+        self.push(index, pending, |buffer| {
+            encode_command(&[&b"CLUSTER"[..], b"NODES"], buffer)
+        });
+    }
+
+    /// Reads the decoder's last reply as a node's view. Where `CLUSTER NODES` is forbidden, the router's map takes its place.
+    fn view(&self, index: usize) -> (Ownership, SlotMap) {
+        let connection = &self.connections[index];
+        let reply = connection.socket.decoder.last().next();
+        let text = reply
+            .filter(|reply| !reply.is_error())
+            .and_then(|reply| reply.as_bytes());
+        let own = text.and_then(|text| SlotMap::from_nodes(text, &connection.address).ok());
+        let map = own.or_else(|| self.map().cloned()).unwrap_or_default();
+        let myself = map.nodes().iter().find(|node| node.myself);
+        let node = myself.or_else(|| map.node(map.find_address(&connection.address)?));
+        (node.map(|node| Ownership::of(node, &map)).unwrap_or_default(), map)
+    }
+
+    /// Handles the decoder's last reply, which is the view at the start of a pass.
+    pub(super) fn pass_started(&mut self, index: usize, request: u64) {
+        let (ownership, _) = self.view(index);
+        if let Some(scan) = self.cluster_scans.in_flight.get_mut(&request) {
+            scan.position.start = Some(Arc::new(ownership));
+        }
+    }
+
+    /// Handles the decoder's last reply, which answers a send of a scan. Returns false if the router should have it.
+    pub(super) fn scan_replied(&mut self, index: usize, send: u64, pending: PendingRequest) -> bool {
+        let Some(mut scan) = self.cluster_scans.in_flight.remove(&pending.request) else {
+            return false;
+        };
+        let connection = &self.connections[index];
+        let server = Server::of(connection);
+        let reply = connection.socket.decoder.last().next();
+        if let Some((_, keys)) = scan.last_page.take().filter(|(last, _)| *last == send) {
+            self.cancel_routed(pending.request);
+            match self.end_pass(index, scan.position) {
+                Ok(next) => self.return_page(pending.request, next, keys),
+                Err(error) => self.fail(&pending, error),
+            }
+        } else if scan.position.server.as_ref().is_some_and(|issuer| !server.is(issuer)) {
+            let slot = scan.position.slot;
+            scan.position = scan.position.new_pass(slot);
+            self.cancel_routed(pending.request);
+            let result = self.route_command(pending, false, &scan.command());
+            self.cluster_scans.in_flight.insert(pending.request, scan);
+            result.unwrap_or_else(|error| self.fail(&pending, error));
+        } else {
+            let Some((node_cursor, mut keys)) = reply.and_then(|reply| page(reply.to_value())) else {
+                return false;
+            };
+            let is_covered = |key: &[u8]| scan.position.progress.is_covered(key_slot(key));
+            keys.retain(|key| !key.as_bytes().is_some_and(is_covered));
+            if node_cursor == 0 {
+                scan.last_page = Some((send, keys));
+                self.cluster_scans.in_flight.insert(pending.request, scan);
+                // It stands for the send, so the router repeats the page if the connection is lost.
+                let request = PendingRequest::internal(RequestKind::Command);
+                self.ask_for_view(
+                    index,
+                    PendingRequest {
+                        request: send,
+                        ..request
+                    },
+                );
+                return true;
+            }
+            self.cancel_routed(pending.request);
+            (scan.position.node_cursor, scan.position.server) = (node_cursor, Some(server));
+            self.return_page(pending.request, Some(scan.position), keys);
+        }
+        self.pass_to_router(send, Value::Null);
+        true
+    }
+
+    /// Handles the decoder's last reply, which is the view at the end of a pass. Returns the next pass, if one is needed.
+    fn end_pass(&mut self, index: usize, mut position: Position) -> Result<Option<Position>, Error> {
+        let (end, view) = self.view(index);
+        let start = position.start.take().filter(|start| !end.has_changed_since(start));
+        let is_stalled =
+            start.is_some_and(|start| !Arc::make_mut(&mut position.progress).add_pass(&start, &end, &view));
+        position.stalled_since = is_stalled.then_some(position.stalled_since.unwrap_or(self.now));
+
+        let routed = self.map().unwrap_or(&view);
+        let is_assigned = |slot| view.shard_index(slot).or(routed.shard_index(slot)).is_some();
+        let Some(left) = (0..SLOTS).find(|slot| !position.progress.is_covered(*slot) && is_assigned(*slot)) else {
+            return Ok(None);
+        };
+        if position
+            .stalled_since
+            .is_some_and(|since| self.now.saturating_sub(since) >= MAX_STALL_MS)
+        {
+            let cause = format!("the scan cannot cover slot {left}: it stays open, or the nodes disagree on its owner");
+            return Err(self.with_cause(Error::Cluster(RouteError::TimedOut), Some(cause)));
+        }
+        let next = position.progress.next_pass_for(left, &view);
+        // No redirect corrects the route of a `SCAN`.
+        let [owner, routed_to] = [&view, routed].map(|map| map.node_for_slot(next).map(|node| &node.id));
+        if is_stalled || owner != routed_to {
+            self.refresh_map();
+        }
+        Ok(Some(position.new_pass(next)))
+    }
+
+    fn return_page(&mut self, request: u64, next: Option<Position>, keys: Vec<Value>) {
+        let cursor = next.map_or(b"0".to_vec(), |next| self.cluster_scans.issue(next));
+        let reply = Value::Array(Vec::from([Value::bulk(cursor), Value::Array(keys.into())]).into());
+        self.events.push_back(Event::reply(request, &reply));
+    }
+}
