@@ -131,7 +131,7 @@ impl Client {
 
     fn ask_for_view(&mut self, index: usize, pending: PendingRequest) {
         self.push(index, pending, |buffer| {
-            encode_command(&[&b"CLUSTER"[..], b"NODES"], buffer)
+            encode_command(&[&b"CLUSTER"[..], b"NODES"], buffer);
         });
     }
 

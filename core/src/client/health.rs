@@ -56,9 +56,13 @@ impl Client {
 
     fn ping(&mut self, index: usize) {
         if self.connections[index].queue.is_empty() {
-            let ping = PendingRequest::internal(RequestKind::Command);
-            self.push(index, ping, |buffer| encode_command(&[b"PING"], buffer));
+            self.send_ping(index);
         }
+    }
+
+    pub(super) fn send_ping(&mut self, index: usize) {
+        let ping = PendingRequest::internal(RequestKind::Command);
+        self.push(index, ping, |buffer| encode_command(&[b"PING"], buffer));
     }
 
     /// Closes a connection whose server has not answered in time. If it was a health check, the commands that block there end too.

@@ -6,7 +6,6 @@ use super::connection::{Connection, Purpose, State};
 use super::error::Error;
 use super::machine::Client;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
-use crate::resp::encode_command;
 
 impl Client {
     /// Returns when [`tick_connection`](Self::tick_connection) or the health check has something to do for a connection.
@@ -112,8 +111,7 @@ impl Client {
     fn went_silent(&mut self, index: usize) {
         let connection = &self.connections[index];
         if !connection.queue.has_in_flight() {
-            let ping = PendingRequest::internal(RequestKind::Command);
-            return self.push(index, ping, |buffer| encode_command(&[b"PING"], buffer));
+            return self.send_ping(index);
         }
         let outlasts = |pending: &PendingRequest| {
             connection.queue.is_sent(pending) && self.outlasts_silence(&self.original(connection, pending))

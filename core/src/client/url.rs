@@ -26,7 +26,7 @@ pub enum UrlError {
     Percent,
     /// An option that is not known.
     #[error(
-        "there is no option {0:?}: db, client_name, timeout_ms, connect_timeout_ms, silence_ms, idle_timeout_ms, cache_mb, cache_stale_ms, cache_max_age_ms, seed, master, sentinel_username, sentinel_password and reads are known"
+        "there is no option {0:?}: db, client_name, timeout_ms, connect_timeout_ms, silence_ms, idle_timeout_ms, strict_pipelines, cache_mb, cache_stale_ms, cache_max_age_ms, seed, master, sentinel_username, sentinel_password and reads are known"
     )]
     Option(String),
     /// Sentinels are asked for a master by its name, and there is none.
