@@ -10,7 +10,7 @@ import time
 
 import pytest
 import uvloop
-from drivers import in_child, in_thread, private_server
+from drivers import in_child, in_thread, info, private_server
 from quorate import aio
 from quorate.client import ClientError
 
@@ -50,6 +50,23 @@ def test_subscriber_leaves_during_an_outage(run, server):
             task.cancel()
             await asyncio.wait([task])
             assert task.cancelled()
+
+    run(main())
+
+
+def test_reply_arrives_between_a_cancellation_and_the_close_of_its_connection(run, server):
+    async def main():
+        async with aio.connect(server.url) as redis, redis.subscribe("news") as messages:
+            pop = asyncio.create_task(redis.call("BLPOP", "queue", 0))
+            while info(server, "blocked_clients") != "1":
+                await asyncio.sleep(0.01)
+            server.call("RPUSH", "queue", "job")
+            # After a busy turn, the driver reads its sockets before it flushes.
+            time.sleep(0.05)
+            pop.cancel()
+            await asyncio.wait([pop])
+            await redis.call("PUBLISH", "news", "hello")
+            assert (await anext(messages)).payload == "hello"
 
     run(main())
 

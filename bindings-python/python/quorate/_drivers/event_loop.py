@@ -114,7 +114,7 @@ class EventLoopDriver(Driver):
     def on_received(self, link: int, data: bytes | memoryview) -> None:
         if link in self._connections:
             now = self._polled_at = now_ms()
-            self.machine.received(link, data, now)
+            self.report(self.machine.received, link, data, now)
             self.flush()
 
     def on_closed(self, link: int, cause: BaseException | None) -> None:
