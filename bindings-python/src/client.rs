@@ -188,6 +188,13 @@ impl RedisClient {
         Ok(refusal.map(|refusal| Refusal(error::client(refusal).into_value(py).into_bound(py))))
     }
 
+    /// Call this on a new client that replaces `previous`. It takes over the cursors of unfinished scans, the slot map, and whether
+    /// requests wait for a server that is down.
+    fn inherit(&self, py: Python<'_>, previous: PyRef<'_, Self>, now: u64) -> PyResult<()> {
+        self.0.lock(py)?.client.inherit(&previous.0.lock(py)?.client, now);
+        Ok(())
+    }
+
     /// Changes the credentials of open and future connections, except for open sessions. Without `username`, the user stays the same.
     #[pyo3(signature = (password, now, *, username=None))]
     fn login(&self, py: Python<'_>, password: &str, now: u64, username: Option<&str>) -> PyResult<()> {

@@ -301,6 +301,17 @@ fn a_cluster_that_is_down_is_waited_for_until_the_deadline() {
 }
 
 #[test]
+fn a_client_that_inherits_from_a_connected_one_waits_for_its_servers() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut new = net(url);
+        new.client.inherit(&connected(url).client, 0);
+        new.submit("GET bar");
+        assert_eq!(new.wait(10_000, &mut |_, _| None), [], "{url}");
+        assert_eq!(results(new.wait(10_000, &mut cluster)), ["a"], "{url}");
+    }
+}
+
+#[test]
 fn a_blocked_call_waits_while_its_server_lives_and_ends_when_it_freezes() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {
         for (in_session, command) in [(false, "BLPOP b 0"), (true, "BLPOP b 0"), (false, "WAIT 1 0")] {
@@ -353,6 +364,45 @@ fn a_refused_resubscription_is_reported_once_and_retried() {
     net.wait(4_000, &mut accepts);
     let error = net.client.subscription_error(Channels::Named, b"news").unwrap();
     assert!(error.to_string().contains("WRONGPASS"), "{error}");
+}
+
+/// Confirms `SUBSCRIBE a` and `UNSUBSCRIBE a`.
+fn confirm(_: &str, command: &str) -> Option<String> {
+    let kind = command.split(' ').next()?.to_lowercase();
+    Some(format!(">3\r\n+{kind}\r\n+a\r\n:0\r\n"))
+}
+
+#[test]
+fn a_subscription_that_ended_before_its_confirmation_does_not_resume() {
+    let mut net = connected("redis://a:1");
+    net.client.subscribe(Channels::Named, b"a", 0);
+    net.client.unsubscribe(Channels::Named, b"a", 0);
+    net.settle(&mut |address, command| confirm(address, command).filter(|_| command != "UNSUBSCRIBE a"));
+    close_all(&mut net);
+    net.asked.clear();
+    net.settle(&mut confirm);
+    assert_eq!(net.asked, ["a:1: UNSUBSCRIBE a"]);
+}
+
+#[test]
+fn a_subscription_that_ended_while_it_resumed_is_ended_at_the_server() {
+    let mut net = connected("redis://a:1?timeout_ms=1000");
+    net.client.subscribe(Channels::Named, b"a", 0);
+    net.settle(&mut confirm);
+    close_all(&mut net);
+    net.client.unsubscribe(Channels::Named, b"a", 0);
+    // The new connection takes longer than the deadline of `UNSUBSCRIBE`.
+    let mut link = 0;
+    while let Some(output) = net.client.poll() {
+        if let Output::Connect { link: opened, .. } = output {
+            link = opened;
+        }
+    }
+    assert_eq!(results(net.wait(2_000, &mut confirm)), ["timed_out"]);
+    net.links.insert(link, "a:1".into());
+    net.client.connected(link, net.now).unwrap();
+    net.settle(&mut confirm);
+    assert_eq!(net.asked.last().unwrap(), "a:1: UNSUBSCRIBE a");
 }
 
 #[test]
@@ -447,6 +497,23 @@ fn a_scan_starts_again_on_another_server_and_goes_on_with_the_same() {
             assert_eq!(net.asked.last().unwrap(), last, "{url}");
         }
     }
+}
+
+#[test]
+fn a_new_client_knows_the_cursors_that_it_inherits() {
+    let answer = |run_id: &'static str| {
+        server(move |_, command| match command {
+            "INFO server" => Some(format!("+run_id:{run_id}\r\n")),
+            _ => Some("*2\r\n+17\r\n*0\r\n".into()),
+        })
+    };
+    let (mut old, mut new) = (net("redis://a:1"), net("redis://a:1"));
+    old.submit("SCAN 0");
+    old.settle(&mut answer("one"));
+    new.client.inherit(&old.client, 0);
+    new.submit("SCAN 17");
+    new.settle(&mut answer("two"));
+    assert_eq!(new.asked.last().unwrap(), "a:1: SCAN 0");
 }
 
 #[test]

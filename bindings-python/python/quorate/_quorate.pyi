@@ -1974,6 +1974,11 @@ class RedisClient:
         """
         Ends a session. What was watched is forgotten, and what has no reply yet gets none. Raises `ClientError` (code ``unknown_session``).
         """
+    def inherit(self, /, previous: RedisClient, now: SupportsIndex) -> None:
+        """
+        Call this on a new client that replaces `previous`. It takes over the cursors of unfinished scans, the slot map, and whether
+        requests wait for a server that is down.
+        """
     def login(self, /, password: str, now: SupportsIndex, *, username: str | None = None) -> None:
         """
         Changes the credentials of open and future connections, except for open sessions. Without `username`, the user stays the same.

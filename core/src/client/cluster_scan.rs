@@ -81,6 +81,11 @@ impl ClusterScans {
         self.in_flight.remove(&request);
     }
 
+    /// Takes over the cursors that another client has issued.
+    pub(super) fn inherit(&mut self, previous: &Self) {
+        self.positions.clone_from(&previous.positions);
+    }
+
     /// Records a `SCAN` whose cursor is 0 or remembered. Returns the command for the router.
     pub(super) fn begin(&mut self, request: u64, argv: &[&[u8]]) -> Option<Vec<Vec<u8>>> {
         let position = match *argv.get(1)? {

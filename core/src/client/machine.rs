@@ -11,7 +11,7 @@ use super::config::Config;
 use super::connection::{Connection, Purpose, State};
 use super::error::Error;
 use super::output::Output;
-use super::pubsub::{self, Subscription};
+use super::pubsub::{self, Subscribed, Subscription};
 use super::queue::INTERNAL;
 use super::replies::Processed;
 use super::scan::Scans;
@@ -79,6 +79,8 @@ pub struct Client {
     pub(super) cache: Option<Cache>,
     pub(super) scans: Scans,
     pub(super) cluster_scans: ClusterScans,
+    /// The subscriptions that callers have begun and not ended.
+    pub(super) wanted_subscriptions: Subscribed,
     /// Why subscriptions cannot be resumed.
     pub(super) subscription_errors: BTreeMap<Subscription, Error>,
     pub(super) recent: Recent,
@@ -115,6 +117,7 @@ impl Client {
             cache: (config.cache_bytes > 0).then(|| Cache::new(&config)),
             scans: Scans::default(),
             cluster_scans: ClusterScans::default(),
+            wanted_subscriptions: Subscribed::new(),
             subscription_errors: BTreeMap::new(),
             recent: Recent::default(),
             random: Random::new(config.seed),
@@ -135,6 +138,19 @@ impl Client {
     }
 
     // ---- inputs
+
+    /// Call this on a new client that replaces `previous`, as when a driver has lost track of its sockets. It takes over the cursors
+    /// of unfinished scans, the slot map, and whether requests wait for a server that is down. Requests and connections stay behind.
+    pub fn inherit(&mut self, previous: &Self, now: u64) {
+        self.now = now;
+        self.was_connected |= previous.was_connected;
+        self.scans.inherit(&previous.scans);
+        self.cluster_scans.inherit(&previous.cluster_scans);
+        if let (Some(cluster), Some(map)) = (&mut self.cluster, previous.map().filter(|map| !map.nodes().is_empty())) {
+            cluster.router.topology(map.clone(), now);
+            self.poll_router();
+        }
+    }
 
     /// Call this when a connection is established.
     ///

@@ -28,7 +28,7 @@ pub(super) enum RequestKind {
     PassStart(u64),
     /// `AUTH` after a change of credentials.
     Login,
-    /// A subscription that is repeated on a new connection.
+    /// A subscription that is repeated on a new connection, or the end of one that is no longer wanted.
     Resubscribe,
 }
 

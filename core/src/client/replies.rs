@@ -9,6 +9,7 @@ use super::error::Error;
 use super::machine::{Client, Event};
 use super::pubsub::{self, Incoming};
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
+use super::subscriptions::end_unwanted;
 use super::transaction::Outcome;
 use crate::cluster::Redirect;
 use crate::resp::View;
@@ -86,6 +87,9 @@ impl Client {
                     Incoming::SlotMoved(name) => {
                         self.follow_channel(index, name);
                         return Processed::Continue;
+                    }
+                    Incoming::Subscribed(subscription) if !self.wanted_subscriptions.contains(&subscription) => {
+                        end_unwanted(&mut connection.queue, &subscription);
                     }
                     Incoming::Subscribed(subscription) => {
                         self.subscription_errors.remove(&subscription);

@@ -113,6 +113,11 @@ impl Scans {
         self.in_flight.is_empty()
     }
 
+    /// Takes over the cursors that were issued to another client.
+    pub(super) fn inherit(&mut self, previous: &Self) {
+        self.issuers.clone_from(&previous.issuers);
+    }
+
     /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`.
     pub(super) fn begin(&mut self, pending: PendingRequest, argv: &[&[u8]], is_cluster: bool) {
         let position = if pending.name == "scan" { 1 } else { 2 };

@@ -7,7 +7,7 @@ use super::connection::Purpose;
 use super::error::Error;
 use super::machine::{Client, Event};
 use super::pubsub::{Channels, Subscription, subscription_of};
-use super::queue::{PendingRequest, RequestKind};
+use super::queue::{PendingRequest, RequestKind, RequestQueue};
 use crate::cluster::{Address, key_slot};
 use crate::resp::encode_command;
 
@@ -17,12 +17,25 @@ fn subscribe_command((channels, name): &Subscription) -> Vec<u8> {
     bytes
 }
 
+/// Ends a subscription that a server confirms after its caller has left. The caller's own command may have timed out unsent.
+pub(super) fn end_unwanted(queue: &mut RequestQueue, (channels, name): &Subscription) {
+    let command = channels.commands()[1];
+    let pending = PendingRequest {
+        name: command,
+        // So it does not follow a redirect to a node where a new subscription of that name may have begun.
+        ..PendingRequest::internal(RequestKind::Resubscribe)
+    };
+    queue.push(pending, |buffer| encode_command(&[command.as_bytes(), name], buffer));
+}
+
 impl Client {
     /// Subscribes to a channel or a pattern, and returns the request whose [`Done`](super::Output::Done) confirms it. Messages come as
     /// [`Message`](super::Output::Message). The subscription resumes after a lost connection.
     pub fn subscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
-        let index = self.subscriber_for(&(channels, name.to_vec()));
+        let subscription = (channels, name.to_vec());
+        let index = self.subscriber_for(&subscription);
+        self.wanted_subscriptions.insert(subscription);
         self.submit_subscription(index, channels.commands()[0], name)
     }
 
@@ -32,6 +45,7 @@ impl Client {
         let subscription = (channels, name.to_vec());
         let index = self.subscriber_for(&subscription);
         self.connections[index].subscribed.remove(&subscription);
+        self.wanted_subscriptions.remove(&subscription);
         self.subscription_errors.remove(&subscription);
         self.submit_subscription(index, channels.commands()[1], name)
     }

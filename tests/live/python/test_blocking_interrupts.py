@@ -125,6 +125,22 @@ def test_handler_raises_at_each_bytecode(server, redis, operation):
     assert_clean(server)
 
 
+def test_scan_starts_again_after_an_interrupt_and_a_restart(server, redis):
+    names = [f"key:{number}" for number in range(200)]
+    fill = ["MSET", *(word for name in names for word in (name, 1))]
+    redis.call(*fill)
+    cursor, found = redis.call("SCAN", 0, "COUNT", 100)
+    for _ in at_each_bytecode(lambda: redis.call("PING"), raise_time_limit):
+        pass
+    server.kill()
+    server.start()
+    server.call(*fill)
+    while cursor != "0":
+        cursor, page = redis.call("SCAN", cursor)
+        found += page
+    assert set(found) == set(names)
+
+
 def test_interrupts_do_not_disturb_other_threads(server, redis):
     tokens = map(str, itertools.count())
     with redis.subscribe("news") as messages, redis.session() as session:

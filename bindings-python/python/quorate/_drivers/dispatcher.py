@@ -288,7 +288,9 @@ class Dispatcher:
 
     def _replace_driver(self, cause: BaseException | None) -> None:
         self.driver.close("an exception interrupted the client, which closed its connections", cause)
-        self.driver = PollingDriver(self._settings)
+        driver = PollingDriver(self._settings)
+        driver.machine.inherit(self.driver.machine, now_ms())
+        self.driver = driver
 
     # The I/O thread.
 
