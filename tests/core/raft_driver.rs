@@ -629,6 +629,32 @@ fn the_last_member_learns_that_a_removed_leader_is_gone() {
 }
 
 #[test]
+fn a_removed_leader_answers_a_candidate_of_an_earlier_term() {
+    let config = |id| Config {
+        step_down_on_removal: true,
+        ..Config::new(id, id)
+    };
+    let member = |id| Member::new(Node::new(config(id), Stored::group(&[1, 2])).unwrap());
+    let mut group = Group {
+        members: vec![member(1), member(2)],
+        loses: |message| message.to == 2 && message.commit > 2,
+    };
+    group.node(1).campaign().unwrap();
+    group.settle();
+    group.change(ConfChangeKind::RemoveNode, 1);
+    group.loses = |_| false;
+    // A member that was removed earlier has been standing for election ever since.
+    let request = Message {
+        from: 9,
+        term: 1_000,
+        ..Message::to(MessageKind::Vote, 1)
+    };
+    group.node(1).step(request).unwrap();
+    group.tick(2, 60);
+    assert_eq!(group.node(2).soft_state().role, Role::Leader);
+}
+
+#[test]
 fn a_group_id_keeps_other_disks_and_messages_out() {
     let start = |id, stored, group_id| Node::with_group_id(Config::new(id, id), stored, group_id);
     let members = (1..=3).map(|id| Member::new(start(id, Stored::group(&[1, 2, 3]), 7).unwrap()));

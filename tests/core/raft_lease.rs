@@ -25,14 +25,17 @@ fn start(id: u64, stored: Stored) -> Node {
 }
 
 impl Group {
-    fn led_by_1() -> Self {
-        let stored = Stored::group(&[1, 2, 3]);
-        let mut group = Self {
+    fn new(stored: Stored) -> Self {
+        Self {
             nodes: (1..=3).map(|id| start(id, stored.clone())).collect(),
             disks: vec![MemoryLog::new(stored); 3],
             network: Vec::new(),
             committed: 0,
-        };
+        }
+    }
+
+    fn led_by_1() -> Self {
+        let mut group = Self::new(Stored::group(&[1, 2, 3]));
         group.node(1).campaign().unwrap();
         group.deliver(|_| true);
         group
@@ -185,6 +188,26 @@ fn without_a_lease_a_read_asks_a_quorum() {
 #[test]
 fn a_restarted_member_does_not_vote_during_the_lease() {
     let mut group = Group::with_lease_from_2();
+    group.restart(2);
+    group.node(3).campaign().unwrap();
+    group.replace_1();
+}
+
+#[test]
+fn a_restart_from_a_snapshot_of_the_first_entry_is_not_taken_for_a_first_start() {
+    let first = Stored::group(&[1, 2, 3]);
+    let mut group = Group::new(Stored {
+        conf_state: first.conf_state,
+        ..Stored::default()
+    });
+    group.node(1).campaign().unwrap();
+    group.deliver(|message| (message.kind, message.to) != (MessageKind::Vote, 2));
+    for _ in 0..3 * ELECTION_TICK {
+        group.network.clear();
+        group.tick();
+        group.deliver(among(1, 2));
+    }
+    group.disks[1].compact(first.snapshot).unwrap();
     group.restart(2);
     group.node(3).campaign().unwrap();
     group.replace_1();

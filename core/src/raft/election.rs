@@ -204,7 +204,7 @@ impl Raft {
         };
         // Rule 39: this node can never lead, and the candidate may need its vote only because it does not know that. The term goes in
         // `log_term`, which both dialects have.
-        if !self.members.config.is_voter(self.id()) && !self.rules.broken(BrokenRule::HideRemoval) {
+        if self.is_non_voter() {
             (refusal.commit, refusal.log_term) = (committed, self.log.term(committed).unwrap_or(0));
         }
         self.send(refusal);
@@ -221,8 +221,14 @@ impl Raft {
         }
     }
 
-    /// A request for a pre-vote from an earlier term is answered, so that a node which is behind learns of it (rule 6).
-    pub(super) fn refuse_stale_pre_vote(&mut self, message: &Message) {
+    /// Returns whether this node knows the voters, and is none of them.
+    pub(super) fn is_non_voter(&self) -> bool {
+        let members = &self.members.config;
+        !members.incoming.is_empty() && !members.is_voter(self.id()) && !self.rules.broken(BrokenRule::HideRemoval)
+    }
+
+    /// Answers a request for a vote or a pre-vote from an earlier term, so that a node which is behind learns of it (rule 6).
+    pub(super) fn refuse_stale_request(&mut self, message: &Message) {
         let (kind, to, term, vote, last) = (message.kind, message.from, self.term, self.vote, self.last());
         let reason = VoteRefusal::EarlierTerm;
         let candidate = candidate(message);
@@ -235,7 +241,7 @@ impl Raft {
             candidate,
             reason,
         });
-        self.refuse_vote(MessageKind::PreVoteResp, to);
+        self.refuse_vote(response_to(kind), to);
     }
 
     /// Rule 3: who may not have this vote. Rule 9: a learner votes too, for it may be a voter without knowing it.

@@ -44,6 +44,10 @@ impl Raft {
     pub(super) fn promise_lease(&mut self) {
         if self.uses_lease() {
             self.lease.promised_ticks = self.config.election_tick;
+            // A stored vote tells a restart from a first start. It changes no election, since the term has its leader.
+            if self.vote == NONE {
+                self.vote = self.lead;
+            }
         }
     }
 

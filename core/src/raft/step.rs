@@ -88,7 +88,9 @@ impl Raft {
         match kind {
             // Rule 6: a leader that was cut off learns the term; else neither would ever give way.
             Kind::Heartbeat | Kind::App if unstick => self.send(Message::to(Kind::AppResp, from)),
-            Kind::PreVote => self.refuse_stale_pre_vote(message),
+            Kind::PreVote => self.refuse_stale_request(message),
+            // Rule 39: this node sends nothing else from which the candidate could learn the term.
+            Kind::Vote if self.is_non_voter() => self.refuse_stale_request(message),
             Kind::StorageAppendResp => {
                 // Rule 20: what was written may have been replaced since.
                 if message.index != 0 {
