@@ -12,6 +12,7 @@ pub(crate) mod packages;
 pub(crate) mod record;
 pub(crate) mod soak;
 pub(crate) mod test;
+mod torture;
 
 /// The version of everything that is built here.
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");

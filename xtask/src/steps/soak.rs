@@ -1,12 +1,15 @@
-//! `cargo xtask soak`: storms of the simulator, for as long as one likes.
+//! `cargo xtask soak`: storms of the simulator or the client's torture test, for as long as one likes.
 
-use super::target;
+use super::{target, torture};
 use crate::args::Args;
 use crate::cmd::cmd;
 
 /// Runs them. Whether all held.
 pub(crate) fn soak(args: Args) -> Result<bool, String> {
     let words = args.rest();
+    if let Some((_, arguments)) = words.split_first().filter(|(first, _)| *first == "client") {
+        return torture::soak(arguments.to_vec());
+    }
     let mut line = cmd("cargo run --quiet --release --package quorate-soak");
     if words.iter().any(|word| word == "--broken") {
         // In a folder of its own: what can break rules and what cannot do not throw each other's builds away.

@@ -7,7 +7,7 @@ use super::packages::{
     BUILD, C_LIBRARY, LAB, NPM_PACKAGE, PYTHON, Purpose, REQUIREMENTS, VISUALIZER, WHEEL, absolute, build_folder,
     install, install_wheel, packages, visualizer,
 };
-use super::{VERSION, demo, r#gen, lint, manual, target};
+use super::{VERSION, demo, r#gen, lint, manual, target, torture};
 use crate::args::Args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
@@ -65,6 +65,7 @@ fn steps() -> Vec<Step> {
     steps.extend(lint::steps());
     steps.extend(on_todays_servers(purpose));
     steps.extend(on_etcd_3_5());
+    steps.extend(torture::steps());
     steps.sort_by_key(|step| !matches!(step.count, Count::Nothing));
     steps
 }

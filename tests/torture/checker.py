@@ -1,0 +1,458 @@
+"""Holds a history against the ten guarantees of docs/client.md. Every rule is a pure function of the history.
+
+Two things that are no fault of a client must not look like one:
+
+- A failover or a restart loses acknowledged writes. So no rule looks at the data: the proxies' record shows which commands ran.
+- A busy machine stalls any process for seconds. So "too late" is measured in `History.running_seconds`. "Too early" and "stale"
+  use the clock, but only bounds that a stall cannot cross.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Callable, Iterator
+from itertools import combinations
+from math import inf
+from typing import Any, NamedTuple
+
+from history import (
+    CACHE_STALE_MS,
+    PASSWORD_PREFIX,
+    STATIC_ELEMENTS,
+    TAG_PREFIX,
+    URL_OPTIONS,
+    Argv,
+    Exchange,
+    History,
+    Operation,
+    is_error,
+)
+
+TIMEOUT, CONNECT_TIMEOUT, SILENCE = (URL_OPTIONS[name] / 1000 for name in ("timeout_ms", "connect_timeout_ms", "silence_ms"))
+SLACK = 2.0
+"""How many running seconds a timer may be late."""
+ROUNDING = 0.01
+"""Clients and servers count whole milliseconds."""
+MAX_IDLE_CONNECTIONS = 2
+MAX_CONNECTIONS = 24
+"""For each server. A worker has six callers at most, and the proxy notices a close late while it is stalled."""
+MIN_SUCCESSES = 10
+
+WRITES = {"BLPOP", "HSET", "MSET", "PUBLISH", "RPUSH", "SET", "SPUBLISH"}
+SCANS = {"HSCAN", "SCAN", "SSCAN"}
+SUBSCRIBES = {"PSUBSCRIBE", "SSUBSCRIBE", "SUBSCRIBE"}
+GIVE_UP_CODES = {"no_sentinel_answers", "node_unreachable", "timed_out", "unreachable", "wrong_role"}
+EXPECTED_CODES = GIVE_UP_CODES | {"parts_failed", "refused", "session_lost", "unknown_outcome"}
+
+Findings = Iterator[tuple[str, str]]
+"""Each is a worker and a description."""
+
+
+class Violation(NamedTuple):
+    guarantee: int
+    """0 if the round itself is at fault."""
+    worker: str
+    text: str
+
+
+def check(history: History) -> list[Violation]:
+    index = Index(history)
+    return [Violation(guarantee, *found) for guarantee, rule in RULES for found in rule(history, index)]
+
+
+class Index:
+    """Finds the exchanges of commands."""
+
+    def __init__(self, history: History) -> None:
+        self.of_worker: defaultdict[str, list[Exchange]] = defaultdict(list)
+        self.by_tag: defaultdict[str, list[Exchange]] = defaultdict(list)
+        self.by_key: defaultdict[tuple[str, str], list[Exchange]] = defaultdict(list)
+        self._by_argv: defaultdict[tuple[str, ...], list[Exchange]] = defaultdict(list)
+        self._connections = history.connections
+        for exchange in history.exchanges:
+            worker = history.connections[exchange.connection].worker
+            self.of_worker[worker].append(exchange)
+            self._by_argv[worker, *exchange.argv].append(exchange)
+            if len(exchange.argv) > 1:
+                self.by_key[exchange.argv[0], exchange.argv[1]].append(exchange)
+            for tag in tags(exchange.argv):
+                self.by_tag[tag].append(exchange)
+
+    def of(self, operation: Operation, argv: Argv) -> list[Exchange]:
+        """Returns every exchange of the operation's worker with these arguments."""
+        return self._by_argv[operation.worker, *argv]
+
+    def errors_during(self, operation: Operation) -> set[str]:
+        during = (one for one in self.of_worker[operation.worker] if operation.start <= one.replied <= operation.end)
+        return {one.reply["error"] for one in during if is_error(one.reply)}
+
+    def server(self, exchange: Exchange) -> int:
+        return self._connections[exchange.connection].server
+
+
+def tags(argv: Argv) -> list[str]:
+    return [word for word in argv if word.startswith(TAG_PREFIX)]
+
+
+def answers(operation: Operation) -> list[tuple[Argv, Any]]:
+    """Returns the commands of an operation that the caller has a reply to, each with that reply."""
+    if not operation.has_reply or operation.kind in ("subscribe", "visit", "login"):
+        return []
+    if operation.kind in ("call", "fork"):
+        return [(operation.commands[0], operation.reply)]
+    commands = [argv for argv in operation.commands if argv[0] not in ("WATCH", "MULTI", "EXEC")]
+    if isinstance(operation.reply, list) and len(operation.reply) == len(commands):
+        return list(zip(commands, operation.reply, strict=True))
+    is_aborted = is_error(operation.reply) or (operation.reply is None and operation.commands[0][0] == "WATCH")
+    return [] if is_aborted else [(argv, operation.reply) for argv in commands]
+
+
+def waits(operation: Operation) -> float:
+    """Returns the seconds that its commands ask to block."""
+    return sum(float(argv[-1]) or inf for argv in operation.commands if argv[0] == "BLPOP")
+
+
+def is_write_call(operation: Operation) -> bool:
+    return operation.kind == "call" and operation.commands[0][0] in WRITES - {"BLPOP", "MSET"}
+
+
+# The round.
+
+
+def round_did_enough(history: History, index: Index) -> Findings:
+    for worker in history.ticks:
+        successes = sum(one.worker == worker and one.has_succeeded for one in history.operations)
+        if successes < MIN_SUCCESSES:
+            yield worker, f"only {successes} operations succeeded"
+        if not any(fault.worker in (None, worker) for fault in history.faults):
+            yield worker, "no fault was injected"
+    for worker, output in history.crashes.items():
+        yield worker, f"the worker crashed: {output}"
+
+
+# Guarantee 1.
+
+
+def replies_are_the_servers(history: History, index: Index) -> Findings:
+    for operation in history.operations:
+        for argv, reply in answers(operation):
+            if not _is_genuine(index, operation, argv, reply):
+                yield operation.worker, f"no server gave the reply {reply!r} to {argv}: {operation}"
+
+
+def _is_genuine(index: Index, operation: Operation, argv: Argv, reply: Any) -> bool:
+    if is_error(reply) and argv[0] in SCANS | {"MGET", "MSET"}:
+        return reply["error"] in index.errors_during(operation)
+    # A cluster's client splits these commands or changes their cursors.
+    if argv[0] == "MSET":
+        return reply == "OK" and all(any(one.outcome == "ran" for one in index.by_tag[tag]) for tag in tags(argv))
+    if argv[0] == "MGET":
+        pairs = zip(argv[1:], reply, strict=True) if isinstance(reply, list) and len(reply) == len(argv) - 1 else None
+        return pairs is not None and all(value is None or _was_set(index, key, value) for key, value in pairs)
+    if argv[0] in SCANS:
+        return isinstance(reply, list) and len(reply) == 2 and isinstance(reply[1], list) and _is_static(reply[1])
+    return any(one.reply == reply and one.replied <= operation.end for one in index.of(operation, argv))
+
+
+def _was_set(index: Index, key: str, value: Any) -> bool:
+    return any(one.argv[one.argv.index(value) - 1] == key for one in index.by_tag.get(str(value), ()))
+
+
+def _is_static(elements: list[Any]) -> bool:
+    return all(element == "1" or str(element) in STATIC_ELEMENTS for element in elements)
+
+
+# Guarantee 2.
+
+
+def writes_run_at_most_once(history: History, index: Index) -> Findings:
+    """A write that got no reply counts as run: the client cannot know better."""
+    for operation in history.operations:
+        for tag in (tag for argv in operation.commands if argv[0] in WRITES for tag in tags(argv)):
+            runs = [one for one in index.by_tag[tag] if one.outcome != "rejected"]
+            if len(runs) > 1:
+                yield operation.worker, f"{tag} ran {len(runs)} times: {runs} of {operation}"
+            elif runs and _denies_running(operation, tag):
+                yield operation.worker, f"{tag} ran, but its caller was told that it did not: {runs[0]} of {operation}"
+
+
+def _denies_running(operation: Operation, tag: str) -> bool:
+    if operation.failure:
+        return not operation.failure.may_be_done
+    return operation.has_reply and not any(tag in argv and not is_error(reply) for argv, reply in answers(operation))
+
+
+# Guarantee 3.
+
+
+def pipelines_keep_their_order(history: History, index: Index) -> Findings:
+    for operation in history.operations:
+        if operation.kind != "pipeline":
+            continue
+        replies = {tuple(argv): reply for argv, reply in answers(operation) if not is_error(reply)}
+        effects = []
+        for argv in operation.commands:
+            runs = [one for one in index.of(operation, argv) if one.outcome == "ran"]
+            # A read may be repeated. Only the runs that gave the caller's reply count.
+            runs = [one for one in runs if argv[0] in WRITES or one.reply == replies.get(tuple(argv))]
+            effects += [(argv, [one.sent for one in runs])] if runs else []
+        for (first, first_times), (second, second_times) in combinations(effects, 2):
+            is_ordered = {first[0], second[0]} & WRITES and (history.topology != "cluster" or first[1] == second[1])
+            if is_ordered and min(first_times) > max(second_times):
+                yield operation.worker, f"{second} took effect before {first}: {operation}"
+
+
+# Guarantee 4.
+
+
+def calls_end_by_their_deadlines(history: History, index: Index) -> Findings:
+    for operation in history.operations:
+        limit = TIMEOUT * (len(operation.commands) if operation.kind == "session" else 1) + waits(operation)
+        # A forked child has no ticks of its own.
+        took = 0 if operation.kind == "fork" else history.running_seconds(operation.worker, operation.start, operation.end)
+        if operation.end == inf:
+            yield operation.worker, f"never ended: {operation}"
+        elif took > limit + SLACK:
+            yield operation.worker, f"took {took:.1f} s, with a deadline of {limit:.1f} s: {operation}"
+
+
+def calls_do_not_end_early(history: History, index: Index) -> Findings:
+    """Until a client has connected once, a failed attempt ends its calls. A forked child has a new client."""
+    demoted = {one.connection for one in history.exchanges if is_error(one.reply) and "READONLY" in one.reply["error"]}
+    connected_at: dict[str, float] = {}
+    for operation in history.operations:
+        if operation.has_reply and operation.kind in ("call", "subscribe"):
+            connected_at.setdefault(operation.worker, operation.end)
+        if operation.kind == "fork" or operation.start < connected_at.get(operation.worker, inf):
+            continue
+        if not operation.failure or operation.end - operation.start > TIMEOUT + waits(operation) - ROUNDING:
+            continue
+        if operation.failure.code in GIVE_UP_CODES:
+            yield operation.worker, f"gave up before its deadline: {operation}"
+        # A client may leave a server that has been replaced. A single one shows that by `READONLY`.
+        elif history.topology == "single" and is_write_call(operation) and operation.failure.may_be_done:
+            for exchange in index.of(operation, operation.commands[0]):
+                connection = history.connections[exchange.connection]
+                if connection.closed_by == "client" and exchange.outcome != "rejected" and connection.id not in demoted:
+                    yield operation.worker, f"the client gave up {connection} before the deadline of {operation}"
+
+
+def busy_callers_get_their_replies(history: History, index: Index) -> Findings:
+    for operation in history.operations:
+        is_timed_out = operation.failure and operation.failure.code == "timed_out"
+        if is_timed_out and operation.interrupt == "busy loop" and is_write_call(operation):
+            for exchange in index.of(operation, operation.commands[0]):
+                if exchange.outcome == "ran" and exchange.forwarded < operation.start + SILENCE - ROUNDING:
+                    yield operation.worker, f"timed out although the reply had arrived: {exchange} of {operation}"
+
+
+def blocked_calls_notice_dead_servers(history: History, index: Index) -> Findings:
+    limit = SILENCE / 2 + max(SILENCE, CONNECT_TIMEOUT)
+    stops = [fault for fault in history.faults if fault.kind == "stop"]
+    for operation in history.operations:
+        for exchange in index.of(operation, operation.commands[0]) if waits(operation) == inf else ():
+            for stop in (stop for stop in stops if stop.server == index.server(exchange)):
+                end = min(stop.end, exchange.replied, history.connections[exchange.connection].closed)
+                waited = history.running_seconds(operation.worker, max(stop.start, exchange.sent), end)
+                if waited > limit + SLACK:
+                    yield operation.worker, f"waited {waited:.1f} s for a stopped server: {operation}"
+
+
+def clients_recover(history: History, index: Index) -> Findings:
+    """The workload ends with writes, and repeats each until it succeeds."""
+    for worker in history.ticks:
+        writes = [one for one in history.operations if one.worker == worker and one.commands[0][0] == "RPUSH"]
+        if writes and not (writes[-1].has_succeeded or writes[-1].is_abandoned or writes[-1].end == inf):
+            yield worker, f"still fails after the last fault: {writes[-1]}"
+
+
+# Guarantee 5.
+
+
+def cached_replies_are_fresh(history: History, index: Index) -> Findings:
+    writers = {argv[2]: one for one in history.operations for argv in one.commands if argv[0] == "SET"}
+    for operation in history.operations:
+        if operation.commands[0][0] != "GET" or not operation.has_succeeded:
+            continue
+        reads = index.of(operation, operation.commands[0])
+        sources = [
+            one for one in reads if one.outcome == "ran" and one.reply == operation.reply and one.replied <= operation.end
+        ]
+        # Any of them may have filled the cache. The latest is the most likely to be fresh.
+        reasons = (_why_stale(history, index, writers, operation, source) for source in reversed(sources))
+        if sources and (reason := next(reasons)) and all(reasons):
+            yield operation.worker, f"{reason}: {operation}"
+
+
+def _why_stale(history: History, index: Index, writers: dict[str, Operation], read: Operation, source: Exchange) -> str | None:
+    """Returns why a read must not have the reply of `source`. Another server counts only if the key's slot moved there."""
+    if source.replied >= read.start:
+        return None
+    key, server = source.argv[1], index.server(source)
+    moves = [fault for fault in history.faults if fault.hash_tag and key.startswith(fault.hash_tag)]
+    for write in (one for one in index.by_key["SET", key] if one.outcome == "ran"):
+        writer, is_there = writers[write.argv[2]], index.server(write) == server
+        has_moved = any(move.server == server and source.replied < move.start and move.end < write.sent for move in moves)
+        if write.sent > source.replied and (is_there or has_moved):
+            if read.start - write.replied > CACHE_STALE_MS / 1000 + ROUNDING:
+                return f"stale for {read.start - write.replied:.3f} s after {write}"
+            if writer.worker == read.worker and writer.has_succeeded and writer.end < read.start:
+                return f"missed the client's own {write}"
+        # `MIGRATE` restarts a TTL on arrival.
+        was_migrated = any(write.sent < move.end and move.start < read.end for move in moves)
+        is_the_value = write.argv[2] == source.reply and write.argv[3:4] == ["PX"] and not was_migrated
+        if is_the_value and read.start - write.replied > int(write.argv[4]) / 1000 + ROUNDING:
+            return f"outlived the TTL of {write}"
+    return None
+
+
+# Guarantee 6.
+
+
+def subscriptions_report_gaps(history: History, index: Index) -> Findings:
+    """There is a gap wherever a message is not the next one that its predecessor's connection carried."""
+    places = defaultdict(set)
+    for connection in history.connections:
+        counts = Counter[str]()
+        for subscription, payload in connection.messages:
+            counts[subscription] += 1
+            places[connection.worker, subscription, payload].add((connection.id, counts[subscription]))
+    expected: dict[tuple[str, str], set[tuple[int, int]]] = {}
+    gaps, deliveries = Counter[tuple[str, str]](), Counter[tuple[str, str, str]]()
+    for message in (one for one in history.messages if one.payload is not None):
+        stream, item = (message.worker, message.subscription), (message.worker, message.subscription, message.payload)
+        deliveries[item] += 1
+        if deliveries[item] > len(places[item]):
+            yield message.worker, f"delivered more often than it was received: {message}"
+            continue
+        if stream in expected and not expected[stream] & places[item]:
+            gaps[stream] += 1
+            if message.gaps < gaps[stream]:
+                yield message.worker, f"gap {gaps[stream]} was not reported: {message}"
+        expected[stream] = {(connection, count + 1) for connection, count in places[item]}
+
+
+def subscriptions_resume(history: History, index: Index) -> Findings:
+    resumed = {(one.worker, one.subscription) for one in history.messages if one.payload and one.time > history.healed}
+    wanted = {(one.worker, one.commands[0][1]) for one in history.operations if one.kind == "subscribe"}
+    for worker, subscription in sorted(wanted - resumed):
+        yield worker, f"{subscription} got no message after the last fault"
+
+
+# Guarantee 7.
+
+
+def scans_are_complete(history: History, index: Index) -> Findings:
+    operations = {operation.id: operation for operation in history.operations}
+    for scan in history.scans:
+        pages = [operations[number].reply[1] for number in scan.operations]
+        if missing := STATIC_ELEMENTS.difference(*(map(str, page) for page in pages if isinstance(page, list))):
+            yield scan.worker, f"{operations[scan.operations[0]].commands[0]} missed {len(missing)} elements: {scan}"
+
+
+# Guarantee 8.
+
+
+def connections_log_in_as_given(history: History, index: Index) -> Findings:
+    logins = [one for one in history.operations if one.kind == "login"]
+    accepted = set()
+    for exchange in history.exchanges:
+        connection, argv = history.connections[exchange.connection], exchange.argv
+        worker = connection.worker
+        if connection.is_sentinel:
+            if any(word.startswith(PASSWORD_PREFIX) for word in argv):
+                yield worker, f"the servers' password went to a sentinel: {exchange}"
+        elif "AUTH" in argv:
+            user, password = [*argv[argv.index("AUTH") + 1 :], ""][:2]
+            earlier = (one for one in logins if one.worker == worker)
+            settled = [one for one in earlier if history.running_seconds(worker, one.end, connection.opened) > SLACK]
+            if user != worker or any(_serial(password) < _serial(one.commands[0][0]) for one in settled):
+                yield worker, f"wrong user or outdated password: {exchange}"
+            if exchange.outcome != "rejected":
+                accepted.add(connection.id)
+        elif tags(argv) and connection.id not in accepted:
+            yield worker, f"sent without a login: {exchange}"
+
+
+def _serial(password: str) -> int:
+    return int(password.removeprefix(PASSWORD_PREFIX))
+
+
+def errors_hide_passwords(history: History, index: Index) -> Findings:
+    for record in [*history.operations, *history.messages]:
+        if record.failure and PASSWORD_PREFIX in record.failure.message:
+            yield record.worker, f"shows a password: {record}"
+
+
+# Guarantee 9.
+
+
+def errors_name_their_causes(history: History, index: Index) -> Findings:
+    refusals = defaultdict(set)
+    for exchange in history.exchanges:
+        if is_error(exchange.reply) and (exchange.argv[0] in SUBSCRIBES or not tags(exchange.argv)):
+            refusals[history.connections[exchange.connection].worker].add(exchange.reply["error"])
+    for record in [*history.operations, *history.messages]:
+        failure = record.failure
+        if failure and failure.code not in EXPECTED_CODES:
+            yield record.worker, f"no fault explains this error: {record}"
+        elif failure and failure.code == "refused" and not any(text in failure.message for text in refusals[record.worker]):
+            yield record.worker, f"does not quote a server's refusal: {record}"
+    for operation in history.operations:
+        if operation.kind == "transaction" and is_error(operation.reply):
+            causes = (text for text in index.errors_during(operation) if "previous errors" not in text)
+            if not any(text in operation.reply["error"] for text in causes):
+                yield operation.worker, f"does not say what aborted the transaction: {operation}"
+
+
+# Guarantee 10.
+
+
+def surplus_connections(history: History) -> Findings:
+    """Reports the connections that are still open at the end, apart from one for each lasting subscription."""
+    subscribed: defaultdict[int, set[str]] = defaultdict(set)
+    for exchange in history.exchanges:
+        if exchange.argv[0] in SUBSCRIBES and exchange.outcome != "rejected":
+            subscribed[exchange.connection].add(exchange.argv[1])
+        elif exchange.argv[0].endswith("UNSUBSCRIBE") and exchange.outcome != "rejected":
+            subscribed[exchange.connection].discard(exchange.argv[1])
+    remaining = [one for one in history.connections if one.closed == inf]
+    for (worker, server), count in Counter((one.worker, one.server) for one in remaining if not subscribed[one.id]).items():
+        if count > MAX_IDLE_CONNECTIONS:
+            yield worker, f"{count} idle connections to {server} stay open"
+    for (worker, name), count in Counter((one.worker, name) for one in remaining for name in subscribed[one.id]).items():
+        if name.startswith(TAG_PREFIX):
+            yield worker, f"the subscription {name} outlives its end"
+        elif count > 1:
+            yield worker, f"{count} connections for {name} stay open"
+
+
+def connections_are_bounded(history: History, index: Index) -> Findings:
+    yield from surplus_connections(history)
+    changes = [(time, step, one) for one in history.connections for time, step in ((one.opened, 1), (one.closed, -1))]
+    counts = Counter[tuple[str, int]]()
+    for time, step, connection in sorted(changes, key=lambda change: change[:2]):
+        counts[connection.worker, connection.server] += step
+        if step > 0 and counts[connection.worker, connection.server] == MAX_CONNECTIONS + 1:
+            yield connection.worker, f"more than {MAX_CONNECTIONS} connections to {connection.server} at {time}"
+
+
+RULES: list[tuple[int, Callable[[History, Index], Findings]]] = [
+    (0, round_did_enough),
+    (1, replies_are_the_servers),
+    (2, writes_run_at_most_once),
+    (3, pipelines_keep_their_order),
+    (4, calls_end_by_their_deadlines),
+    (4, calls_do_not_end_early),
+    (4, busy_callers_get_their_replies),
+    (4, blocked_calls_notice_dead_servers),
+    (4, clients_recover),
+    (5, cached_replies_are_fresh),
+    (6, subscriptions_report_gaps),
+    (6, subscriptions_resume),
+    (7, scans_are_complete),
+    (8, connections_log_in_as_given),
+    (8, errors_hide_passwords),
+    (9, errors_name_their_causes),
+    (10, connections_are_bounded),
+]

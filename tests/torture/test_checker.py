@@ -1,0 +1,342 @@
+"""Each rule of the checker accepts a history that keeps its guarantee, and rejects one that differs in little but does not."""
+
+from __future__ import annotations
+
+from math import inf
+from typing import Any
+
+import checker
+import pytest
+from history import STATIC_ELEMENTS, TICK_SECONDS, Connection, Exchange, Failure, Fault, History, Message, Operation, Scan
+
+WORKER = "aio-busy"
+WRITE, READ = ["HSET", "key", "value", "#1"], ["HMGET", "key", "value", "#2"]
+UNKNOWN, NOT_SENT = Failure("unknown_outcome", "", True), Failure("timed_out", "", False)
+
+
+class Story(History):
+    """A history of one worker that never stalls, with a connection to each of the servers 0 and 1."""
+
+    def __init__(self, topology: str = "single") -> None:
+        super().__init__(topology, {WORKER: [tick * TICK_SECONDS for tick in range(500)]})
+        self.connections += [Connection(number, WORKER, number, 0) for number in range(2)]
+
+    def call(self, *commands: list[str], kind: str = "call", start: float = 1, end: float = 2, **outcome: Any) -> Operation:
+        self.operations.append(Operation(len(self.operations), WORKER, kind, list(commands), start, end, **outcome))
+        return self.operations[-1]
+
+    def wire(self, argv: list[str], reply: Any, at: float = 1.1, connection: int = 0) -> Exchange:
+        outcome = "rejected" if isinstance(reply, dict) else "ran"
+        self.exchanges.append(Exchange(connection, argv, at, outcome, reply, at + 0.001, at + 0.002))
+        return self.exchanges[-1]
+
+    def stall(self, start: float, end: float) -> None:
+        self.ticks[WORKER] = [tick for tick in self.ticks[WORKER] if not start < tick < end]
+
+    def breaks(self, rule: Any) -> bool:
+        assert rule in [listed for _, listed in checker.RULES]
+        return bool(list(rule(self, checker.Index(self))))
+
+
+def test_a_round_needs_successes_faults_and_no_crash():
+    story = Story()
+    story.faults.append(Fault("kill", 1))
+    assert story.breaks(checker.round_did_enough)
+    for _ in range(checker.MIN_SUCCESSES):
+        story.call(WRITE, reply=1)
+    assert not story.breaks(checker.round_did_enough)
+    story.crashes[WORKER] = "exited with status 0"
+    assert story.breaks(checker.round_did_enough)
+    story.crashes, story.faults = {}, []
+    assert story.breaks(checker.round_did_enough)
+
+
+@pytest.mark.parametrize(
+    ("kind", "good", "bad"),
+    [("call", 1, ["#0", None]), ("pipeline", [1, ["#0", None]], [["#0", None], 1]), ("transaction", [1, ["#0", None]], "OK")],
+)
+def test_a_reply_belongs_to_its_command(kind, good, bad):
+    story = Story()
+    story.wire(WRITE, 1)
+    story.wire(READ, ["#0", None])
+    operation = story.call(WRITE, READ, kind=kind, reply=good)
+    assert not story.breaks(checker.replies_are_the_servers)
+    operation.reply = bad
+    assert story.breaks(checker.replies_are_the_servers)
+
+
+def test_the_parts_of_a_split_command_are_merged_in_order():
+    story = Story("cluster")
+    story.wire(["MSET", "a", "#1"], "OK")
+    write = story.call(["MSET", "a", "#1", "b", "#2"], reply="OK")
+    assert story.breaks(checker.replies_are_the_servers)
+    story.wire(["MSET", "b", "#2"], "OK")
+    read = story.call(["MGET", "a", "b"], reply=["#1", "#2"])
+    assert not story.breaks(checker.replies_are_the_servers)
+    read.reply = ["#2", "#1"]
+    assert story.breaks(checker.replies_are_the_servers)
+    story.operations = [write]
+    write.reply, write.failure = None, NOT_SENT
+    assert story.breaks(checker.writes_run_at_most_once)
+
+
+@pytest.mark.parametrize(("first", "is_wrong"), [("rejected", False), ("unknown", True), ("ran", True)])
+def test_a_write_is_repeated_only_after_a_rejection(first, is_wrong):
+    story = Story()
+    story.call(WRITE, reply=1)
+    story.wire(WRITE, None).outcome = first
+    story.wire(WRITE, 1, connection=1)
+    assert story.breaks(checker.writes_run_at_most_once) == is_wrong
+
+
+@pytest.mark.parametrize(
+    ("outcome", "is_wrong"),
+    [
+        ({"failure": UNKNOWN}, False),
+        ({"is_abandoned": True}, False),
+        ({"failure": NOT_SENT}, True),
+        ({"reply": {"error": "EXECABORT"}}, True),
+    ],
+)
+def test_an_error_admits_that_a_write_may_have_run(outcome, is_wrong):
+    story = Story()
+    story.call(WRITE, kind="transaction", **outcome)
+    assert not story.breaks(checker.writes_run_at_most_once)
+    story.wire(WRITE, 1)
+    assert story.breaks(checker.writes_run_at_most_once) == is_wrong
+
+
+def test_a_read_that_overtook_a_write_of_its_pipeline_is_repeated():
+    story = Story()
+    operation = story.call(WRITE, READ, kind="pipeline", reply=[1, ["#0", None]])
+    story.wire(WRITE, {"error": "READONLY"}, at=1.1)
+    story.wire(READ, ["#0", None], at=1.2)
+    story.wire(WRITE, 1, at=1.3)
+    story.wire(READ, ["#1", None], at=1.4)
+    assert story.breaks(checker.pipelines_keep_their_order)
+    operation.reply = [1, ["#1", None]]
+    assert not story.breaks(checker.pipelines_keep_their_order)
+
+
+@pytest.mark.parametrize(("topology", "is_wrong"), [("single", True), ("cluster", False)])
+def test_a_cluster_orders_only_the_commands_of_one_key(topology, is_wrong):
+    story, other = Story(topology), ["RPUSH", "log", "#2"]
+    story.call(WRITE, other, kind="pipeline", failure=UNKNOWN)
+    story.wire(other, 1, at=1.1)
+    story.wire(WRITE, 1, at=1.2)
+    assert story.breaks(checker.pipelines_keep_their_order) == is_wrong
+
+
+def test_a_call_is_late_unless_it_blocks_or_the_machine_stalled():
+    story = Story()
+    operation = story.call(["BLPOP", "queue", "#1", "8"], end=11)
+    assert not story.breaks(checker.calls_end_by_their_deadlines)
+    operation.commands = [WRITE]
+    assert story.breaks(checker.calls_end_by_their_deadlines)
+    story.stall(2, 10)
+    assert not story.breaks(checker.calls_end_by_their_deadlines)
+    operation.end = inf
+    assert story.breaks(checker.calls_end_by_their_deadlines)
+
+
+def test_a_client_that_has_connected_does_not_give_up_early():
+    story = Story()
+    first = story.call(READ, start=0, end=0.5)
+    operation = story.call(WRITE, end=1 + checker.TIMEOUT, failure=NOT_SENT)
+    assert not story.breaks(checker.calls_do_not_end_early)
+    operation.end -= 0.1
+    assert story.breaks(checker.calls_do_not_end_early)
+    first.end = 1.5
+    assert not story.breaks(checker.calls_do_not_end_early)
+
+
+@pytest.mark.parametrize(("closed_by", "is_wrong"), [("fault", False), ("server", False), ("client", True)])
+def test_silence_does_not_end_a_write(closed_by, is_wrong):
+    story = Story()
+    story.call(READ, start=0, end=0.5)
+    story.call(WRITE, failure=UNKNOWN)
+    story.wire(WRITE, 1)
+    story.connections[0].closed_by = closed_by
+    assert story.breaks(checker.calls_do_not_end_early) == is_wrong
+
+
+def test_a_reply_that_arrived_while_the_loop_was_busy_is_not_late():
+    story = Story()
+    story.call(WRITE, end=4, failure=Failure("timed_out", "", True), interrupt="busy loop")
+    exchange = story.wire(WRITE, 1)
+    assert story.breaks(checker.busy_callers_get_their_replies)
+    exchange.forwarded = 3.5
+    assert not story.breaks(checker.busy_callers_get_their_replies)
+
+
+def test_a_call_without_a_deadline_notices_a_stopped_server():
+    story, pop = Story(), ["BLPOP", "queue", "#1", "0"]
+    story.call(pop, end=20)
+    story.exchanges.append(Exchange(0, pop, 1))
+    story.faults.append(Fault("stop", 5, 10, server=1))
+    assert not story.breaks(checker.blocked_calls_notice_dead_servers)
+    story.faults[0].server = 0
+    assert story.breaks(checker.blocked_calls_notice_dead_servers)
+    story.connections[0].closed = 6.5
+    assert not story.breaks(checker.blocked_calls_notice_dead_servers)
+
+
+def test_the_last_write_succeeds():
+    story = Story()
+    story.call(["RPUSH", "log", "#1"], failure=NOT_SENT)
+    assert story.breaks(checker.clients_recover)
+    story.call(["RPUSH", "log", "#2"], reply=1)
+    assert not story.breaks(checker.clients_recover)
+
+
+def cached(*expiry: str, topology: str = "single") -> Story:
+    """Returns a history in which the value ``#1`` is written at time 1, and read from server 0."""
+    story, write = Story(topology), ["SET", "{a}key", "#1", *expiry]
+    story.call(write, reply="OK", end=1.01)
+    story.wire(write, "OK", at=1)
+    story.wire(["GET", "{a}key"], "#1", at=1.05)
+    return story
+
+
+def overwrite(story: Story, worker: str, connection: int) -> None:
+    write = ["SET", "{a}key", "#2"]
+    story.call(write, reply="OK", start=5, end=5.01).worker = worker
+    story.wire(write, "OK", at=5, connection=connection)
+
+
+@pytest.mark.parametrize(("writer", "start", "is_wrong"), [("other", 5.1, False), ("other", 5.3, True), (WORKER, 5.1, True)])
+def test_a_cached_reply_is_stale_for_a_bounded_time(writer, start, is_wrong):
+    story = cached()
+    overwrite(story, writer, 0)
+    story.call(["GET", "{a}key"], start=start, end=9, reply="#1")
+    assert story.breaks(checker.cached_replies_are_fresh) == is_wrong
+
+
+def test_a_write_on_another_server_counts_after_a_slot_move_but_not_after_a_failover():
+    story = cached(topology="cluster")
+    overwrite(story, "other", 1)
+    story.call(["GET", "{a}key"], start=8, end=9, reply="#1")
+    assert not story.breaks(checker.cached_replies_are_fresh)
+    story.faults.append(Fault("slot move", 2, 3, server=0, hash_tag="{a}"))
+    assert story.breaks(checker.cached_replies_are_fresh)
+
+
+@pytest.mark.parametrize(("start", "is_wrong"), [(1.2, False), (1.4, True)])
+def test_a_cached_reply_ends_with_its_key(start, is_wrong):
+    story = cached("PX", "300")
+    story.call(["GET", "{a}key"], start=start, reply="#1")
+    assert story.breaks(checker.cached_replies_are_fresh) == is_wrong
+
+
+@pytest.mark.parametrize(
+    ("delivered", "is_wrong"),
+    [
+        ([("#1", 0), ("#2", 0), ("#3", 0), ("#5", 1)], False),
+        ([("#1", 0), ("#3", 1)], False),
+        ([("#3", 0), ("#5", 0)], True),
+        ([("#1", 0), ("#3", 0)], True),
+        ([("#1", 1), ("#1", 1)], True),
+        ([("#4", 1)], True),
+    ],
+)
+def test_a_subscription_reports_its_gaps(delivered, is_wrong):
+    story = Story()
+    story.connections[0].messages = [("news", "#1"), ("news", "#2"), ("news", "#3")]
+    story.connections[1].messages = [("news", "#5")]
+    story.messages = [Message(WORKER, "news", 1, payload, gaps) for payload, gaps in delivered]
+    assert story.breaks(checker.subscriptions_report_gaps) == is_wrong
+
+
+def test_a_subscription_resumes():
+    story = Story()
+    story.call(["SUBSCRIBE", "news"], kind="subscribe")
+    story.healed, story.messages = 10, [Message(WORKER, "news", 9, "#1")]
+    assert story.breaks(checker.subscriptions_resume)
+    story.messages.append(Message(WORKER, "news", 11, "#2"))
+    assert not story.breaks(checker.subscriptions_resume)
+
+
+def test_a_scan_finds_every_element():
+    story, elements = Story(), sorted(STATIC_ELEMENTS)
+    story.call(["SCAN", "0"], reply=["7", elements[:50]])
+    last = story.call(["SCAN", "7"], reply=["0", elements[40:]])
+    story.scans.append(Scan(WORKER, [0, 1]))
+    assert not story.breaks(checker.scans_are_complete)
+    last.reply[1].pop()
+    assert story.breaks(checker.scans_are_complete)
+
+
+@pytest.mark.parametrize(
+    ("login", "opened", "is_wrong"),
+    [
+        (["AUTH", WORKER, "secret1"], 9, False),
+        (["AUTH", WORKER, "secret0"], 2.5, False),
+        (["AUTH", WORKER, "secret0"], 9, True),
+        (["AUTH", "default", "secret1"], 9, True),
+        (["AUTH", "secret1"], 9, True),
+        ([], 9, True),
+    ],
+)
+def test_a_connection_logs_in_as_given(login, opened, is_wrong):
+    story = Story()
+    story.call(["secret1"], kind="login")
+    story.connections[0].opened = opened
+    story.wire(["HELLO", "3", *login], [], at=9)
+    story.wire(WRITE, 1, at=10)
+    assert story.breaks(checker.connections_log_in_as_given) == is_wrong
+
+
+def test_neither_a_sentinel_nor_an_error_gets_the_password():
+    story = Story()
+    story.wire(["AUTH", WORKER, "secret0"], "OK")
+    operation = story.call(WRITE, failure=Failure("refused", "WRONGPASS", False))
+    assert not story.breaks(checker.connections_log_in_as_given)
+    assert not story.breaks(checker.errors_hide_passwords)
+    story.connections[0].is_sentinel = True
+    operation.failure = Failure("refused", "WRONGPASS for secret0", False)
+    assert story.breaks(checker.connections_log_in_as_given)
+    assert story.breaks(checker.errors_hide_passwords)
+
+
+@pytest.mark.parametrize(
+    ("outcome", "is_wrong"),
+    [
+        ({"failure": Failure("refused", "refuses the connection: WRONGPASS invalid", False)}, False),
+        ({"failure": Failure("refused", "refuses the connection", False)}, True),
+        ({"failure": Failure("protocol_error", "", True)}, True),
+        ({"reply": {"error": "EXECABORT because of previous errors. First error: OOM"}}, False),
+        ({"reply": {"error": "EXECABORT because of previous errors."}}, True),
+    ],
+)
+def test_an_error_names_its_cause(outcome, is_wrong):
+    story = Story()
+    story.wire(["HELLO"], {"error": "WRONGPASS invalid"})
+    story.wire(WRITE, {"error": "OOM"})
+    story.wire(["EXEC"], {"error": "EXECABORT because of previous errors."})
+    story.call(WRITE, kind="transaction", **outcome)
+    assert story.breaks(checker.errors_name_their_causes) == is_wrong
+
+
+def test_idle_connections_are_closed():
+    story = Story()
+    story.connections += [Connection(number, WORKER, 0, 0) for number in (2, 3)]
+    assert story.breaks(checker.connections_are_bounded)
+    story.wire(["SUBSCRIBE", "news"], [], connection=3)
+    assert not story.breaks(checker.connections_are_bounded)
+    story.wire(["SUBSCRIBE", "news"], [], connection=2)
+    assert story.breaks(checker.connections_are_bounded)
+
+
+def test_a_subscription_that_has_ended_is_released():
+    story = Story()
+    story.wire(["SUBSCRIBE", "#1"], [])
+    assert story.breaks(checker.connections_are_bounded)
+    story.wire(["UNSUBSCRIBE", "#1"], [])
+    assert not story.breaks(checker.connections_are_bounded)
+
+
+@pytest.mark.parametrize(("lifetime", "is_wrong"), [(1, False), (50, True)])
+def test_connections_do_not_pile_up(lifetime, is_wrong):
+    story = Story()
+    story.connections += [Connection(number, WORKER, 0, number, closed=number + lifetime) for number in range(2, 40)]
+    assert story.breaks(checker.connections_are_bounded) == is_wrong

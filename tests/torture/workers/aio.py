@@ -1,0 +1,69 @@
+"""The worker for `quorate.aio`. Its interrupt cancels the task."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import sys
+from typing import Any
+
+from protocol import Request, outcome_of, parse, report, subscribe
+from quorate import aio
+
+
+class Worker:
+    def __init__(self, redis: aio.Redis, tasks: asyncio.TaskGroup, subscriptions: contextlib.AsyncExitStack) -> None:
+        self.redis, self.tasks, self.subscriptions = redis, tasks, subscriptions
+
+    async def serve(self, request: Request) -> None:
+        interrupt = asyncio.timeout(request.interrupt_seconds or None)
+        try:
+            async with interrupt:
+                outcome = {"reply": await self.execute(request.kind, request.commands)}
+        except Exception as error:
+            is_cancelled = isinstance(error, TimeoutError) and interrupt.expired()
+            outcome = {"interrupt": "cancel", "is_abandoned": True} if is_cancelled else outcome_of(error)
+        report(id=request.id, **outcome)
+
+    async def execute(self, kind: str, commands: list[list[str]]) -> Any:
+        match kind:
+            case "call":
+                return await self.redis.call(*commands[0])
+            case "pipeline":
+                return await self.redis.pipeline(commands)
+            case "transaction":
+                return await self.redis.transaction(commands)
+            case "session":
+                async with self.redis.session() as session:
+                    return [await session.call(*argv) for argv in commands][-1]
+            case "subscribe":
+                messages = await self.subscriptions.enter_async_context(subscribe(self.redis, *commands[0]))
+                self.tasks.create_task(listen(commands[0][1], messages))
+            case "visit":
+                async with subscribe(self.redis, *commands[0]):
+                    pass
+            case "login":
+                self.redis.login(commands[0][0])
+        return None
+
+
+async def listen(name: str, messages: aio.Messages[Any]) -> None:
+    while True:
+        try:
+            async for message in messages:
+                report(subscription=name, payload=message.payload, gaps=messages.interruptions + messages.missed)
+            return
+        except Exception as error:
+            report(subscription=name, **outcome_of(error))
+
+
+async def main() -> None:
+    lines = asyncio.StreamReader()
+    await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
+    async with asyncio.TaskGroup() as tasks, contextlib.AsyncExitStack() as subscriptions, aio.connect(sys.argv[1]) as redis:
+        worker = Worker(redis, tasks, subscriptions)
+        async for line in lines:
+            tasks.create_task(worker.serve(parse(line.decode())))
+
+
+asyncio.run(main())

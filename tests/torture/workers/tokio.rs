@@ -1,0 +1,111 @@
+//! The torture test's worker for `quorate-tokio`. Its interrupt drops the future. See `../worker.py` for the protocol.
+
+use std::io::BufRead;
+use std::time::Duration;
+
+use quorate::client::Channels;
+use quorate::resp::Value;
+use quorate_tokio::{Error, Messages, Redis};
+use tokio::sync::mpsc;
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Result<(), Error> {
+    let redis = quorate_tokio::connect(&std::env::args().nth(1).expect("a URL"))?;
+    let (sender, mut lines) = mpsc::unbounded_channel();
+    std::thread::spawn(move || {
+        let mut input = std::io::stdin().lock().lines().map_while(Result::ok);
+        input.try_for_each(|line| sender.send(line))
+    });
+    while let Some(line) = lines.recv().await {
+        tokio::spawn(serve(redis.clone(), line));
+    }
+    Ok(())
+}
+
+async fn serve(redis: Redis, line: String) {
+    let [id, _lane, kind, interrupt_us, words] = line.splitn(5, ' ').collect::<Vec<_>>()[..] else {
+        panic!("malformed request {line:?}");
+    };
+    let commands: Vec<Vec<&str>> = words.split(" ; ").map(|argv| argv.split(' ').collect()).collect();
+    let operation = execute(&redis, kind, &commands);
+    let outcome = match interrupt_us.parse().expect("microseconds") {
+        0 => Ok(operation.await),
+        delay => tokio::time::timeout(Duration::from_micros(delay), operation).await,
+    };
+    match outcome {
+        Ok(Ok(reply)) => println!(r#"{{"id":{id},"reply":{reply}}}"#),
+        Ok(Err(Error::Reply(text))) => println!(r#"{{"id":{id},"reply":{{"error":{text:?}}}}}"#),
+        Ok(Err(error)) => println!(r#"{{"id":{id},"failure":{}}}"#, failure(&error)),
+        Err(_) => println!(r#"{{"id":{id},"interrupt":"drop","is_abandoned":true}}"#),
+    }
+}
+
+/// Returns the reply as JSON.
+async fn execute(redis: &Redis, kind: &str, commands: &[Vec<&str>]) -> Result<String, Error> {
+    let first = &commands[0];
+    let reply = match kind {
+        "ping" => Value::Null,
+        "call" => redis.call(first).await?,
+        "transaction" => redis.transaction(commands).await?,
+        "pipeline" => {
+            let replies: Vec<String> = redis.pipeline(commands).await?.iter().map(json).collect();
+            return Ok(format!("[{}]", replies.join(",")));
+        }
+        "session" => {
+            let (session, mut last) = (redis.session(), Value::Null);
+            for argv in commands {
+                last = session.call(argv).await?;
+            }
+            last
+        }
+        "subscribe" | "visit" => {
+            let channels = match first[0] {
+                "SUBSCRIBE" => Channels::Named,
+                "PSUBSCRIBE" => Channels::Matching,
+                _ => Channels::Sharded,
+            };
+            let messages = redis.subscribe(channels, first[1], 10_000).await?;
+            if kind == "subscribe" {
+                tokio::spawn(listen(first[1].into(), messages));
+            }
+            Value::Null
+        }
+        "login" => {
+            redis.login(None, first[0]);
+            Value::Null
+        }
+        _ => panic!("unknown kind {kind:?}"),
+    };
+    Ok(json(&reply))
+}
+
+async fn listen(name: String, mut messages: Messages) {
+    loop {
+        match messages.recv().await {
+            Ok(message) => {
+                let payload = String::from_utf8_lossy(&message.payload);
+                let gaps = messages.interruptions() + messages.missed();
+                println!(r#"{{"subscription":{name:?},"payload":{payload:?},"gaps":{gaps}}}"#);
+            }
+            Err(Error::Closed) => return,
+            Err(error) => println!(r#"{{"subscription":{name:?},"failure":{}}}"#, failure(&error)),
+        }
+    }
+}
+
+/// The workload's replies are printable ASCII, for which `Display` and `Debug` write JSON.
+fn json(reply: &Value) -> String {
+    match reply.as_bytes().filter(|_| reply.is_error()) {
+        Some(text) => format!(r#"{{"error":{:?}}}"#, String::from_utf8_lossy(text)),
+        None => reply.to_string(),
+    }
+}
+
+fn failure(error: &Error) -> String {
+    let code = match error {
+        Error::Client(error) | Error::Unreachable { error, .. } => error.code(),
+        _ => "exception",
+    };
+    let (message, may_be_done) = (error.to_string(), error.may_be_done());
+    format!(r#"{{"code":"{code}","message":{message:?},"may_be_done":{may_be_done}}}"#)
+}

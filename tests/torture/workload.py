@@ -1,0 +1,209 @@
+"""The operations of one driver. It has two workers, which share keys and channels.
+
+The busy one has concurrent callers, subscriptions and a cache. The lone one has one caller, which takes the drivers' fast paths
+and reads from replicas. It also writes what the busy one caches, pops and subscribes to.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import itertools
+from collections.abc import Awaitable, Callable, Coroutine
+from random import Random
+from typing import Any
+
+from deployments import FORBIDDEN_COMMAND
+from history import HASH_TAGS, TAG_PREFIX, Argv, History, Operation, Scan
+from worker import Worker
+
+PAUSE_SECONDS = 0.025
+"""The mean pause between a lane's operations."""
+
+
+class Lane:
+    """One caller."""
+
+    def __init__(self, worker: Worker, number: int, seed: int) -> None:
+        self.worker, self.number = worker, number
+        self.random = Random(f"{seed} {worker.name} {number}")
+        self._tags = (f"{TAG_PREFIX}{worker.name}.{number}.{serial}" for serial in itertools.count())
+        self._scan: tuple[Argv, str, Scan] | None = None
+
+    def tag(self) -> str:
+        return next(self._tags)
+
+    def key(self, name: str, hash_tag: str | None = None) -> str:
+        return f"{hash_tag or self.random.choice(HASH_TAGS)}{self.worker.driver}:{name}"
+
+    def run(self, kind: str, *commands: Argv) -> Awaitable[Operation]:
+        return self.worker.execute(self.number, kind, list(commands), self._interrupt_us())
+
+    def _interrupt_us(self) -> int:
+        random = self.random
+        if self.worker.driver != "node":
+            return int(10 ** random.uniform(1, 4.5)) if random.random() < 0.2 else 0
+        # Now and then the event loop is blocked past the deadline.
+        return random.choices([0, random.randrange(1_000, 50_000), 2_200_000], [980, 19, 1])[0]
+
+    def _command(self, hash_tag: str | None = None) -> Argv:
+        """Returns a read or a write with a tag. Reads of `register` have theirs in the name of a missing field."""
+        register, tag = self.key("register", hash_tag), self.tag()
+        choices = [
+            ["HSET", register, "value", tag],
+            ["HMGET", register, "value", tag],
+            ["RPUSH", self.key("log", hash_tag), tag],
+        ]
+        return self.random.choices(choices, [2, 2, 1])[0]
+
+    # Actions.
+
+    async def call(self) -> None:
+        await self.run("call", self._command())
+
+    async def call_with_many_slots(self) -> None:
+        keys = [self.key("string", hash_tag) for hash_tag in self.random.sample(HASH_TAGS, 2)]
+        write = ["MSET", keys[0], self.tag(), keys[1], self.tag()]
+        await self.run("call", self.random.choice([write, ["MGET", *keys]]))
+
+    async def call_in_child(self) -> None:
+        await self.worker.execute(self.number, "fork" if self.worker.driver == "blocking" else "call", [self._command()])
+
+    async def pipeline(self) -> None:
+        hash_tags = self.random.sample(HASH_TAGS, 2)
+        commands = [self._command(self.random.choice(hash_tags)) for _ in range(self.random.randint(2, 8))]
+        if self.random.random() < 0.1:
+            pop = ["BLPOP", self.key("log", hash_tags[0]), self.tag() + hash_tags[0], "0.05"]
+            commands.insert(self.random.randrange(len(commands)), pop)
+        await self.run("pipeline", *commands)
+
+    async def transaction(self) -> None:
+        hash_tag = self.random.choice(HASH_TAGS)
+        commands = [self._command(hash_tag) for _ in range(self.random.randint(1, 3))]
+        if self.random.random() < 0.1:
+            commands.append([FORBIDDEN_COMMAND, self.key("string", hash_tag)])
+        await self.run("transaction", *commands)
+
+    async def session(self) -> None:
+        hash_tag = self.random.choice(HASH_TAGS)
+        watch = [["WATCH", self.key("register", hash_tag)]] * self.random.randint(0, 1)
+        await self.run("session", *watch, ["MULTI"], self._command(hash_tag), self._command(hash_tag), ["EXEC"])
+
+    async def push(self) -> None:
+        await self.run("call", ["RPUSH", self.key("queue", HASH_TAGS[0]), self.tag()])
+
+    async def pop(self) -> None:
+        wait = self.random.choice(["0", "0", "0.3", "2.5"])
+        await self.run("call", ["BLPOP", self.key("queue", HASH_TAGS[0]), self.tag() + HASH_TAGS[0], wait])
+
+    async def read_cached(self) -> None:
+        await self.run("call", ["GET", self.key("cached", HASH_TAGS[0])])
+
+    async def write_cached(self) -> None:
+        await self.run("call", ["SET", self.key("cached", HASH_TAGS[0]), self.tag()])
+
+    async def read_expiring(self) -> None:
+        await self.run("call", ["GET", self.key("expiring", HASH_TAGS[2])])
+
+    async def write_expiring(self) -> None:
+        await self.run("call", ["SET", self.key("expiring", HASH_TAGS[2]), self.tag(), "PX", str(self.random.randint(50, 400))])
+
+    async def publish(self) -> None:
+        await self.run("call", [*self.random.choice(list(self.channels().values())), self.tag()])
+
+    async def visit(self) -> None:
+        command, _ = self.random.choice(list(self.channels()))
+        await self.run("visit", [command, self.tag() + self.random.choice(HASH_TAGS)])
+
+    async def scan(self) -> None:
+        """Fetches one page. After a failure, the next call repeats the cursor."""
+        if self._scan is None:
+            hash_tag = self.random.choice(HASH_TAGS)
+            command = self.random.choice([["SCAN"], ["HSCAN", f"{hash_tag}hash"], ["SSCAN", f"{hash_tag}set"]])
+            self._scan = command, "0", Scan(self.worker.name, [])
+        command, cursor, scan = self._scan
+        page = await self.run("call", [*command, cursor, "MATCH", "static:*", "COUNT", "25"])
+        if page.has_succeeded and isinstance(page.reply, list) and len(page.reply) == 2:
+            scan.operations.append(page.id)
+            self._scan = command, str(page.reply[0]), scan
+            if page.reply[0] == "0":
+                self.worker.history.scans.append(scan)
+                self._scan = None
+
+    def channels(self) -> dict[tuple[str, str], Argv]:
+        """Returns the commands that subscribe, each with the start of one that publishes there."""
+        named, matched, sharded = (self.key(name, HASH_TAGS[1]) for name in ("named", "matched", "sharded"))
+        return {
+            ("SUBSCRIBE", named): ["PUBLISH", named],
+            ("PSUBSCRIBE", f"{matched}*"): ["PUBLISH", f"{matched}1"],
+            ("SSUBSCRIBE", sharded): ["SPUBLISH", sharded],
+        }
+
+
+Action = Callable[[Lane], Awaitable[None]]
+MIXED: dict[Action, float] = {
+    Lane.call: 6,
+    Lane.call_with_many_slots: 1,
+    Lane.pipeline: 3,
+    Lane.transaction: 2,
+    Lane.session: 1,
+}
+LONE: dict[Action, float] = {
+    **MIXED,
+    Lane.call_in_child: 0.2,
+    Lane.scan: 8,
+    Lane.push: 1,
+    Lane.write_cached: 5,
+    Lane.write_expiring: 2,
+    Lane.publish: 5,
+}
+BUSY: list[dict[Action, float]] = [
+    {**MIXED, Lane.call_in_child: 0.2, Lane.visit: 4},
+    {**MIXED, Lane.scan: 6},
+    {Lane.read_cached: 50, Lane.write_cached: 1},
+    {Lane.read_expiring: 1},
+    {Lane.pop: 1},
+]
+
+
+class Workload:
+    def __init__(self, history: History, busy: Worker, lone: Worker, seed: int) -> None:
+        self.history, self.busy, self.lone = history, busy, lone
+        self._lanes = [(Lane(busy, number, seed), actions) for number, actions in enumerate(BUSY)] + [
+            (Lane(lone, 0, seed), LONE)
+        ]
+        self._probes = [Lane(worker, len(BUSY), seed) for worker in (busy, lone)]
+
+    async def subscribe(self) -> None:
+        probe = self._probes[0]
+        for command in probe.channels():
+            while not (await self.busy.execute(probe.number, "subscribe", [list(command)])).has_succeeded:
+                await asyncio.sleep(PAUSE_SECONDS)
+
+    async def run(self, is_over: Callable[[], bool]) -> None:
+        """Runs the lanes until `is_over`, and then until the client has recovered. It never returns if the client does not."""
+        async with asyncio.TaskGroup() as group:
+            lanes = [group.create_task(_run_lane(lane, actions, is_over)) for lane, actions in self._lanes]
+            await _repeat(lambda: asyncio.sleep(0), is_over)
+            # A pop may be waiting without a deadline.
+            await _repeat(self._probes[1].push, lambda: all(lane.done() for lane in lanes))
+        for probe, hash_tag in itertools.product(self._probes, HASH_TAGS):
+            while not (await probe.run("call", ["RPUSH", probe.key("log", hash_tag), probe.tag()])).has_succeeded:
+                await asyncio.sleep(PAUSE_SECONDS)
+        await _repeat(self._probes[1].publish, self._has_resumed)
+
+    def _has_resumed(self) -> bool:
+        recent = (one for one in self.history.messages if one.worker == self.busy.name and one.time > self.history.healed)
+        return len({one.subscription for one in recent if one.payload}) == len(self._probes[0].channels())
+
+
+async def _run_lane(lane: Lane, actions: dict[Action, float], is_over: Callable[[], bool]) -> None:
+    while not is_over():
+        [action] = lane.random.choices(list(actions), list(actions.values()))
+        await action(lane)
+        await asyncio.sleep(lane.random.expovariate(1 / PAUSE_SECONDS))
+
+
+async def _repeat(action: Callable[[], Coroutine[Any, Any, None]], is_done: Callable[[], bool]) -> None:
+    while not is_done():
+        await action()
+        await asyncio.sleep(PAUSE_SECONDS)

@@ -1,0 +1,61 @@
+//! The client's torture test in `tests/torture`: brief as a step of `cargo xtask test`, long as `cargo xtask soak client`.
+
+use super::consumer::C_TOOLS;
+use super::packages::{C_LIBRARY, Purpose};
+use super::target;
+use super::test::{NODE_PACKAGE, PYTHON_WHEEL, installed, tested_python};
+use crate::board::Progress;
+use crate::cmd::{Cmd, cmd};
+use crate::env::Tool;
+use crate::plan;
+use crate::report::Count;
+use crate::step::{Language, Step};
+
+const WORKERS: &str = "torture workers";
+
+pub(crate) fn steps() -> Vec<Step> {
+    vec![
+        workers(),
+        Step::new(Language::Python, "torture checker", Count::Pytest)
+            .after(&[PYTHON_WHEEL])
+            .run(cmd(format!("{} -m pytest -q -rs tests/torture", tested_python()))),
+        Step::new(Language::Python, "client torture", Count::Lines)
+            .after(&[WORKERS])
+            .live()
+            .run(runner().arg("--minutes").arg("0.75")),
+    ]
+}
+
+/// Builds the packages, and runs the test with these arguments. Returns whether it passed.
+pub(crate) fn soak(arguments: Vec<String>) -> Result<bool, String> {
+    let mut steps = installed(Purpose::Trial);
+    steps.push(workers());
+    if !plan::run(plan::select(steps, |step| step.name == WORKERS), Progress::Stdout).is_whole() {
+        return Ok(false);
+    }
+    let line = arguments.into_iter().fold(runner(), Cmd::arg);
+    println!("$ {line}");
+    let status = line.command().status();
+    Ok(status
+        .map_err(|error| format!("cannot start Python: {error}"))?
+        .success())
+}
+
+/// Builds the tokio worker, and stands for everything else that the runner needs. The runner compiles the C workers.
+fn workers() -> Step {
+    Step::build(Language::Rust, WORKERS)
+        .needs(&C_TOOLS)
+        .needs(&[Tool::Libuv, Tool::Node, Tool::Redis])
+        .after(&[PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
+        .alone_in("target")
+        .run(Purpose::Trial.cargo("build --bin torture-tokio -p quorate-live"))
+}
+
+fn runner() -> Cmd {
+    let (prefix, built) = (Purpose::Trial.c_prefix(), Purpose::Trial.built());
+    cmd(format!(
+        "{} tests/torture/run.py --out {} --c-prefix {prefix} --tokio-worker {built}/torture-tokio",
+        tested_python(),
+        target("torture")
+    ))
+}
