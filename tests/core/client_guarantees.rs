@@ -406,6 +406,29 @@ fn a_subscription_that_ended_while_it_resumed_is_ended_at_the_server() {
 }
 
 #[test]
+fn a_channel_follows_its_slot_while_another_is_being_unsubscribed() {
+    let push = |kind: &str, name: &str| format!(">3\r\n+{kind}\r\n+{name}\r\n:1\r\n");
+    let mut answer = server(|_, command| {
+        Some(match command.split_once(' ')? {
+            ("SSUBSCRIBE", name) => push("ssubscribe", name),
+            (_, name) => push("sunsubscribe", "{bar}moves") + &push("sunsubscribe", name),
+        })
+    });
+    let mut net = connected("redis-cluster://a:1");
+    net.client.subscribe(Channels::Sharded, b"{bar}moves", 0);
+    net.client.subscribe(Channels::Sharded, b"{bar}ends", 0);
+    net.settle(&mut answer);
+    net.asked.clear();
+    net.client.unsubscribe(Channels::Sharded, b"{bar}ends", 0);
+    net.settle(&mut answer);
+    assert!(
+        net.asked.contains(&"a:1: SSUBSCRIBE {bar}moves".into()),
+        "{:?}",
+        net.asked
+    );
+}
+
+#[test]
 fn a_first_sharded_subscription_tries_every_seed() {
     let mut net = net("redis-cluster://gone:1,a:1");
     net.client.subscribe(Channels::Sharded, b"foo", 0);
@@ -497,6 +520,23 @@ fn a_scan_starts_again_on_another_server_and_goes_on_with_the_same() {
             assert_eq!(net.asked.last().unwrap(), last, "{url}");
         }
     }
+}
+
+#[test]
+fn a_scan_whose_first_page_was_sent_again_still_notices_a_restart() {
+    let mut answer = server(|_, command| match command {
+        "INFO server" => Some("+run_id:two\r\n".into()),
+        _ => Some("*2\r\n+17\r\n*0\r\n".into()),
+    });
+    let mut net = connected("redis://a:1");
+    net.submit("SCAN 0");
+    net.settle(&mut |_, _| None);
+    close_all(&mut net);
+    assert_eq!(net.wait(3_000, &mut answer).len(), 1);
+    close_all(&mut net);
+    net.submit("SCAN 17");
+    assert_eq!(net.wait(3_000, &mut answer).len(), 1);
+    assert_eq!(net.asked.last().unwrap(), "a:1: SCAN 0");
 }
 
 #[test]
@@ -675,6 +715,26 @@ fn idle_connections_for_blocking_commands_are_closed() {
         assert_eq!(net.links.len(), 41);
         net.wait(2_000, &mut cluster);
         assert_eq!((net.links.len(), net.client.next_tick_ms()), (1, None), "{url}");
+    }
+}
+
+#[test]
+fn an_idle_connection_that_does_not_answer_a_new_login_is_closed() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        net.submit("BLPOP bar 0");
+        net.settle(&mut cluster);
+        let dedicated = *net.links.keys().last().unwrap();
+        net.client.login(None, "new", 0);
+        let mut answered = Vec::new();
+        while let Some(output) = net.client.poll() {
+            if let Output::Send { link, .. } = output {
+                answered.extend((link != dedicated).then_some(link));
+            }
+        }
+        net.client.received(answered[0], OK.as_bytes(), 0).unwrap();
+        net.wait(30_000, &mut cluster);
+        assert_eq!(net.links.keys().copied().collect::<Vec<_>>(), answered, "{url}");
     }
 }
 

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::machine::UNBOUNDED;
 use super::output::Output;
-use crate::resp::{Decoder, View};
+use crate::resp::{Decoder, View, encode_command};
 
 /// The kind of a subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -47,8 +47,8 @@ pub(super) enum Incoming {
     Other,
 }
 
-/// Classifies an array of RESP2 or a push of RESP3. `command` is the first one without a reply.
-pub(super) fn classify(reply: &View<'_>, command: &str) -> Incoming {
+/// Classifies an array of RESP2 or a push of RESP3. `command` is the first one without a reply, encoded.
+pub(super) fn classify(reply: &View<'_>, command: &[u8]) -> Incoming {
     let mut items = reply.items();
     let mut word = || items.next().and_then(|item| item.as_bytes()).unwrap_or_default();
     let (kind, name) = (word(), word());
@@ -61,7 +61,9 @@ pub(super) fn classify(reply: &View<'_>, command: &str) -> Incoming {
             return Incoming::Subscribed((channels, name.to_vec()));
         }
         if kind.eq_ignore_ascii_case(unsubscribe.as_bytes()) {
-            return match channels == Channels::Sharded && command != unsubscribe {
+            let mut confirmed = Vec::new();
+            encode_command(&[unsubscribe.as_bytes(), name], &mut confirmed);
+            return match channels == Channels::Sharded && command != confirmed {
                 true => Incoming::SlotMoved(name.to_vec()),
                 false => Incoming::Unsubscribed((channels, name.to_vec())),
             };
@@ -74,7 +76,7 @@ pub(super) fn classify(reply: &View<'_>, command: &str) -> Incoming {
 pub(super) fn subscription_of(command: &[u8]) -> Option<Subscription> {
     let mut decoder = Decoder::new(UNBOUNDED);
     decoder.feed(command);
-    match classify(&decoder.poll().ok()??, "") {
+    match classify(&decoder.poll().ok()??, b"") {
         Incoming::Subscribed(subscription) => Some(subscription),
         _ => None,
     }

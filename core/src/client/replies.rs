@@ -81,7 +81,8 @@ impl Client {
                 return Processed::Continue;
             }
             Purpose::Subscriptions => {
-                let command = connection.queue.first().map_or("", |first| first.name);
+                let queue = &connection.queue;
+                let command = queue.first().map(|first| queue.bytes(first)).unwrap_or_default();
                 match pubsub::classify(&reply, command) {
                     Incoming::Message => return Processed::Message,
                     Incoming::SlotMoved(name) => {

@@ -53,7 +53,7 @@ impl Server {
     pub(super) fn is(&self, issuer: &Self) -> bool {
         match (&self.run_id, &issuer.run_id) {
             (Some(one), Some(other)) => one == other,
-            _ => self.was_asked && self.address == issuer.address,
+            _ => self.was_asked && issuer.was_asked && self.address == issuer.address,
         }
     }
 }

@@ -19,13 +19,10 @@ fn subscribe_command((channels, name): &Subscription) -> Vec<u8> {
 
 /// Ends a subscription that a server confirms after its caller has left. The caller's own command may have timed out unsent.
 pub(super) fn end_unwanted(queue: &mut RequestQueue, (channels, name): &Subscription) {
-    let command = channels.commands()[1];
-    let pending = PendingRequest {
-        name: command,
-        // So it does not follow a redirect to a node where a new subscription of that name may have begun.
-        ..PendingRequest::internal(RequestKind::Resubscribe)
-    };
-    queue.push(pending, |buffer| encode_command(&[command.as_bytes(), name], buffer));
+    let argv = [channels.commands()[1].as_bytes(), name];
+    // This kind does not follow a redirect to a node where a new subscription of that name may have begun.
+    let pending = PendingRequest::internal(RequestKind::Resubscribe);
+    queue.push(pending, |buffer| encode_command(&argv, buffer));
 }
 
 impl Client {

@@ -81,8 +81,15 @@ impl Client {
     fn silent_at(&self, connection: &Connection) -> Option<u64> {
         let limit = self.config.silence_ms;
         let is_legacy = self.config.silence_fails_writes;
+        // A dedicated connection's commands may block, but a new login between them does not.
+        let is_logging_in = || {
+            connection
+                .queue
+                .first()
+                .is_some_and(|first| first.kind == RequestKind::Login)
+        };
         let limit = match connection.purpose {
-            _ if limit == 0 || connection.is_retired || connection.is_dedicated() => return None,
+            _ if limit == 0 || connection.is_retired || (connection.is_dedicated() && !is_logging_in()) => return None,
             // Discovery and the router have their own timers.
             Purpose::Discovery { .. } => return None,
             Purpose::Node { .. } if is_legacy => return None,
