@@ -35,7 +35,7 @@ ROUNDING = 0.01
 """Clients and servers count whole milliseconds."""
 MAX_IDLE_CONNECTIONS = 2
 MAX_CONNECTIONS = 24
-"""For each server. A worker has six callers at most, and the proxy notices a close late while it is stalled."""
+"""For each server. A worker has six callers at most."""
 MIN_SUCCESSES = 10
 
 WRITES = {"BLPOP", "HSET", "MSET", "PUBLISH", "RPUSH", "SET", "SPUBLISH"}
@@ -410,17 +410,11 @@ def errors_name_their_causes(history: History, index: Index) -> Findings:
 
 def surplus_connections(history: History) -> Findings:
     """Reports the connections that are still open at the end, apart from one for each lasting subscription."""
-    subscribed: defaultdict[int, set[str]] = defaultdict(set)
-    for exchange in history.exchanges:
-        if exchange.argv[0] in SUBSCRIBES and exchange.outcome != "rejected":
-            subscribed[exchange.connection].add(exchange.argv[1])
-        elif exchange.argv[0].endswith("UNSUBSCRIBE") and exchange.outcome != "rejected":
-            subscribed[exchange.connection].discard(exchange.argv[1])
     remaining = [one for one in history.connections if one.closed == inf]
-    for (worker, server), count in Counter((one.worker, one.server) for one in remaining if not subscribed[one.id]).items():
+    for (worker, server), count in Counter((one.worker, one.server) for one in remaining if not one.subscriptions).items():
         if count > MAX_IDLE_CONNECTIONS:
             yield worker, f"{count} idle connections to {server} stay open"
-    for (worker, name), count in Counter((one.worker, name) for one in remaining for name in subscribed[one.id]).items():
+    for (worker, name), count in Counter((one.worker, name) for one in remaining for name in one.subscriptions).items():
         if name.startswith(TAG_PREFIX):
             yield worker, f"the subscription {name} outlives its end"
         elif count > 1:
@@ -429,7 +423,9 @@ def surplus_connections(history: History) -> Findings:
 
 def connections_are_bounded(history: History, index: Index) -> Findings:
     yield from surplus_connections(history)
-    changes = [(time, step, one) for one in history.connections for time, step in ((one.opened, 1), (one.closed, -1))]
+    # After a stall, the proxy accepts at once all the connections that the client has given up meanwhile.
+    lasting = [one for one in history.connections if history.running_seconds(one.worker, one.opened, one.closed) > 0]
+    changes = [(time, step, one) for one in lasting for time, step in ((one.opened, 1), (one.closed, -1))]
     counts = Counter[tuple[str, int]]()
     for time, step, connection in sorted(changes, key=lambda change: change[:2]):
         counts[connection.worker, connection.server] += step

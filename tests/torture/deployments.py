@@ -47,9 +47,14 @@ class Node(Process):
             self.tell("DEBUG", "SET-ACTIVE-EXPIRE", 0)
 
     def tell(self, *argv: Any) -> Any:
-        reply = self.call(*argv)
-        assert not isinstance(reply, ReplyError), f"{self.name}: {argv}: {reply}"
-        return reply
+        """Repeats a command until it succeeds. A sentinel may close the connection, or make the server load or save."""
+
+        def attempt() -> list[Any]:
+            reply = self.call(*argv)
+            assert not isinstance(reply, ReplyError), reply
+            return [reply]
+
+        return eventually(f"{self.name} accepts {argv}", attempt)[0]
 
     def replication(self) -> dict[str, str]:
         return dict(line.split(":", 1) for line in self.tell("INFO", "replication").splitlines() if ":" in line)
@@ -71,7 +76,7 @@ class Single:
 
     def start(self, users: Iterable[str], password: str) -> None:
         self.set_passwords(users, [password])
-        self._start_nodes()
+        self._start_servers()
         self.wait_until_healthy()
         primaries = {tag: self.primary(tag) for tag in HASH_TAGS}
         for tag, primary in primaries.items():
@@ -116,7 +121,7 @@ class Single:
     def at(self, number: int | str) -> Node:
         return next(node for node in self.nodes if node.port == int(number))
 
-    def _start_nodes(self) -> None:
+    def _start_servers(self) -> None:
         self._add_server()
 
     def _add_server(self, *settings: str) -> Node:
@@ -150,6 +155,19 @@ class Sentinels(Single):
     name = "sentinel"
     scheme, options = "redis-sentinel", f"&master={NAME}"
 
+    def start(self, users: Iterable[str], password: str) -> None:
+        # The sentinels come last, or they could promote a replica that lacks the scans' elements.
+        super().start(users, password)
+        settings = [
+            f"sentinel monitor {NAME} 127.0.0.1 {self.nodes[0].port} 2",
+            f"sentinel down-after-milliseconds {NAME} 1500",
+            f"sentinel failover-timeout {NAME} 3000",
+            f"sentinel parallel-syncs {NAME} 2",
+        ]
+        for _ in range(3):
+            Node(self.folder, self.nodes, settings, "--sentinel")
+        self.wait_until_healthy()
+
     def fail_over(self, primary: Node) -> None:
         def has_failed_over() -> bool:
             if self.primary("") is not primary:
@@ -164,23 +182,15 @@ class Sentinels(Single):
         return [node for node in self.nodes if node.is_sentinel]
 
     def primary(self, hash_tag: str) -> Node:
-        return self._master_of(self.seeds()[0])
+        return self._master_of(self.seeds()[0]) if self.seeds() else self.nodes[0]
 
     def _master_of(self, sentinel: Node) -> Node:
         return self.at(sentinel.tell("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME)[1])
 
-    def _start_nodes(self) -> None:
+    def _start_servers(self) -> None:
         master = self._add_server()
         for _ in range(2):
             self._add_server(f"replicaof 127.0.0.1 {master.port}")
-        settings = [
-            f"sentinel monitor {NAME} 127.0.0.1 {master.port} 2",
-            f"sentinel down-after-milliseconds {NAME} 1500",
-            f"sentinel failover-timeout {NAME} 3000",
-            f"sentinel parallel-syncs {NAME} 2",
-        ]
-        for _ in range(3):
-            Node(self.folder, self.nodes, settings, "--sentinel")
 
     def _is_healthy(self) -> bool:
         masters = [server for server in self.servers() if server.replication()["role"] == "master"]
@@ -222,7 +232,7 @@ class Cluster(Single):
         for node in dict.fromkeys([target, source, *self.primaries()]):
             node.tell("CLUSTER", "SETSLOT", slot, "NODE", target_id)
 
-    def _start_nodes(self) -> None:
+    def _start_servers(self) -> None:
         settings = [
             "cluster-enabled yes",
             "cluster-node-timeout 2000",

@@ -90,6 +90,8 @@ class Connection:
     closed_by: Literal["client", "server", "fault"] | None = None
     messages: list[tuple[str, str]] = field(default_factory=list)
     """The subscription and the payload of each message that was passed to the client."""
+    subscriptions: list[str] = field(default_factory=list)
+    """The subscriptions that the server has confirmed and not ended."""
 
 
 @dataclass

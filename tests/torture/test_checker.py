@@ -321,17 +321,17 @@ def test_idle_connections_are_closed():
     story = Story()
     story.connections += [Connection(number, WORKER, 0, 0) for number in (2, 3)]
     assert story.breaks(checker.connections_are_bounded)
-    story.wire(["SUBSCRIBE", "news"], [], connection=3)
+    story.connections[3].subscriptions = ["news"]
     assert not story.breaks(checker.connections_are_bounded)
-    story.wire(["SUBSCRIBE", "news"], [], connection=2)
+    story.connections[2].subscriptions = ["news"]
     assert story.breaks(checker.connections_are_bounded)
 
 
 def test_a_subscription_that_has_ended_is_released():
     story = Story()
-    story.wire(["SUBSCRIBE", "#1"], [])
+    story.connections[0].subscriptions = ["#1"]
     assert story.breaks(checker.connections_are_bounded)
-    story.wire(["UNSUBSCRIBE", "#1"], [])
+    story.connections[0].closed = 9
     assert not story.breaks(checker.connections_are_bounded)
 
 

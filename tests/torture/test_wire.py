@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from history import Connection, Exchange
-from wire import Conversation, Frames
+from wire import Conversation, Frames, Push
 
 TRANSACTION = "MULTI", "SET a 1", "SET b 2", "EXEC"
 
@@ -39,3 +39,11 @@ def test_only_a_confirmation_among_pushes_answers_a_command():
     invalidation, message = b">2\r\n+invalidate\r\n_\r\n", b">3\r\n+message\r\n+a\r\n+b\r\n"
     replies = invalidation + b"$4\r\n1\r\n2\r\n" + message + b">3\r\n+subscribe\r\n+c\r\n:2\r\n"
     assert [exchange.reply for exchange in record(("GET a", "SUBSCRIBE c"), replies)] == ["1\r\n2", ["subscribe", "c", 2]]
+
+
+def test_the_server_may_end_a_subscription_by_itself():
+    connection = Connection(0, "worker", 0, 0)
+    conversation = Conversation(connection, [])
+    for push in ["ssubscribe", "a", 1], ["ssubscribe", "b", 2], ["sunsubscribe", "a", 1]:
+        conversation.received(Push(push), 1)
+    assert connection.subscriptions == ["b"]

@@ -80,10 +80,13 @@ class Conversation:
 
     def received(self, reply: Any, now: float) -> list[Exchange]:
         """Returns the exchanges that a value from the server completes."""
+        if isinstance(reply, list) and len(reply) == 3 and str(reply[0]).endswith("subscribe"):
+            others = [name for name in self._connection.subscriptions if name != reply[1]]
+            self._connection.subscriptions = others if reply[0].endswith("unsubscribe") else [*others, reply[1]]
         if not self._unanswered or message_of(reply):
             return []
         exchange, executes = self._unanswered[0]
-        if isinstance(reply, Push) and reply[0] != exchange.argv[0].lower():
+        if isinstance(reply, Push) and reply[:2] != [exchange.argv[0].lower(), exchange.argv[-1]]:
             return []
         self._unanswered.popleft()
         if reply == "QUEUED":
