@@ -21,6 +21,8 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import json
+import os
+import signal
 from time import monotonic
 from typing import Any
 
@@ -34,6 +36,7 @@ class Worker(asyncio.SubprocessProtocol):
     def __init__(self, history: History, driver: str, proxy: Proxy) -> None:
         self.history, self.driver, self.proxy, self.name = history, driver, proxy, proxy.worker
         self.ticks = history.ticks.setdefault(self.name, [])
+        self.successes = 0
         self._transport: Any = None
         self._output = b""
         self._pending: dict[int, asyncio.Future[dict[str, Any]]] = {}
@@ -41,13 +44,14 @@ class Worker(asyncio.SubprocessProtocol):
         self._is_closing = False
 
     async def start(self, command: list[str]) -> None:
-        self._transport, _ = await asyncio.get_running_loop().subprocess_exec(lambda: self, *command)
+        # Its own process group holds the children that it forks.
+        self._transport, _ = await asyncio.get_running_loop().subprocess_exec(lambda: self, *command, process_group=0)
 
     async def close(self) -> None:
         self._is_closing = True
         if self._transport:
             with contextlib.suppress(ProcessLookupError):
-                self._transport.kill()
+                os.killpg(self._transport.get_pid(), signal.SIGKILL)
             await self._exited.wait()
             self._transport.close()
 
@@ -57,6 +61,7 @@ class Worker(asyncio.SubprocessProtocol):
         self.history.operations.append(operation)
         event = await self._request(operation.id, f"{lane} {kind} {interrupt_us} {' ; '.join(map(' '.join, commands))}")
         vars(operation).update(event, end=monotonic())
+        self.successes += operation.has_succeeded
         return operation
 
     async def keep_pinging(self) -> None:

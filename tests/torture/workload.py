@@ -12,6 +12,7 @@ from collections.abc import Awaitable, Callable, Coroutine
 from random import Random
 from typing import Any
 
+from checker import MIN_SUCCESSES
 from deployments import FORBIDDEN_COMMAND
 from history import HASH_TAGS, TAG_PREFIX, Argv, History, Operation, Scan
 from worker import Worker
@@ -197,7 +198,8 @@ class Workload:
 
 
 async def _run_lane(lane: Lane, actions: dict[Action, float], is_over: Callable[[], bool]) -> None:
-    while not is_over():
+    # On a slow machine, the faults of a short round may leave no time for enough operations.
+    while not is_over() or lane.worker.successes < MIN_SUCCESSES:
         [action] = lane.random.choices(list(actions), list(actions.values()))
         await action(lane)
         await asyncio.sleep(lane.random.expovariate(1 / PAUSE_SECONDS))
