@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import copy
+import pickle
 from collections.abc import Callable
 from math import inf
 from pathlib import Path
@@ -45,11 +45,7 @@ async def run_round(topology: str, drivers: dict[str, list[str]], seed: int, sec
             for server in ports:
                 await proxy.listen(server)
             await workers[-1].start([*drivers[driver], _url(deployment, proxy, seed)])
-        await _torture(history, deployment, workers, seed, seconds)
-        # The cleanup closes connections, which is not part of the history.
-        ended = copy.copy(history)
-        ended.connections = [copy.copy(connection) for connection in history.connections]
-    return ended
+        return await _torture(history, deployment, workers, seed, seconds)
 
 
 def _url(deployment: Single, proxy: Proxy, seed: int) -> str:
@@ -64,7 +60,7 @@ def _url(deployment: Single, proxy: Proxy, seed: int) -> str:
     return f"{deployment.scheme}://{proxy.worker}:{PASSWORD_PREFIX}0@{hosts}?{query}{deployment.options}"
 
 
-async def _torture(history: History, deployment: Single, workers: list[Worker], seed: int, seconds: float) -> None:
+async def _torture(history: History, deployment: Single, workers: list[Worker], seed: int, seconds: float) -> History:
     workloads = [Workload(history, busy, lone, seed) for busy, lone in zip(workers[::2], workers[1::2], strict=True)]
     async with asyncio.TaskGroup() as group:
         pings = [group.create_task(worker.keep_pinging()) for worker in workers]
@@ -78,8 +74,11 @@ async def _torture(history: History, deployment: Single, workers: list[Worker], 
         history.healed = monotonic()
         await _wait(history, lambda: all(task.done() for task in runs))
         await _wait(history, lambda: not any(surplus_connections(history)))
+        # The traffic goes on during the cleanup, which is not part of the history. This is a fast deep copy.
+        ended: History = pickle.loads(pickle.dumps(history))
         for task in [*pings, *subscriptions, *runs]:
             task.cancel()
+    return ended
 
 
 async def _wait(history: History, is_done: Callable[[], bool]) -> None:
