@@ -128,7 +128,8 @@ export class Client {
     const { tls = false } = options;
     checkFlag(tls, "options.tls");
     // The seed spreads clients over replicas and staggers their retries. It protects no secret.
-    const seed = Math.floor(Math.random() * 2 ** 53);
+    // V8 draws 52 bits, so a larger factor would make every seed even.
+    const seed = Math.floor(Math.random() * 2 ** 52);
     this.#handle = new Handle("Client", () => made(raw.client_of(toInbox(url), tls, seed), clientError));
   }
 
