@@ -352,12 +352,7 @@ impl ReadyNode {
     /// # Errors
     /// [`Error::ProposalDropped`], [`Error::Corrupt`].
     pub fn propose_entries(&mut self, entries: Vec<Entry>) -> Result<(), Error> {
-        let changes_members = entries.iter().any(Entry::is_conf_change);
-        self.raft.propose(entries)?;
-        if changes_members {
-            self.conf_changes.proposed();
-        }
-        Ok(())
+        self.raft.propose(entries)
     }
 
     /// Proposes a change of membership.
