@@ -86,10 +86,10 @@ impl Cluster {
             }
             match self.open.filter(|_| node == asked) {
                 Some((slot, to)) if self.owners[slot] == node => {
-                    text += &format!(" [{slot}->-{}]", HOSTS[to].repeat(40))
+                    text += &format!(" [{slot}->-{}]", HOSTS[to].repeat(40));
                 }
                 Some((slot, to)) if to == node => {
-                    text += &format!(" [{slot}-<-{}]", HOSTS[self.owners[slot]].repeat(40))
+                    text += &format!(" [{slot}-<-{}]", HOSTS[self.owners[slot]].repeat(40));
                 }
                 _ => {}
             }
