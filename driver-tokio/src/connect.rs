@@ -4,33 +4,34 @@ use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use quorate::client::Attempts;
 use socket2::{SockRef, TcpKeepalive};
 use tokio::net::{TcpStream, lookup_host};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-/// How long an attempt has before the next address is tried as well (RFC 8305, section 5).
-const ATTEMPT_DELAY: Duration = Duration::from_millis(250);
-
 /// After how much idle time the system probes a connection.
 const KEEPALIVE: Duration = Duration::from_secs(15);
 
-pub(crate) async fn connect(host: &str, port: u16) -> io::Result<TcpStream> {
-    let stream = connect_to_any(lookup_host((host, port)).await?).await?;
+pub(crate) async fn connect(host: &str, port: u16, timeout_ms: u64) -> io::Result<TcpStream> {
+    let addresses: Vec<SocketAddr> = lookup_host((host, port)).await?.collect();
+    let stream = connect_to_any(&addresses, timeout_ms).await?;
     stream.set_nodelay(true)?;
     SockRef::from(&stream).set_tcp_keepalive(&TcpKeepalive::new().with_time(KEEPALIVE))?;
     Ok(stream)
 }
 
-async fn connect_to_any(addresses: impl Iterator<Item = SocketAddr>) -> io::Result<TcpStream> {
-    let mut addresses = addresses.fuse();
+async fn connect_to_any(addresses: &[SocketAddr], timeout_ms: u64) -> io::Result<TcpStream> {
+    let is_ipv6: Vec<bool> = addresses.iter().map(SocketAddr::is_ipv6).collect();
+    let Attempts { order, delay_ms, .. } = Attempts::new(&is_ipv6, timeout_ms);
+    let mut addresses = order.into_iter().map(|index| addresses[index]);
     let mut attempts = JoinSet::new();
     let mut error = io::Error::new(io::ErrorKind::NotFound, "the host name has no address");
     loop {
         if let Some(address) = addresses.next() {
             attempts.spawn(TcpStream::connect(address));
         }
-        match timeout(ATTEMPT_DELAY, attempts.join_next()).await {
+        match timeout(Duration::from_millis(delay_ms), attempts.join_next()).await {
             Ok(Some(attempt)) => match attempt? {
                 Ok(stream) => return Ok(stream),
                 Err(failure) => error = failure,
@@ -56,7 +57,8 @@ mod tests {
         let silent = socket.listen(0)?;
         let _filler = TcpStream::connect(silent.local_addr()?).await?;
         let open = TcpListener::bind("127.0.0.1:0").await?;
-        let stream = connect_to_any([silent.local_addr()?, open.local_addr()?].into_iter()).await?;
+        let stream = connect_to_any(&[silent.local_addr()?, open.local_addr()?], 200);
+        let stream = timeout(Duration::from_secs(30), stream).await??;
         assert_eq!(stream.peer_addr()?, open.local_addr()?);
         Ok(())
     }
@@ -64,7 +66,7 @@ mod tests {
     #[tokio::test]
     async fn a_connection_has_keepalive() -> io::Result<()> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
-        let stream = connect("127.0.0.1", listener.local_addr()?.port()).await?;
+        let stream = connect("127.0.0.1", listener.local_addr()?.port(), 200).await?;
         assert!(SockRef::from(&stream).keepalive()?);
         Ok(())
     }

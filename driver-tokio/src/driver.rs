@@ -329,6 +329,7 @@ impl Driver {
 
     /// Does what the client says.
     fn drain(&mut self, state: &mut State, now: u64) {
+        let connect_timeout_ms = state.client.connect_timeout_ms();
         loop {
             // What is given out may refer to the client, so that it is made one's own first.
             let mut answered = None;
@@ -336,7 +337,8 @@ impl Driver {
             let Some(output) = state.client.poll() else { return };
             match output {
                 Output::Connect { link, address, tls } => {
-                    self.links.push(Link::new(link, address, tls, self.tls.clone()));
+                    self.links
+                        .push(Link::new(link, address, tls, self.tls.clone(), connect_timeout_ms));
                 }
                 Output::Send { link, bytes } => {
                     if let Some(link) = self.links.iter_mut().find(|known| known.number == link) {

@@ -38,12 +38,16 @@ impl Error {
         Self::Reply(String::from_utf8_lossy(reply.as_bytes().unwrap_or_default()).into_owned())
     }
 
-    /// Converts a request's failure. One with a cause is of a request that no server has run.
+    /// Converts a request's failure.
     pub(crate) fn of_client(error: client::Error) -> Self {
-        if let client::Error::WithCause { error, cause } = error {
-            return Self::Unreachable { error: *error, cause };
+        let client::Error::WithCause { error, cause } = error else {
+            return Self::Client(error);
+        };
+        match error.may_be_done() {
+            // A split command's error lists its failed parts itself.
+            true => Self::Client(*error),
+            false => Self::Unreachable { error: *error, cause },
         }
-        Self::Client(error)
     }
 
     /// Whether the command may have been carried out all the same. If not, it can be given again without harm.

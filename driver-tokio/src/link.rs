@@ -65,8 +65,8 @@ pub(crate) struct Link {
     written: usize,
 }
 
-async fn open(Address { host, port }: Address, is_encrypted: bool, tls: Tls) -> io::Result<Stream> {
-    let stream = crate::connect::connect(&host, port).await?;
+async fn open(Address { host, port }: Address, is_encrypted: bool, tls: Tls, timeout_ms: u64) -> io::Result<Stream> {
+    let stream = crate::connect::connect(&host, port, timeout_ms).await?;
     match is_encrypted {
         false => Ok(Stream::Plain(stream)),
         #[cfg(feature = "tls")]
@@ -81,10 +81,10 @@ async fn open(Address { host, port }: Address, is_encrypted: bool, tls: Tls) -> 
 }
 
 impl Link {
-    pub(crate) fn new(number: u64, address: &Address, is_encrypted: bool, tls: Tls) -> Self {
+    pub(crate) fn new(number: u64, address: &Address, is_encrypted: bool, tls: Tls, timeout_ms: u64) -> Self {
         Self {
             number,
-            state: State::Opening(Box::pin(open(address.clone(), is_encrypted, tls))),
+            state: State::Opening(Box::pin(open(address.clone(), is_encrypted, tls, timeout_ms))),
             out: Vec::new(),
             written: 0,
         }

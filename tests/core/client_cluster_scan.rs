@@ -141,14 +141,15 @@ struct Scan {
 }
 
 impl Scan {
-    /// Fetches a page, which takes 100 ms. Returns whether there are more.
+    /// Fetches a page, which takes 100 ms, or up to a second more if the scan backs off. Returns whether there are more.
     fn next(&mut self, net: &mut Net, cluster: &Cluster) -> Result<bool, Error> {
         if self.cursor.as_deref() == Some("0") {
             return Ok(false);
         }
         net.submit(&format!("SCAN {}", self.cursor.as_deref().unwrap_or("0")));
-        let mut ended = net.wait(100, &mut |address, command| Some(cluster.answer(address, command)));
-        let reply = ended.pop().expect("a reply").1?;
+        let mut answer = |address: &str, command: &str| Some(cluster.answer(address, command));
+        let ended = (0..=10).find_map(|_| net.wait(100, &mut answer).pop());
+        let reply = ended.expect("a reply").1?;
         let mut strings = reply.split('"').skip(1).step_by(2).map(String::from);
         self.cursor = strings.next();
         self.keys.extend(strings);
@@ -232,6 +233,8 @@ fn a_slot_that_stays_open_towards_a_node_without_slots_ends_the_scan_with_an_err
     let (error, slot) = (error.unwrap().unwrap_err(), cluster.open.unwrap().0);
     assert_eq!(error.code(), "timed_out");
     assert!(error.to_string().contains(&format!("slot {slot}")), "{error}");
+    let passes = net.asked.iter().filter(|asked| asked.ends_with("SCAN 0")).count();
+    assert!(passes < 100, "{passes} passes in a minute: the scan does not back off");
 }
 
 #[test]

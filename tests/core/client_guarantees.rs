@@ -92,6 +92,35 @@ fn a_reply_that_arrives_with_the_close_counts() {
     assert_eq!(results(net.settle(&mut |_, _| None)), ["7", "unknown_outcome"]);
 }
 
+/// A server sends it to every tracking client when it flushes its data, as a replica does for a full sync.
+const FLUSHED: &str = ">2\r\n+invalidate\r\n_\r\n";
+
+#[test]
+fn an_invalidation_does_not_answer_a_subscription() {
+    let mut net = connected("redis-cluster://a:1?cache_mb=1");
+    net.client.subscribe(Channels::Sharded, b"bar", 0);
+    let ended = net.settle(&mut server(|address, _| match address {
+        "a:1" => Some(format!("{FLUSHED}-MOVED 5061 b:1\r\n")),
+        _ => Some(">3\r\n+ssubscribe\r\n+bar\r\n:1\r\n".into()),
+    }));
+    assert!(
+        matches!(&ended[..], [(_, Ok(reply))] if reply.contains("bar")),
+        "{ended:?}"
+    );
+    assert!(net.asked.contains(&"b:1: SSUBSCRIBE bar".into()), "{:?}", net.asked);
+}
+
+#[test]
+fn an_invalidation_does_not_answer_the_question_for_a_role() {
+    let mut net = net("redis-sentinel://s?master=orders&cache_mb=1");
+    net.submit("SET a 1");
+    let ended = net.settle(&mut |address, command| {
+        let reply = sentinel(address, command, "m:1")?;
+        Some(if command == "ROLE" { FLUSHED } else { "" }.to_owned() + &reply)
+    });
+    assert_eq!(results(ended), ["OK"]);
+}
+
 // ---- at most once, and truthful errors
 
 #[test]
@@ -540,6 +569,33 @@ fn a_scan_whose_first_page_was_sent_again_still_notices_a_restart() {
 }
 
 #[test]
+fn two_scans_of_a_key_are_told_apart_when_two_servers_issue_the_same_cursor() {
+    let answer = |run_id: &'static str| {
+        server(move |_, command| match command {
+            "INFO server" => Some(format!("+run_id:{run_id}\r\n")),
+            _ => Some("*2\r\n+17\r\n*1\r\n+field\r\n".into()),
+        })
+    };
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        let mut cursors = Vec::new();
+        for run_id in ["one", "two"] {
+            close_all(&mut net);
+            net.submit("HSCAN b 0");
+            let page = results(net.wait(3_000, &mut answer(run_id))).remove(0);
+            assert!(page.contains("field"), "{page}");
+            cursors.push(page.split('"').nth(1).unwrap().parse::<u64>().unwrap());
+        }
+        assert!(cursors[1] < 1 << 53, "JavaScript can keep it as a number");
+        for (cursor, last) in cursors.iter().zip(["a:1: HSCAN b 0", "a:1: HSCAN b 17"]) {
+            net.submit(&format!("HSCAN b {cursor}"));
+            assert_eq!(net.wait(3_000, &mut answer("two")).len(), 1);
+            assert_eq!(net.asked.last().unwrap(), last, "{url}");
+        }
+    }
+}
+
+#[test]
 fn a_new_client_knows_the_cursors_that_it_inherits() {
     let answer = |run_id: &'static str| {
         server(move |_, command| match command {
@@ -655,7 +711,102 @@ fn options_for_sentinels_are_refused_without_sentinels() {
     }
 }
 
+#[test]
+fn an_option_that_would_have_no_effect_is_refused() {
+    for (query, option) in [
+        ("db=1&db=2", "db"),
+        ("reads=replica", "reads"),
+        ("reads=zone:a", "reads"),
+        ("cache_stale_ms=5", "cache_stale_ms"),
+        ("cache_max_age_ms=5", "cache_max_age_ms"),
+        ("connect_timeout_ms=0", "connect_timeout_ms"),
+        ("strict_pipelines=2", "strict_pipelines"),
+    ] {
+        let error = Config::from_url(&format!("redis://db?{query}")).unwrap_err();
+        assert!(
+            error.to_string().starts_with(&format!("the option {option} ")),
+            "{error}"
+        );
+    }
+    assert!(Config::from_url("redis-sentinel://s?master=a&master_name=b").is_err());
+    for query in ["db=1&db=1", "reads=primary", "reads=any", "cache_stale_ms=5&cache_mb=0"] {
+        Config::from_url(&format!("redis://db?{query}")).unwrap();
+    }
+}
+
 // ---- causes
+
+#[test]
+fn a_write_that_times_out_in_a_cluster_says_so() {
+    for (command, code) in [("SET foo 1", "unknown_outcome"), ("MSET foo 1 bar 1", "parts_failed")] {
+        let mut net = connected("redis-cluster://a:1?timeout_ms=500");
+        net.submit(command);
+        let error = only_error(net.wait(1_000, &mut server(|address, _| (address == "a:1").then(|| OK.into()))));
+        assert_eq!((error.code(), error.may_be_done()), (code, true));
+        assert!(error.to_string().contains("in time"), "{error}");
+    }
+}
+
+#[test]
+fn a_close_during_the_tls_handshake_suggests_a_full_server() {
+    for (cause, is_suggested) in [("", true), ("read ECONNRESET", true), ("certificate expired", false)] {
+        let mut net = net("rediss://a:1");
+        net.submit("GET a");
+        assert!(matches!(net.client.poll(), Some(Output::Connect { link: 1, .. })));
+        net.client.closed_with_cause(1, cause, 0).unwrap();
+        let error = only_error(net.settle(&mut cluster)).to_string();
+        assert!(
+            error.contains(cause) && error.contains("full") == is_suggested,
+            "{error}"
+        );
+    }
+}
+
+#[test]
+fn a_split_command_names_the_error_of_its_failed_part() {
+    let mut net = connected("redis-cluster://a:1");
+    net.submit("MSET foo 1 bar 1");
+    let mut answer = server(|address, _| Some(if address == "a:1" { OK } else { "-OOM no memory\r\n" }.into()));
+    let error = only_error(net.settle(&mut answer));
+    assert!(error.to_string().contains("OOM no memory"), "{error}");
+}
+
+#[test]
+fn a_deadline_that_comes_before_discovery_gives_up_names_the_cause() {
+    for (options, hello, cause) in [
+        ("master=typo", "%0\r\n", "typo"),
+        ("master=orders", "-ERR max number of clients reached\r\n", "max number"),
+    ] {
+        let mut net = net(&format!("redis-sentinel://s?{options}&timeout_ms=1000"));
+        net.hello = hello;
+        net.submit("GET a");
+        let error = only_error(net.wait(1_000, &mut |address, command| sentinel(address, command, "m:1")));
+        assert!(error.to_string().contains(cause) && !error.may_be_done(), "{error}");
+    }
+}
+
+#[test]
+fn a_session_waits_for_its_first_connection_and_names_why_there_is_none() {
+    for url in ["redis://a:1?timeout_ms=2000", "redis-cluster://a:1?timeout_ms=2000"] {
+        for is_cured in [true, false] {
+            let mut net = connected(url);
+            net.hello = "-ERR max number of clients reached\r\n";
+            let session = net.client.session();
+            net.client.submit_in(session, &["WATCH", "bar"], 0).unwrap();
+            assert_eq!(net.wait(500, &mut cluster), [], "{url}");
+            net.client.submit_in(session, &["MULTI"], net.now).unwrap();
+            if is_cured {
+                net.hello = "%0\r\n";
+                assert_eq!(results(net.wait(1_500, &mut cluster)), ["OK", "OK"], "{url}");
+                continue;
+            }
+            let ended = net.wait(1_500, &mut cluster);
+            assert!(ended[0].1.as_ref().unwrap_err().to_string().contains("max number"));
+            // The transaction would run without its `WATCH`.
+            assert_eq!(results(ended), ["timed_out", "session_lost"], "{url}");
+        }
+    }
+}
 
 #[test]
 fn errors_name_the_full_server_and_the_command_that_aborted_a_transaction() {

@@ -14,7 +14,7 @@ use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use super::replies::{Processed, error_text};
 use super::topology::{MAP, Topology};
 use super::transaction::Outcome;
-use crate::cluster::{Address, PlanError, Redirect, RouteError, Router, RouterConfig, RouterOutput};
+use crate::cluster::{Address, MergeError, PlanError, Redirect, RouteError, Router, RouterConfig, RouterOutput};
 use crate::resp::Value;
 
 #[derive(Clone, Debug)]
@@ -148,8 +148,10 @@ impl Client {
 
     /// Cancels a request of a cluster. Returns whether it was found.
     pub(super) fn cancel_routed(&mut self, request: u64) -> bool {
-        let cluster = self.cluster.as_mut();
-        cluster.is_some_and(|cluster| cluster.cancel(request).is_some() || cluster.pipelines.cancel(request))
+        let Some(cluster) = &mut self.cluster else {
+            return false;
+        };
+        cluster.cancel(request).is_some() || cluster.pipelines.cancel(request) || self.cluster_scans.cancel(request)
     }
 
     /// Returns the caller's request behind an entry of a connection's queue. On a node's connection, the entry is only a send.
@@ -168,6 +170,7 @@ impl Client {
     pub(super) fn tick_router(&mut self) {
         let Some(cluster) = &mut self.cluster else { return };
         cluster.router.tick(self.now);
+        self.events.extend(self.cluster_scans.take_due_pages(self.now));
         if cluster.topology.deadline.is_some_and(|deadline| deadline <= self.now) {
             self.ask_next_node();
         }
@@ -229,11 +232,21 @@ impl Client {
     }
 
     fn explain(&self, pending: &PendingRequest, error: RouteError) -> Error {
+        let is_late = pending.deadline <= self.now;
         match error {
             RouteError::Plan(PlanError::NoNodes) => self.no_map_error(),
             // The router takes `PING` for a write.
             RouteError::Unknown if pending.can_resend() => self.with_node_failure(Error::Cluster(RouteError::TimedOut)),
             RouteError::TimedOut => self.with_node_failure(Error::Cluster(error)),
+            RouteError::Unknown if is_late && self.config.names_causes => Error::write_timed_out(pending.name),
+            RouteError::Merge(MergeError::Failed { ref failed, .. }) => {
+                let cause = match failed.iter().find_map(|part| part.error.as_ref()?.as_bytes()) {
+                    Some(text) => String::from_utf8_lossy(text).into_owned(),
+                    None if is_late => "a node did not answer in time".into(),
+                    None => "the connection to a node was lost".into(),
+                };
+                self.with_cause(Error::Cluster(error), Some(cause))
+            }
             error => Error::Cluster(error),
         }
     }
@@ -346,7 +359,7 @@ impl Client {
                 self.fail(&pending, error);
                 Value::Null
             }
-            Outcome::Replied if !is_rejected && self.restart_scan(index, pending.request) => Value::Null,
+            Outcome::Replied if !is_rejected && self.intercept_scan(index, pending.request) => Value::Null,
             Outcome::Replied => match self.check_order(&pending, send, is_rejected) {
                 Some(reply) => reply,
                 None => return false,

@@ -66,6 +66,8 @@ impl ClusterScan {
 pub(super) struct ClusterScans {
     in_flight: BTreeMap<u64, ClusterScan>,
     positions: RecentCursors<Position>,
+    /// The pages that end a pass which covered nothing, by request. Each waits until its time, so that the scan backs off.
+    delayed_pages: BTreeMap<u64, (u64, Event)>,
 }
 
 impl ClusterScans {
@@ -79,6 +81,22 @@ impl ClusterScans {
 
     pub(super) fn forget(&mut self, request: u64) {
         self.in_flight.remove(&request);
+    }
+
+    /// Cancels a request whose page is delayed. Returns whether it was found.
+    pub(super) fn cancel(&mut self, request: u64) -> bool {
+        self.delayed_pages.remove(&request).is_some()
+    }
+
+    pub(super) fn next_tick_ms(&self) -> Option<u64> {
+        self.delayed_pages.values().map(|(due_at, _)| *due_at).min()
+    }
+
+    pub(super) fn take_due_pages(&mut self, now: u64) -> Vec<Event> {
+        let due = self.delayed_pages.values().filter(|(due_at, _)| *due_at <= now);
+        let due = due.map(|(_, page)| page.clone()).collect();
+        self.delayed_pages.retain(|_, (due_at, _)| *due_at > now);
+        due
     }
 
     /// Takes over the cursors that another client has issued.
@@ -173,7 +191,7 @@ impl Client {
         if let Some((_, keys)) = scan.last_page.take().filter(|(last, _)| *last == send) {
             self.cancel_routed(pending.request);
             match self.end_pass(index, scan.position) {
-                Ok(next) => self.return_page(pending.request, next, keys),
+                Ok(next) => self.return_page(&pending, next, keys),
                 Err(error) => self.fail(&pending, error),
             }
         } else if scan.position.server.as_ref().is_some_and(|issuer| !server.is(issuer)) {
@@ -205,7 +223,7 @@ impl Client {
             }
             self.cancel_routed(pending.request);
             (scan.position.node_cursor, scan.position.server) = (node_cursor, Some(server));
-            self.return_page(pending.request, Some(scan.position), keys);
+            self.return_page(&pending, Some(scan.position), keys);
         }
         self.pass_to_router(send, Value::Null);
         true
@@ -240,9 +258,19 @@ impl Client {
         Ok(Some(position.new_pass(next)))
     }
 
-    fn return_page(&mut self, request: u64, next: Option<Position>, keys: Vec<Value>) {
+    fn return_page(&mut self, pending: &PendingRequest, next: Option<Position>, keys: Vec<Value>) {
+        let new_pass = next.as_ref().filter(|next| next.node_cursor == 0);
+        let stalled_since = new_pass.and_then(|next| next.stalled_since);
         let cursor = next.map_or(b"0".to_vec(), |next| self.cluster_scans.issue(next));
         let reply = Value::Array(Vec::from([Value::bulk(cursor), Value::Array(keys.into())]).into());
-        self.events.push_back(Event::reply(request, &reply));
+        let page = Event::reply(pending.request, &reply);
+        let Some(since) = stalled_since else {
+            return self.events.push_back(page);
+        };
+        // As long as the stall has lasted, so that the delay doubles.
+        let delay = self.now.saturating_sub(since).max(self.config.backoff_ms);
+        let due_at = self.now.saturating_add(delay.min(self.config.max_backoff_ms));
+        let delayed = &mut self.cluster_scans.delayed_pages;
+        delayed.insert(pending.request, (due_at.min(pending.deadline), page));
     }
 }

@@ -99,6 +99,10 @@ pub enum Error {
         "a write of the pipeline ran ahead of an earlier command that the node had rejected; the rest was cancelled"
     )]
     OutOfOrder,
+    /// A write to a cluster got no reply by its deadline. Its code is `unknown_outcome`, since a cluster's `timed_out` means that
+    /// nothing ran. Only with [`Config::names_causes`](super::Config::names_causes).
+    #[error("the cluster did not answer {0} in time, and the command may have run")]
+    WriteTimedOut(String),
     /// A command of a pipeline failed after others may have run.
     #[error("{0}; other commands of the pipeline may have run")]
     Pipeline(Box<Error>),
@@ -130,6 +134,10 @@ impl Error {
         Self::TimedOut { command, address, sent }
     }
 
+    pub(super) fn write_timed_out(name: &str) -> Self {
+        Self::WriteTimedOut(written(name))
+    }
+
     /// A stable name, the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
@@ -141,7 +149,7 @@ impl Error {
             Self::Cluster(error) => error.code(),
             Self::Refused { .. } => "refused",
             Self::TimedOut { .. } => "timed_out",
-            Self::Unknown { .. } | Self::NotAtomic(_) | Self::OutOfOrder => "unknown_outcome",
+            Self::Unknown { .. } | Self::NotAtomic(_) | Self::OutOfOrder | Self::WriteTimedOut(_) => "unknown_outcome",
             Self::Pipeline(error) | Self::WithCause { error, .. } => error.code(),
             Self::SessionLost(_) => "session_lost",
             Self::Protocol { .. } => "protocol_error",
@@ -161,6 +169,7 @@ impl Error {
             Self::Unknown { .. }
                 | Self::NotAtomic(_)
                 | Self::OutOfOrder
+                | Self::WriteTimedOut(_)
                 | Self::Pipeline(_)
                 | Self::Protocol { .. }
                 | Self::TimedOut { sent: true, .. }

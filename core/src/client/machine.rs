@@ -330,6 +330,7 @@ impl Client {
         let others = [
             self.sentinels.as_ref().and_then(Sentinels::next_tick_ms),
             self.cluster.as_ref().and_then(Cluster::next_tick_ms),
+            self.cluster_scans.next_tick_ms(),
         ];
         connections.chain(others).flatten().min()
     }

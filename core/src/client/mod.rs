@@ -46,6 +46,7 @@
 //!   run. Until the first handshake has succeeded, a failed attempt ends all waiting requests.
 //! - **Routing**: only [`Config::servers`] differs between one server, sentinels and a cluster.
 //!   [`Discovery`](crate::sentinel::discovery::Discovery) finds the master, and [`Router`](crate::cluster::Router) the node of a key.
+//! - **Addresses**: [`Attempts`] orders those of a host name, which the driver resolves.
 //! - **Time**: deadlines, silence, health checks, idle connections and the age of cached replies.
 //!
 //! # The states of a connection
@@ -69,6 +70,7 @@
 //!
 //! With one server there is nothing to resolve. With sentinels, discovery connects and shakes hands itself, and hands over a ready socket.
 
+mod addresses;
 mod cache;
 mod cluster;
 mod cluster_pipeline;
@@ -98,6 +100,7 @@ mod topology;
 mod transaction;
 mod url;
 
+pub use addresses::Attempts;
 pub use config::{Config, Servers};
 pub use error::Error;
 pub use machine::Client;

@@ -61,9 +61,12 @@ pub(super) fn classify(reply: &View<'_>, command: &[u8]) -> Incoming {
             return Incoming::Subscribed((channels, name.to_vec()));
         }
         if kind.eq_ignore_ascii_case(unsubscribe.as_bytes()) {
-            let mut confirmed = Vec::new();
-            encode_command(&[unsubscribe.as_bytes(), name], &mut confirmed);
-            return match channels == Channels::Sharded && command != confirmed {
+            let is_confirmation = || {
+                let mut confirmed = Vec::new();
+                encode_command(&[unsubscribe.as_bytes(), name], &mut confirmed);
+                command == confirmed
+            };
+            return match channels == Channels::Sharded && !is_confirmation() {
                 true => Incoming::SlotMoved(name.to_vec()),
                 false => Incoming::Unsubscribed((channels, name.to_vec())),
             };

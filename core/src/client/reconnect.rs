@@ -9,6 +9,16 @@ use super::error::Error;
 use super::machine::{Client, Event};
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 
+/// Adds the likely reasons to a close that came before TLS was established. A full server cannot send its error then.
+fn explain_tls_failure(cause: Option<&str>) -> String {
+    let cause = cause.unwrap_or("connection closed");
+    let words = cause.to_ascii_lowercase();
+    match ["closed", "reset", "eof"].iter().any(|word| words.contains(word)) {
+        true => format!("{cause} (before TLS was established; the server may be full, or not use TLS)"),
+        false => cause.into(),
+    }
+}
+
 impl Client {
     /// Ends a request with an error.
     pub(super) fn fail(&mut self, pending: &PendingRequest, error: Error) {
@@ -88,6 +98,9 @@ impl Client {
             let cause = connection.last_failure.as_deref().unwrap_or("connection closed");
             connection.last_failure = Some(format!("{cause} (before any reply; the server may require {hint})"));
         }
+        if self.config.tls && matches!(connection.state, State::Connecting { .. }) {
+            connection.last_failure = Some(explain_tls_failure(connection.last_failure.as_deref()));
+        }
         let will_reconnect = self.was_connected || (closed_on_hello && connection.skips_hello);
         self.lose(index, will_reconnect, None);
     }
@@ -108,8 +121,11 @@ impl Client {
         connection.failures = connection.failures.saturating_add(1);
         connection.is_placed = false;
         let (failures, is_retired) = (connection.failures, connection.is_retired);
+        // Before its first socket, a session has nothing to lose.
+        let is_opening = will_reconnect && !was_established && !connection.queue.is_empty();
         self.fail_lost_requests(index, will_reconnect && !is_retired, error);
         match self.connections[index].purpose {
+            Purpose::Session(_) if is_opening => self.refresh_map(),
             Purpose::Session(_) => self.break_session(index),
             Purpose::Subscriptions => self.resubscribe(index, was_established),
             _ => {}
@@ -146,7 +162,7 @@ impl Client {
     fn fail_lost_requests(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
         self.release_held_replies(index);
         let connection = &mut self.connections[index];
-        let is_session = matches!(connection.purpose, Purpose::Session(_));
+        let is_session = matches!(connection.purpose, Purpose::Session(_)) && connection.is_established();
         let retry_writes = self.config.retry_writes;
         let lost = connection.queue.rewind(|pending, was_sent| {
             let can_stay = will_reconnect && !is_session && pending.request != INTERNAL;

@@ -75,7 +75,7 @@ impl Client {
             return Processed::Continue;
         }
         match connection.purpose {
-            Purpose::Discovery { link, .. } => {
+            Purpose::Discovery { link, .. } if !reply.is_push() => {
                 let reply = reply.to_value();
                 self.discovery_replied(index, link, reply);
                 return Processed::Continue;
@@ -97,6 +97,10 @@ impl Client {
                         connection.subscribed.insert(subscription);
                     }
                     Incoming::Unsubscribed(subscription) => _ = connection.subscribed.remove(&subscription),
+                    Incoming::Other if reply.is_push() => {
+                        self.invalidation_received(index);
+                        return Processed::Continue;
+                    }
                     Incoming::Other => {}
                 }
             }
@@ -164,7 +168,7 @@ impl Client {
     fn deliver(&mut self, index: usize, pending: PendingRequest) -> Processed {
         match pending.request {
             INTERNAL => Processed::Continue,
-            request if self.restart_scan(index, request) => Processed::Continue,
+            request if self.intercept_scan(index, request) => Processed::Continue,
             request => Processed::Reply(request),
         }
     }

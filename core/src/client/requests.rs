@@ -116,8 +116,21 @@ impl Client {
                 let result = self.route_command(pending, false, &command);
                 return result.inspect_err(|_| self.forget(pending.request));
             }
-            self.scans.begin(pending, argv, self.cluster.is_some());
+            if let Some(command) = self.scans.begin(pending, argv, self.cluster.is_some()) {
+                let command: Vec<&[u8]> = command.iter().map(Vec::as_slice).collect();
+                return self.enqueue(pending, nature, &command, connection);
+            }
         }
+        self.enqueue(pending, nature, argv, connection)
+    }
+
+    fn enqueue(
+        &mut self,
+        pending: PendingRequest,
+        nature: &Nature,
+        argv: &[&[u8]],
+        connection: Option<usize>,
+    ) -> Result<(), Error> {
         if self.cluster.is_some() {
             let result = self.route_command(pending, nature.waits.is_alone(), argv);
             return result.inspect_err(|_| self.forget(pending.request));

@@ -1,20 +1,24 @@
 //! Scans that outlive their server. A cursor is a position in one process's hash table, so another server would skip elements.
 //!
 //! The client remembers which server issued each recent cursor. If another one answers, the scan starts again, which `SCAN` allows:
-//! it may return an element twice.
+//! it may return an element twice. If two servers issue the same cursor, the caller gets an alias for the second.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::ToString;
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use super::connection::Connection;
-use super::machine::Client;
+use super::machine::{Client, Event};
 use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::{Address, scan_restart_cursor};
-use crate::resp::{View, encode_command};
+use crate::resp::{Value, View, encode_command};
 
 /// How many issued cursors are remembered.
 const MAX_CURSORS: usize = 1024;
+
+/// An alias differs from its cursor in these bits. They are above those of any hash table, and within JavaScript's safe integers.
+const ALIAS_BITS: Range<u32> = 44..53;
 
 /// The `run_id` of a socket's server.
 #[derive(Clone, Debug, Default)]
@@ -105,7 +109,8 @@ struct Scan {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Scans {
     in_flight: BTreeMap<u64, Scan>,
-    issuers: RecentCursors<Server>,
+    /// For each cursor that a caller has got, the server and that server's own cursor.
+    issuers: RecentCursors<(Server, Vec<u8>)>,
 }
 
 impl Scans {
@@ -118,10 +123,10 @@ impl Scans {
         self.issuers.clone_from(&previous.issuers);
     }
 
-    /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`.
-    pub(super) fn begin(&mut self, pending: PendingRequest, argv: &[&[u8]], is_cluster: bool) {
+    /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`. Returns the command to send in its place, if its cursor is an alias.
+    pub(super) fn begin(&mut self, pending: PendingRequest, argv: &[&[u8]], is_cluster: bool) -> Option<Vec<Vec<u8>>> {
         let position = if pending.name == "scan" { 1 } else { 2 };
-        let Some(cursor) = argv.get(position) else { return };
+        let cursor = argv.get(position)?;
         let key = (position == 2).then(|| argv[1].to_vec());
         let start = match is_cluster && key.is_none() {
             true => scan_restart_cursor(cursor),
@@ -130,12 +135,15 @@ impl Scans {
         let start = start.to_string().into_bytes();
         // In a pipeline that writes, a second attempt would be out of order.
         let can_restart = **cursor != start && pending.can_resend();
-        let issuer = self.issuers.get(key.as_deref(), cursor).filter(|_| can_restart);
-        let origin = issuer.map(|issuer| {
-            let mut restart: Vec<Vec<u8>> = argv.iter().map(|argument| argument.to_vec()).collect();
-            restart[position] = start;
-            (issuer.clone(), restart)
-        });
+        let with_cursor = |cursor: &[u8]| {
+            let mut command: Vec<Vec<u8>> = argv.iter().map(|argument| argument.to_vec()).collect();
+            command[position] = cursor.to_vec();
+            command
+        };
+        let issued = self.issuers.get(key.as_deref(), cursor);
+        let origin = issued.filter(|_| can_restart);
+        let origin = origin.map(|(issuer, _)| (issuer.clone(), with_cursor(&start)));
+        let replacement = issued.filter(|(_, own)| own != cursor).map(|(_, own)| with_cursor(own));
         let scan = Scan {
             pending,
             key,
@@ -143,6 +151,7 @@ impl Scans {
             answered_by: None,
         };
         self.in_flight.insert(pending.request, scan);
+        replacement
     }
 
     /// Forgets a request if it is a scan, and remembers the cursor in its reply.
@@ -156,8 +165,32 @@ impl Scans {
     fn remember(&mut self, request: u64, reply: Option<&View<'_>>) -> Option<()> {
         let scan = self.in_flight.remove(&request)?;
         let cursor = reply?.items().next()?.as_bytes().filter(|cursor| *cursor != b"0")?;
-        self.issuers.insert(scan.key, cursor.to_vec(), scan.answered_by?);
+        let issued = (scan.answered_by?, cursor.to_vec());
+        self.issuers.insert(scan.key, cursor.to_vec(), issued);
         Some(())
+    }
+
+    /// Finishes a scan whose new cursor another server has issued too. Returns its reply with an alias for that cursor.
+    fn finish_with_alias(&mut self, request: u64, reply: &View<'_>) -> Option<Value> {
+        let scan = self.in_flight.get(&request)?;
+        let (key, server) = (scan.key.as_deref(), scan.answered_by.as_ref()?);
+        let cursor = reply.items().next()?.as_bytes()?;
+        let is_free = |alias: &[u8]| {
+            let issued = self.issuers.get(key, alias);
+            issued.is_none_or(|(issuer, own)| server.is(issuer) && own == cursor)
+        };
+        if is_free(cursor) {
+            return None;
+        }
+        let number: u64 = str::from_utf8(cursor).ok()?.parse().ok()?;
+        let aliases = (1..1 << ALIAS_BITS.len()).map(|tag: u64| number ^ (tag << ALIAS_BITS.start));
+        let mut aliases = aliases.map(|alias| alias.to_string().into_bytes());
+        let alias = aliases.find(|alias| alias != b"0" && is_free(alias))?;
+        let page = Vec::from([Value::bulk(alias.clone()), reply.items().nth(1)?.to_value()]);
+        let scan = self.in_flight.remove(&request)?;
+        let issued = (scan.answered_by?, cursor.to_vec());
+        self.issuers.insert(scan.key, alias, issued);
+        Some(Value::Array(page.into()))
     }
 }
 
@@ -178,26 +211,39 @@ impl Client {
         }
     }
 
-    /// Starts a scan again if the server that has answered it did not issue its cursor. Returns whether it did.
+    /// Handles the decoder's last reply if it answers a scan and must not reach the caller as it is. Returns whether it did.
     #[inline]
-    pub(super) fn restart_scan(&mut self, index: usize, request: u64) -> bool {
+    pub(super) fn intercept_scan(&mut self, index: usize, request: u64) -> bool {
         let Some(scan) = self.scans.in_flight.get_mut(&request) else {
             return false;
         };
-        let server = scan.answered_by.insert(Server::of(&self.connections[index]));
-        let Some((_, argv)) = scan.origin.take_if(|(issuer, _)| !server.is(issuer)) else {
+        let connection = &self.connections[index];
+        let server = scan.answered_by.insert(Server::of(connection));
+        let pending = scan.pending;
+        if let Some((_, argv)) = scan.origin.take_if(|(issuer, _)| !server.is(issuer)) {
+            self.restart_scan(index, pending, &argv);
+            return true;
+        }
+        // The router has yet to add its slot to the cursor of a cluster's `SCAN`.
+        let can_alias = pending.can_resend() && (self.cluster.is_none() || scan.key.is_some());
+        let reply = connection.socket.decoder.last().next().filter(|_| can_alias);
+        let Some(reply) = reply.and_then(|reply| self.scans.finish_with_alias(request, &reply)) else {
             return false;
         };
-        let pending = scan.pending;
+        self.cancel_routed(request);
+        self.events.push_back(Event::reply(request, &reply));
+        true
+    }
+
+    fn restart_scan(&mut self, index: usize, pending: PendingRequest, argv: &[Vec<u8>]) {
         let argv: Vec<&[u8]> = argv.iter().map(Vec::as_slice).collect();
-        if self.cancel_routed(request) {
+        if self.cancel_routed(pending.request) {
             if let Err(error) = self.route_command(pending, false, &argv) {
                 self.fail(&pending, error);
             }
         } else {
-            self.identify_server(index, request);
+            self.identify_server(index, pending.request);
             self.push(index, pending, |buffer| encode_command(&argv, buffer));
         }
-        true
     }
 }

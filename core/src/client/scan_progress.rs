@@ -7,29 +7,8 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::cluster::bus::SlotSet;
 use crate::cluster::{ClusterNode, OpenSlot, OpenWay, SLOTS, SlotMap};
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct SlotSet([u64; SLOTS as usize / 64]);
-
-impl Default for SlotSet {
-    fn default() -> Self {
-        Self([0; _])
-    }
-}
-
-impl SlotSet {
-    fn contains(&self, slot: u16) -> bool {
-        let word = self.0.get(usize::from(slot / 64));
-        word.is_some_and(|word| word >> (slot % 64) & 1 == 1)
-    }
-
-    fn insert(&mut self, slot: u16) {
-        if let Some(word) = self.0.get_mut(usize::from(slot / 64)) {
-            *word |= 1 << (slot % 64);
-        }
-    }
-}
 
 /// The slots of one node at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -43,16 +22,12 @@ pub(super) struct Ownership {
 
 impl Ownership {
     pub(super) fn of(node: &ClusterNode, map: &SlotMap) -> Self {
-        let mut owned = SlotSet::default();
-        for range in map.ranges() {
-            if map.node_for_slot(*range.slots.start()) == Some(node) {
-                range.slots.for_each(|slot| owned.insert(slot));
-            }
-        }
+        let ranges = map.ranges().into_iter().map(|range| range.slots);
+        let owned = ranges.filter(|slots| map.node_for_slot(*slots.start()) == Some(node));
         Self {
             id: node.id.clone(),
             epoch: node.config_epoch,
-            owned,
+            owned: owned.flatten().collect(),
             open: map.open_slots().to_vec(),
         }
     }

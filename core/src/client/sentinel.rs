@@ -58,6 +58,17 @@ impl Sentinels {
         let next = self.discovery.next_tick_ms()?;
         Some(u64::try_from(next).unwrap_or(0))
     }
+
+    /// Returns why discovery has not yet found a server for this connection.
+    pub(super) fn cause_of_delay(&self, index: usize) -> Option<String> {
+        let (request, _) = self.waiting.iter().find(|(_, waiting)| **waiting == index)?;
+        match (&self.refusal, self.discovery.failure_of(*request), &self.last_failure) {
+            (Some((refusal, _)), _, _) => Some(refusal.to_string()),
+            (_, Some(failure), Some(cause)) => Some(format!("{failure}: {cause}")),
+            (_, Some(failure), None) => Some(failure.to_string()),
+            (_, None, cause) => cause.clone(),
+        }
+    }
 }
 
 fn millis(time: u64) -> Millis {

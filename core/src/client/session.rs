@@ -134,6 +134,19 @@ impl Client {
         self.events.extend(self.session_at(index).map(Event::Ended));
     }
 
+    /// Ends the session on a connection, if there is one, because one of its commands has failed unsent. That may have been its
+    /// `WATCH` or `MULTI`, without which the later ones must not run.
+    pub(super) fn session_skipped_command(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        if matches!(connection.purpose, Purpose::Session(state) if !state.is_broken) {
+            let error = Error::SessionLost(connection.address.clone());
+            for (pending, _) in connection.queue.extract(|_, is_sent| !is_sent) {
+                self.fail(&pending, error.clone());
+            }
+            self.break_session(index);
+        }
+    }
+
     /// Ends a cluster session whose command was redirected: the watched keys may be on another node by now.
     pub(super) fn session_moved(&mut self, index: usize, redirected: &PendingRequest) {
         self.fail(redirected, Error::SessionLost(self.connections[index].address.clone()));

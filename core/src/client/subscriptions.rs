@@ -105,7 +105,13 @@ impl Client {
         }
         for subscription in subscribed {
             let target = match subscription.0 {
-                Channels::Sharded if self.cluster.is_some() => self.shard_subscriber(key_slot(&subscription.1), None),
+                Channels::Sharded if self.cluster.is_some() => {
+                    let slot = key_slot(&subscription.1);
+                    let target = self.shard_subscriber(slot, None);
+                    // The slot that it was opened for may have left, and would lead it to another node.
+                    self.connections[target].slot = Some(slot);
+                    target
+                }
                 _ => index,
             };
             let (pending, bytes) = (

@@ -65,11 +65,15 @@ impl Client {
         {
             self.release_held_replies(index);
         }
+        let sentinels = self.sentinels.as_ref();
+        let cause = sentinels.and_then(|sentinels| sentinels.cause_of_delay(index));
+        let cause = cause.or_else(|| self.connections[index].last_failure.clone());
         for (pending, sent) in &expired {
-            let connection = &self.connections[index];
-            let error = Error::timed_out(pending.name, connection.address.clone(), *sent);
-            let cause = connection.last_failure.clone().filter(|_| !sent);
-            self.fail(pending, self.with_cause(error, cause));
+            let error = Error::timed_out(pending.name, self.connections[index].address.clone(), *sent);
+            self.fail(pending, self.with_cause(error, cause.clone().filter(|_| !sent)));
+        }
+        if expired.iter().any(|(_, sent)| !sent) {
+            self.session_skipped_command(index);
         }
         // The server would pop an element for a caller that has gone.
         if self.connections[index].purpose == Purpose::Dedicated && expired.iter().any(|(_, sent)| *sent) {

@@ -91,6 +91,7 @@ impl Client {
             for index in core::mem::take(&mut topology.waiting) {
                 self.connections[index].state = State::Disconnected { retry_at: self.now };
                 self.fail_all(index, &self.no_map_error());
+                self.session_skipped_command(index);
             }
             return;
         };

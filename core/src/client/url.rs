@@ -49,6 +49,17 @@ pub enum UrlError {
     /// An option for sentinels was given, and the scheme names none.
     #[error("the option {0} needs sentinels: begin the URL with redis-sentinel://")]
     NoSentinels(String),
+    /// An option has a value that cannot be used, or contradicts the rest of the URL.
+    #[error("the option {option} {problem}")]
+    Unusable {
+        /// The option's name.
+        option: &'static str,
+        /// What is wrong with it.
+        problem: &'static str,
+    },
+    /// An option was given twice, with different values.
+    #[error("the option {0} is given twice, with different values")]
+    Repeated(String),
 }
 
 impl UrlError {
@@ -62,7 +73,7 @@ impl Config {
     /// Reads `redis://`, `rediss://` (TLS), `valkey://` and `valkeys://`, with a user, a password, a port and a database; each but the host may be
     /// left out. `redis-sentinel://` and `redis-cluster://` take several addresses, with commas between them. Options stand behind a `?`: `db`,
     /// `client_name`, `cache_mb`, and the fields `timeout_ms`, `connect_timeout_ms`, `silence_ms`, `idle_timeout_ms`, `cache_stale_ms`,
-    /// `cache_max_age_ms`, `seed` and `reads`; `master`, `sentinel_username` and `sentinel_password` for sentinels.
+    /// `cache_max_age_ms`, `strict_pipelines`, `seed` and `reads`; `master`, `sentinel_username` and `sentinel_password` for sentinels.
     ///
     /// ```
     /// use quorate::client::{Config, Servers};
@@ -108,10 +119,20 @@ impl Config {
         if !database.is_empty() {
             config.database = database.parse().map_err(|_| UrlError::Database(database.into()))?;
         }
+        let mut seen: Vec<(&str, &str)> = Vec::new();
         for option in options.split('&').filter(|option| !option.is_empty()) {
-            let (name, value) = option.split_once('=').unwrap_or((option, ""));
+            let (name, value) = match option.split_once('=').unwrap_or((option, "")) {
+                // As lettuce, go-redis and rueidis call it.
+                ("sentinelMasterId" | "master_name" | "master_set", value) => ("master", value),
+                option => option,
+            };
+            match seen.iter().find(|(earlier, _)| *earlier == name) {
+                Some((_, earlier)) if *earlier != value => return Err(UrlError::Repeated(name.into())),
+                Some(_) => {}
+                None => seen.push((name, value)),
+            }
             let number = || value.parse().map_err(|_| UrlError::Value(name.into()));
-            let is_for_sentinels = name.starts_with("sentinel") || name.starts_with("master");
+            let is_for_sentinels = name.starts_with("sentinel") || name == "master";
             match name {
                 "db" => config.database = value.parse().map_err(|_| UrlError::Database(value.into()))?,
                 "client_name" => config.name = given(value)?,
@@ -119,15 +140,16 @@ impl Config {
                 "cache_mb" => {
                     config.cache_bytes = usize::try_from(number()?).unwrap_or(usize::MAX).saturating_mul(1 << 20);
                 }
+                "connect_timeout_ms" if number()? == 0 => return Err(unusable("connect_timeout_ms", "is at least 1")),
                 "connect_timeout_ms" => config.connect_timeout_ms = number()?,
                 "silence_ms" => config.silence_ms = number()?,
                 "idle_timeout_ms" => config.idle_timeout_ms = number()?,
                 "cache_stale_ms" => config.cache_stale_ms = number()?,
                 "cache_max_age_ms" => config.cache_max_age_ms = number()?,
-                "strict_pipelines" => config.strict_pipelines = number()? != 0,
+                "strict_pipelines" if number()? > 1 => return Err(unusable("strict_pipelines", "is 0 or 1")),
+                "strict_pipelines" => config.strict_pipelines = number()? == 1,
                 "seed" => config.seed = number()?,
-                // As lettuce, go-redis and rueidis call it.
-                "master" | "sentinelMasterId" | "master_name" | "master_set" => master = decoded(value)?,
+                "master" => master = decoded(value)?,
                 "sentinel_username" => config.sentinel_username = given(value)?,
                 "sentinel_password" => config.sentinel_password = given(value)?,
                 "reads" => {
@@ -146,6 +168,16 @@ impl Config {
                 return Err(UrlError::NoSentinels(name.into()));
             }
         }
+        let has = |name: &str| seen.iter().any(|(option, _)| *option == name);
+        for option in ["cache_stale_ms", "cache_max_age_ms"] {
+            if has(option) && !has("cache_mb") {
+                return Err(unusable(option, "needs cache_mb"));
+            }
+        }
+        if kind.is_empty() && !matches!(config.reads, ReadPolicy::Primary | ReadPolicy::RoundRobin) {
+            let problem = "needs replicas: begin the URL with redis-sentinel:// or redis-cluster://";
+            return Err(unusable("reads", problem));
+        }
         config.servers = match kind {
             "cluster" => Servers::Cluster { seeds: addresses },
             "sentinel" if master.is_empty() => return Err(UrlError::NoMaster),
@@ -158,6 +190,10 @@ impl Config {
         };
         Ok(config)
     }
+}
+
+fn unusable(option: &'static str, problem: &'static str) -> UrlError {
+    UrlError::Unusable { option, problem }
 }
 
 /// Returns whether the text in an error may come from a password whose special characters are not escaped.

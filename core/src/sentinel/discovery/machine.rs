@@ -397,6 +397,12 @@ impl Discovery {
         id
     }
 
+    /// Returns why the latest attempt for a pending request has failed.
+    #[cfg(feature = "client")]
+    pub(crate) fn failure_of(&self, id: RequestId) -> Option<&Failure> {
+        self.requests[self.request_at(id)?].failure.as_ref()
+    }
+
     fn request_at(&self, id: RequestId) -> Option<usize> {
         self.requests.iter().position(|request| request.id == id)
     }

@@ -1,0 +1,49 @@
+//! The order and pace in which a driver tries the addresses of a host name (RFC 8305, "Happy Eyeballs").
+
+use alloc::vec::Vec;
+
+use super::machine::Client;
+
+/// The bounds of the time between two attempts, in milliseconds (section 5).
+const MIN_DELAY_MS: u64 = 10;
+const MAX_DELAY_MS: u64 = 250;
+
+/// How to connect to a host name. Attempts run side by side, and the first to succeed is kept.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Attempts {
+    /// The indexes of the addresses, in the order in which they are tried.
+    pub order: Vec<usize>,
+    /// After so many milliseconds, or as soon as an attempt fails, the next one starts.
+    pub delay_ms: u64,
+}
+
+impl Attempts {
+    /// Plans the attempts at a name's addresses, given in the resolver's order. Address families alternate (section 4), and every
+    /// address gets its turn within [`connect_timeout_ms`](super::Config::connect_timeout_ms).
+    ///
+    /// ```
+    /// use quorate::client::Attempts;
+    ///
+    /// let attempts = Attempts::new(&[true, true, true, false], 5_000);
+    /// assert_eq!((attempts.order, attempts.delay_ms), (vec![0, 3, 1, 2], 250));
+    /// assert_eq!(Attempts::new(&[false, false], 200).delay_ms, 100);
+    /// ```
+    pub fn new(is_ipv6: &[bool], connect_timeout_ms: u64) -> Self {
+        let family = |is_first: bool| (0..is_ipv6.len()).filter(move |at| (is_ipv6[*at] == is_ipv6[0]) == is_first);
+        let (mut first, mut second) = (family(true), family(false));
+        let pairs = (0..is_ipv6.len()).flat_map(|_| [first.next(), second.next()]);
+        let share = connect_timeout_ms / is_ipv6.len().max(1) as u64;
+        Self {
+            order: pairs.flatten().collect(),
+            delay_ms: share.clamp(MIN_DELAY_MS, MAX_DELAY_MS),
+        }
+    }
+}
+
+impl Client {
+    /// Returns how many milliseconds a connection may take, which [`Attempts::new`] needs.
+    pub fn connect_timeout_ms(&self) -> u64 {
+        self.config.connect_timeout_ms
+    }
+}
