@@ -12,6 +12,7 @@ use super::error::Error;
 use super::machine::{Client, Event};
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use super::replies::{Processed, error_text};
+use super::timers::earlier;
 use super::topology::{MAP, Topology};
 use super::transaction::Outcome;
 use crate::cluster::{Address, MergeError, PlanError, Redirect, RouteError, Router, RouterConfig, RouterOutput};
@@ -66,8 +67,7 @@ impl Cluster {
     }
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
-        let timers = [self.router.next_tick_ms(), self.topology.deadline];
-        timers.into_iter().flatten().min()
+        earlier(self.router.next_tick_ms(), self.topology.deadline)
     }
 
     /// Returns the caller's request that a send belongs to, if the caller still waits.

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::handshake::Handshake;
 use super::pipeline::HeldReply;
 use super::pubsub::Subscribed;
-use super::queue::{PendingRequest, RequestQueue};
+use super::queue::RequestQueue;
 use super::retries::Retries;
 use super::scan::ServerId;
 use super::session::SessionState;
@@ -167,12 +167,12 @@ impl Connection {
     }
 
     /// Removes the first request, whose final reply has come.
-    pub(super) fn pop(&mut self) -> Option<PendingRequest> {
+    pub(super) fn pop(&mut self) {
         self.silences = 0;
         if self.socket.queued.count > 0 {
             self.socket.queued = QueuedReplies::default();
         }
-        self.queue.pop()
+        self.queue.pop();
     }
 
     /// Cancels a caller's request. Returns whether it was found.

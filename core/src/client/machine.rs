@@ -16,6 +16,7 @@ use super::queue::INTERNAL;
 use super::replies::Processed;
 use super::scan::Scans;
 use super::sentinel::Sentinels;
+use super::timers::earlier;
 use crate::cluster::{Address, Recent, SlotMap};
 use crate::random::Random;
 use crate::resp::{Decoder, Encoder, Limits, Value};
@@ -326,13 +327,13 @@ impl Client {
 
     /// Returns when [`tick`](Self::tick) has something to do, unless another input comes first.
     pub fn next_tick_ms(&self) -> Option<u64> {
-        let connections = self.connections.iter().map(|connection| self.next_timer(connection));
-        let others = [
-            self.sentinels.as_ref().and_then(Sentinels::next_tick_ms),
-            self.cluster.as_ref().and_then(Cluster::next_tick_ms),
-            self.cluster_scans.next_tick_ms(),
-        ];
-        connections.chain(others).flatten().min()
+        let of_discovery = match (&self.sentinels, &self.cluster) {
+            (Some(sentinels), _) => sentinels.next_tick_ms(),
+            (None, Some(cluster)) => earlier(cluster.next_tick_ms(), self.cluster_scans.next_tick_ms()),
+            (None, None) => None,
+        };
+        let timers = self.connections.iter().map(|connection| self.next_timer(connection));
+        timers.fold(of_discovery, earlier)
     }
 
     /// Returns the slot map as far as it is known, or `None` outside a cluster.

@@ -16,7 +16,9 @@ impl Client {
         }
         let queued_at = self.now;
         connection.queue.push(PendingRequest { queued_at, ..pending }, write);
-        self.open(index);
+        if connection.state != State::Ready {
+            self.open(index);
+        }
         self.schedule(index);
     }
 

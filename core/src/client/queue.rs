@@ -233,8 +233,8 @@ impl RequestQueue {
     }
 
     /// Removes the first request, whose final reply has come.
-    pub(super) fn pop(&mut self) -> Option<PendingRequest> {
-        let first = self.pending.pop_front()?;
+    pub(super) fn pop(&mut self) {
+        let Some(first) = self.pending.pop_front() else { return };
         if self.starts.len() > 2 * self.pending.len() {
             (self.starts, self.indexed) = Default::default();
         }
@@ -251,7 +251,6 @@ impl RequestQueue {
                 self.start = first.end;
             }
         }
-        Some(first)
     }
 
     /// Removes and returns all requests.

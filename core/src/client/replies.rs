@@ -111,7 +111,7 @@ impl Client {
             _ => {}
         }
         // A reply that no sent command explains is a line of `MONITOR`, or a server's last words before it closes.
-        let Some(&first) = connection.queue.first().filter(|first| connection.queue.is_sent(first)) else {
+        let Some(first) = connection.queue.first().filter(|first| connection.queue.is_sent(first)) else {
             return self.session_at(index).map_or(Processed::Continue, Processed::Monitored);
         };
         // The server sends the invalidations for earlier writes ahead of this reply.
@@ -119,6 +119,14 @@ impl Client {
             cache.verified(link, first.queued_at);
         }
         let is_error = reply.is_error();
+        // Nearly all replies go straight to their callers.
+        let is_plain = !is_error && first.skip == 0 && connection.held.is_empty() && self.scans.is_empty();
+        if is_plain && first.request != INTERNAL && !matches!(connection.purpose, Purpose::Node { .. }) {
+            let request = first.request;
+            connection.pop();
+            return Processed::Reply(request);
+        }
+        let first = *first;
         if socket.queued.count < first.skip {
             socket.queued.push(&reply);
             if let Purpose::Node { .. } = connection.purpose {

@@ -89,7 +89,24 @@ impl Client {
     }
 
     /// Answers a command from the cache, or queues it: on `connection` if that is given.
+    #[inline(always)]
     fn dispatch(
+        &mut self,
+        pending: PendingRequest,
+        nature: &Nature,
+        argv: &[&[u8]],
+        connection: Option<usize>,
+    ) -> Result<(), Error> {
+        if self.cache.is_some() || self.cluster.is_some() || nature.name.ends_with("scan") {
+            return self.dispatch_tracked(pending, nature, argv, connection);
+        }
+        let index = connection.unwrap_or_else(|| self.connection_for(nature));
+        self.push(index, pending, |buffer| encode_command(argv, buffer));
+        Ok(())
+    }
+
+    /// Dispatches a command that the cache, the router or a scan keeps track of.
+    fn dispatch_tracked(
         &mut self,
         pending: PendingRequest,
         nature: &Nature,

@@ -114,7 +114,8 @@ impl Client {
 
     pub(super) fn discovery_replied(&mut self, index: usize, link: u64, mut reply: Value) {
         let connection = &mut self.connections[index];
-        let is_info = connection.pop().is_some_and(|pending| pending.name == "info");
+        let is_info = connection.queue.first().is_some_and(|pending| pending.name == "info");
+        connection.pop();
         // An ACL without `@dangerous` forbids both `ROLE` and `INFO`. `HELLO` has told the role.
         if is_info && reply.is_error() {
             reply = match connection.socket.handshake.is_master {

@@ -7,6 +7,15 @@ use super::error::Error;
 use super::machine::Client;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 
+/// Returns the earlier of two timers. Drivers ask for the next one after every read, and an iterator costs several times as much.
+#[inline(always)]
+pub(super) fn earlier(one: Option<u64>, other: Option<u64>) -> Option<u64> {
+    match (one, other) {
+        (Some(one), Some(other)) => Some(one.min(other)),
+        _ => one.or(other),
+    }
+}
+
 impl Client {
     /// Returns when [`tick_connection`](Self::tick_connection) or the health check has something to do for a connection.
     pub(super) fn next_timer(&self, connection: &Connection) -> Option<u64> {
@@ -16,13 +25,8 @@ impl Client {
             State::Resolving => None,
             State::Ready | State::Draining => self.silent_at(connection).or_else(|| self.idle_at(connection)),
         };
-        let timers = [
-            of_state,
-            connection.queue.next_deadline(),
-            connection.retries.due_at(),
-            self.health_check_at(connection),
-        ];
-        timers.into_iter().flatten().min()
+        let of_requests = earlier(connection.queue.next_deadline(), connection.retries.due_at());
+        earlier(earlier(of_state, of_requests), self.health_check_at(connection))
     }
 
     pub(super) fn tick_connection(&mut self, index: usize) {
