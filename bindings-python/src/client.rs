@@ -285,6 +285,13 @@ impl RedisClient {
         PyList::new(py, outputs).map(Outputs)
     }
 
+    /// Plans the attempts at a host name's addresses, given in the resolver's order (RFC 8305). Returns their indexes in the order
+    /// in which they are tried, and the milliseconds between two attempts.
+    fn plan_attempts(&self, py: Python<'_>, is_ipv6: Vec<bool>) -> PyResult<(Vec<usize>, u64)> {
+        let attempts = client::Attempts::new(&is_ipv6, self.0.lock(py)?.client.connect_timeout_ms());
+        Ok((attempts.order, attempts.delay_ms))
+    }
+
     /// When `tick` has something to do next, or `None` while nothing waits.
     #[getter]
     fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<u64>> {

@@ -1988,6 +1988,11 @@ class RedisClient:
         """
         When `tick` has something to do next, or `None` while nothing waits.
         """
+    def plan_attempts(self, /, is_ipv6: SupportsGetItem[int, bool]) -> tuple[list[int], int]:
+        """
+        Plans the attempts at a host name's addresses, given in the resolver's order (RFC 8305). Returns their indexes in the order
+        in which they are tried, and the milliseconds between two attempts.
+        """
     def received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex) -> None:
         """
         Bytes came over a connection. Raises `ClientError` (code ``unknown_link``).

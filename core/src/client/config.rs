@@ -1,4 +1,4 @@
-//! What a client is told before it connects.
+//! The settings of a client.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,7 +7,7 @@ use core::fmt;
 use crate::cluster::{Address, ReadPolicy};
 use crate::resp::Limits;
 
-/// Who answers commands.
+/// The servers that a client talks to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Servers {
@@ -15,7 +15,7 @@ pub enum Servers {
     One(Address),
     /// The master that sentinels know by a name, whichever server that is.
     Sentinels {
-        /// The name.
+        /// The master's name.
         name: String,
         /// Sentinels that are asked first; they name the others. At least one.
         sentinels: Vec<Address>,
@@ -28,7 +28,7 @@ pub enum Servers {
 }
 
 impl Servers {
-    /// Whoever is asked first.
+    /// Returns the first address.
     pub fn first(&self) -> &Address {
         const NONE: &Address = &Address {
             host: String::new(),
@@ -55,29 +55,29 @@ impl Servers {
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Config {
-    /// Who answers. Default one server, `localhost:6379`.
+    /// The servers. Default one server, `localhost:6379`.
     pub servers: Servers,
     /// Whether connections are encrypted. Default false.
     pub tls: bool,
-    /// Who logs in. Without one, a password is that of the user `default`. Without a password, an empty one is sent.
+    /// The ACL user. Without one, a password is that of the user `default`. Without a password, an empty one is sent.
     pub username: Option<String>,
     /// The password. Default none.
     pub password: Option<String>,
-    /// Who logs in to sentinels, and the password. Default none.
+    /// The ACL user for sentinels. Default none.
     pub sentinel_username: Option<String>,
     /// The password for sentinels. Default none.
     pub sentinel_password: Option<String>,
-    /// Where commands that only read go in a cluster, and with sentinels, for which anything but [`ReadPolicy::Primary`], the default, means a replica if
-    /// one is fit.
+    /// Where read-only commands go. With sentinels, every policy but [`ReadPolicy::Primary`], the default, means a healthy replica if
+    /// there is one.
     pub reads: ReadPolicy,
     /// The number of the database. Default 0.
     pub database: u32,
-    /// What connections are called in `CLIENT LIST`. Default none.
+    /// The name of the connections in `CLIENT LIST`. Default none.
     pub name: Option<String>,
-    /// How long a connection may take, greeting included, in milliseconds. Default 5,000.
+    /// How long a connection may take, handshake included, in milliseconds. Default 5,000.
     pub connect_timeout_ms: u64,
-    /// How long a command may take from [`submit`](super::Client::submit) to its end, in milliseconds. What waits at the server by its own word
-    /// may wait so much longer. 0 is for ever. Default 60,000: a failover at the servers' default settings takes less.
+    /// How long a command may take from [`submit`](super::Client::submit) to its end, in milliseconds. A blocking command's own timeout
+    /// is added. 0 is no limit. Default 60,000: a failover at the servers' default settings takes less.
     pub timeout_ms: u64,
     /// After so many milliseconds without an expected reply, a connection is replaced and its reads are sent again. Its writes wait
     /// for their deadlines; without one, they fail. Health checks use it too. 0 is never. Default 10,000.
@@ -93,15 +93,14 @@ pub struct Config {
     pub backoff_ms: u64,
     /// The most milliseconds between two attempts. Default 1,000.
     pub max_backoff_ms: u64,
-    /// Whether a command that writes is sent again when nobody knows if it was carried out. Default false.
+    /// Whether a write is sent again when its outcome is unknown. Default false.
     pub retry_writes: bool,
     /// Whether every pipeline takes effect in order, also across the keys of a cluster, where each command then costs a round trip.
     /// Default false.
     pub strict_pipelines: bool,
-    /// The most bytes of commands that wait for their replies; beyond it none is taken. Default 256 MiB.
+    /// The most bytes of commands that wait for their replies; beyond it, commands are refused. Default 256 MiB.
     pub max_waiting: usize,
-    /// The most bytes of replies that are kept, to be given again until the server says that their keys changed (client-side caching, from Redis 6 on). What others
-    /// write is seen as soon as the server has told. 0, the default, is none.
+    /// The size of the client-side cache in bytes (Redis 6 and later). 0, the default, turns it off.
     pub cache_bytes: usize,
     /// The most milliseconds for which a cached reply is served after another client has changed its key. 0 is no bound. Default 500.
     pub cache_stale_ms: u64,
@@ -146,7 +145,7 @@ impl Default for Config {
 }
 
 impl Config {
-    /// The defaults, for a server at that address.
+    /// Returns the defaults, for a server at that address.
     pub fn new(address: Address) -> Self {
         Self {
             servers: Servers::One(address),
@@ -176,7 +175,7 @@ impl Config {
     }
 }
 
-/// Without the passwords.
+/// Hides the passwords.
 impl fmt::Debug for Config {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let hidden = |password: &Option<String>| password.as_ref().map(|_| "...");

@@ -7,61 +7,61 @@ use crate::cluster::{Address, Instead, RouteError};
 use crate::resp;
 use crate::sentinel::discovery::Failure;
 
-/// Why there is no reply, or why an input was not taken.
+/// Why a request has no reply, or why an input was refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
-    /// Settings name nobody to ask, or no master.
+    /// The settings lack an address, or the master's name.
     #[error("sentinels need an address and the master's name, and a cluster needs an address")]
     NoServers,
-    /// There is no command without a name.
+    /// The command is empty.
     #[error("a command needs at least its name")]
     EmptyCommand,
-    /// The command would change a connection for all who share it.
+    /// The command would change the state of a shared connection.
     #[error("{command} changes the connection that it goes over, which others share: {instead}")]
     ChangesConnection {
         /// Which command.
         command: String,
-        /// What is right instead.
+        /// The method to use instead.
         instead: Instead,
     },
-    /// As much waits for replies as [`Config::max_waiting`](super::Config::max_waiting) allows.
+    /// The pending commands exceed [`Config::max_waiting`](super::Config::max_waiting).
     #[error("{0} bytes of commands wait for their replies already: wait for some of them first")]
     Full(usize),
-    /// No connection stands yet, and none can be made. Nothing was sent.
+    /// The first connection could not be made. Nothing was sent.
     #[error("{0} cannot be reached")]
     Unreachable(Address),
     /// Sentinels were asked for the master, and it was not found. Nothing was sent.
     #[error("no connection to the master {name:?}: {failure}")]
     NoMaster {
-        /// What it is called.
+        /// The master's name.
         name: String,
         /// Why.
         failure: Box<Failure>,
     },
-    /// A cluster has no reply to a command.
+    /// A cluster could not route or serve the command.
     #[error(transparent)]
     Cluster(RouteError),
-    /// The server does not take who connects. Nothing was sent.
+    /// The server refused the login, the name or the database. Nothing was sent.
     #[error("{address} refuses the connection: {message}")]
     Refused {
         /// Which server.
         address: Address,
-        /// What it says.
+        /// Its error reply.
         message: String,
     },
-    /// The time of the command is over.
+    /// The command's deadline has passed.
     #[error("{address} did not answer {command} in time{}", match sent { true => ", and the command may have been carried out", false => "; nothing was sent" })]
     TimedOut {
         /// Which command, by its name.
         command: String,
         /// Which server.
         address: Address,
-        /// Whether the command was on its way.
+        /// Whether the command was sent.
         sent: bool,
     },
-    /// The connection was lost behind a command that writes.
+    /// The connection was lost after a write was sent.
     #[error(
         "the connection to {address} was lost behind {command}, and nobody knows whether it was carried out: read what is there"
     )]
@@ -71,10 +71,10 @@ pub enum Error {
         /// Which server.
         address: Address,
     },
-    /// The connection of a session was lost, and with it what was watched. Nothing was sent.
+    /// The connection of a session was lost, and with it the watched keys. Nothing was sent.
     #[error("the connection of the session to {0} was lost, and what was watched with it: begin another")]
     SessionLost(Address),
-    /// What the server sends are no replies.
+    /// The server's bytes are not RESP.
     #[error("{address} does not speak RESP: {error}")]
     Protocol {
         /// Which server.
@@ -85,10 +85,10 @@ pub enum Error {
     /// No connection has that number, or it is closed.
     #[error("there is no connection {0}")]
     UnknownLink(u64),
-    /// No session has that number, or it is over.
+    /// The session is unknown or has ended.
     #[error("there is no session {0}")]
     UnknownSession(u64),
-    /// No request that is not over has that number.
+    /// The request is unknown or already complete.
     #[error("there is no request {0} that is not over")]
     UnknownRequest(u64),
     /// The server refused `MULTI` with this error, and then ran the transaction's commands one by one.
@@ -138,7 +138,7 @@ impl Error {
         Self::WriteTimedOut(written(name))
     }
 
-    /// A stable name, the same in every binding.
+    /// Returns a stable name, the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::EmptyCommand | Self::NoServers => "invalid_argument",
@@ -159,7 +159,7 @@ impl Error {
         }
     }
 
-    /// Whether the command may have been carried out all the same. If not, it can be given again without harm.
+    /// Returns whether the command may have run. If not, it is safe to submit again.
     pub fn may_be_done(&self) -> bool {
         if let Self::WithCause { error, .. } = self {
             return error.may_be_done();
@@ -179,7 +179,7 @@ impl Error {
     }
 }
 
-/// A command's name as people write it.
+/// Returns a command's name in capital letters.
 fn written(name: &str) -> String {
     match name {
         "" => "a command".into(),

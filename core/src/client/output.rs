@@ -1,20 +1,20 @@
-//! What a client asks of its driver, and what it tells.
+//! The outputs of a client: instructions for its driver, and results for its callers.
 
 use super::error::Error;
 use crate::cluster::Address;
 use crate::resp::View;
 
-/// What to do, or to know.
+/// An instruction or an event.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Output<'a> {
-    /// Open a connection, then say [`connected`](super::Client::connected) or [`closed`](super::Client::closed).
+    /// Open a connection, then call [`connected`](super::Client::connected) or [`closed`](super::Client::closed).
     Connect {
-        /// What it is called.
+        /// The connection's number.
         link: u64,
-        /// Where to.
+        /// The server's address.
         address: &'a Address,
-        /// Whether it is encrypted. The certificate is to be that of [`Address::host`].
+        /// Whether it is encrypted. The certificate must name [`Address::host`].
         tls: bool,
     },
     /// Write these bytes to a connection, all of them, in order.
@@ -24,19 +24,19 @@ pub enum Output<'a> {
         /// What to write.
         bytes: &'a [u8],
     },
-    /// Close a connection. Nothing needs to be said of it again.
+    /// Close a connection. Do not report its close.
     Close {
         /// Which connection.
         link: u64,
     },
-    /// The server answered a request: with what was asked, or with an error of its own.
+    /// The server answered a request. The reply may be an error reply.
     Done {
         /// Which request.
         request: u64,
         /// The reply. It can be read until the next input or [`poll`](super::Client::poll).
         reply: View<'a>,
     },
-    /// Something was published.
+    /// A message of a subscription.
     Message {
         /// The channel.
         channel: &'a [u8],
@@ -44,23 +44,23 @@ pub enum Output<'a> {
         pattern: Option<&'a [u8]>,
         /// Whether it is one of [`Channels::Sharded`](super::Channels::Sharded).
         is_sharded: bool,
-        /// What was published.
+        /// The message.
         payload: &'a [u8],
     },
-    /// A key changed whose replies were kept, or, without a key, any may have: whoever keeps something made of them does so no longer. Only with
+    /// A cached key has changed; without a key, any may have. Drop values that were derived from it. Only with
     /// [`Config::cache_bytes`](super::Config::cache_bytes).
     Invalidated {
         /// Which key.
         key: Option<&'a [u8]>,
     },
-    /// What a server was asked by anybody, in a session that said `MONITOR`.
+    /// A line of `MONITOR`, in the session that sent that command.
     Monitored {
         /// Which session.
         session: u64,
-        /// The time, the database, who asked, and what.
+        /// The time, the database, the client's address, and the command.
         line: &'a [u8],
     },
-    /// The connection of a session was lost, and with it what was watched: it takes nothing more.
+    /// The connection of a session was lost, and with it the watched keys. The session accepts no more commands.
     Ended {
         /// Which session.
         session: u64,

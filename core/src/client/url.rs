@@ -1,4 +1,4 @@
-//! Addresses as people write them: `redis://user:password@host:port/database`, and their like for sentinels and clusters.
+//! Parses `redis://user:password@host:port/database`, and the URLs of sentinels and clusters.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -32,7 +32,7 @@ pub enum UrlError {
     /// Sentinels are asked for a master by its name, and there is none.
     #[error("sentinels know masters by their names: end the URL with ?master=NAME")]
     NoMaster,
-    /// Reads go nowhere of that name.
+    /// The read policy is unknown.
     #[error("reads go to primary, replica, any or zone:NAME, not to {0:?}")]
     Reads(String),
     /// One server is meant, and there are several.
@@ -234,7 +234,7 @@ fn address(text: &str, usual: u16) -> Result<Address, UrlError> {
     Ok(Address::new(if host.is_empty() { "localhost" } else { host }, port))
 }
 
-/// Text in which `%` and two digits stand for a byte.
+/// Decodes percent-encoded text.
 fn decoded(text: &str) -> Result<String, UrlError> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.bytes();

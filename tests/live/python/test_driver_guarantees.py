@@ -91,6 +91,50 @@ def test_tls_replies_that_arrive_with_the_close(connect, tls):
         assert redis.transaction([["ECHO", value], kill]) == [value, 1]
 
 
+def interrupt_the_loop(url, context, argv, is_due):
+    """Raises `KeyboardInterrupt` after a C function of a call, and checks the replies of later calls on the same loop."""
+
+    def interrupt(frame, event, function):
+        if event == "c_return" and is_due(function.__name__):
+            raise KeyboardInterrupt
+
+    with asyncio.Runner() as runner:
+        redis = aio.connect(url + "?timeout_ms=5000", tls=context)
+        runner.run(redis.call("PING"))
+        interrupted = runner.get_loop().create_task(redis.call(*argv))
+        sys.setprofile(interrupt)
+        try:
+            with pytest.raises(KeyboardInterrupt):
+                runner.run(asyncio.wait([interrupted]))
+        finally:
+            sys.setprofile(None)
+        assert runner.run(redis.call("ECHO", "later")) == "later"
+        runner.run(asyncio.wait([interrupted]))
+        assert interrupted.exception().may_be_done
+        runner.run(redis.aclose())
+
+
+def test_keyboard_interrupt_after_a_reply_is_decrypted(tls):
+    port, context = tls
+    seen = []
+
+    def is_due(function):
+        seen.append(function)
+        return function == "read" and {"recv", "recv_into"} & set(seen)
+
+    interrupt_the_loop(f"rediss://127.0.0.1:{port}", context, ["ECHO", "first"], is_due)
+
+
+def test_keyboard_interrupt_between_the_pieces_of_a_long_write(server):
+    sends = []
+
+    def is_due(function):
+        sends.extend([function] if function in ("send", "sendmsg") else [])
+        return len(sends) == 2
+
+    interrupt_the_loop(server.url, None, ["SET", "key", "x" * 30_000_000], is_due)
+
+
 def test_missing_client_certificate_is_named(connect, tls_server):
     port, certificate, _ = tls_server
     with pytest.raises(ClientError, match="certificate required") as caught:

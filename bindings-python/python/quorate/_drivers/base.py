@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import socket
 import ssl
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
@@ -339,10 +340,10 @@ class Driver(ABC):
             if error.code != "unknown_link":
                 raise
 
-    def connect_deadline(self) -> float:
-        """Returns a time that is no later than the deadline of a connection that is opening."""
-        due = self.machine.next_tick_ms
-        return float("inf") if due is None else due
+    def plan_attempts(self, addresses: Sequence[sockets.AddressInfo]) -> tuple[list[sockets.AddressInfo], int]:
+        """Returns a name's addresses in the order in which they are tried, and the milliseconds between two attempts."""
+        order, delay_ms = self.machine.plan_attempts([address[0] == socket.AF_INET6 for address in addresses])
+        return [addresses[index] for index in order], delay_ms
 
     @abstractmethod
     def _connect(self, link: int, host: str, port: int, context: ssl.SSLContext | None) -> None: ...

@@ -1,4 +1,4 @@
-"""Non-blocking sockets for `quorate.blocking`: a `Lookup` feeds a `Connector`, whose socket becomes a `Connection`."""
+"""Non-blocking sockets: a `Lookup` feeds a `Connector`, whose socket becomes a `Connection`."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import socket
 import ssl
 import sys
 from collections.abc import Callable
+from typing import Protocol, TypeAlias
 
 from . import sockets
 from .base import is_own_error
@@ -18,6 +19,15 @@ _READ_SIZE = 1 << 16
 # A connection that never runs dry must not starve the others and the timers.
 _READS_PER_POLL = 64
 _WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
+
+_Plan: TypeAlias = Callable[[list[sockets.AddressInfo]], tuple[list[sockets.AddressInfo], int]]
+
+
+class Watcher(Protocol):
+    """Watches the socket of a `Connection`. `Poller` is one."""
+
+    def watch(self, watched: socket.socket, events: int, handler: object, /) -> None: ...
+    def close_socket(self, watched: socket.socket, /) -> None: ...
 
 
 def start_thread(function: Callable[[], object]) -> bool:
@@ -48,7 +58,7 @@ class Lookup:
 
     def _resolve(self) -> None:
         try:
-            self.result = sockets.interleave(socket.getaddrinfo(self.host, self.port, type=socket.SOCK_STREAM))
+            self.result = list(socket.getaddrinfo(self.host, self.port, type=socket.SOCK_STREAM))
         except socket.gaierror as error:
             self.result = error
         except (OSError, UnicodeError) as error:
@@ -59,7 +69,7 @@ class Lookup:
 class Connector:
     """Makes staggered attempts at a host's addresses (RFC 8305), then the TLS handshake on the first to succeed."""
 
-    def __init__(self, poller: Poller, lookup: Lookup, context: ssl.SSLContext | None, deadline: float) -> None:
+    def __init__(self, poller: Poller, lookup: Lookup, context: ssl.SSLContext | None, plan: _Plan) -> None:
         self.sockets: list[socket.socket] = []
         self.ready: list[int] = []
         """The descriptors that the poller reported since the last `advance`."""
@@ -67,7 +77,8 @@ class Connector:
         self._poller = poller
         self._lookup = lookup
         self._context = context
-        self._deadline = deadline
+        self._plan = plan
+        self._delay_ms = 0
         self._addresses: list[sockets.AddressInfo] | None = None
         self._error = OSError(errno.EADDRNOTAVAIL, f"{lookup.host} has no address")
         self._handshaking: ssl.SSLSocket | None = None
@@ -83,7 +94,7 @@ class Connector:
                 return None
             if isinstance(result, OSError):
                 raise result
-            self._addresses, self.next_attempt_at = list(result), now
+            (self._addresses, self._delay_ms), self.next_attempt_at = self._plan(result), now
         for attempt in [one for one in self.sockets if one.fileno() in ready]:
             code = attempt.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
             if code == 0:
@@ -92,7 +103,7 @@ class Connector:
             self.next_attempt_at = now
         while self._addresses and now >= self.next_attempt_at:
             if self._attempt(self._addresses.pop(0)):
-                self.next_attempt_at = now + sockets.attempt_delay_ms(self._deadline - now, len(self._addresses) + 1)
+                self.next_attempt_at = now + self._delay_ms
         if not self._addresses:
             self.next_attempt_at = float("inf")
         if not self.sockets:
@@ -160,7 +171,7 @@ class Connector:
 class Connection:
     """An established connection. Its methods never block, and record a failure in `is_lost` and `error`."""
 
-    def __init__(self, poller: Poller, link: int, established: socket.socket) -> None:
+    def __init__(self, poller: Watcher, link: int, established: socket.socket) -> None:
         self.link = link
         self.socket = established
         self.is_lost = False

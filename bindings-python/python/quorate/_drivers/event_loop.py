@@ -8,14 +8,11 @@ import socket
 import ssl
 from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Any, cast
+from typing import Any
 
 from . import sockets
 from .base import Driver, Settings, now_ms
-
-# The machine's deadline ends a handshake. asyncio's own, 60 s by default, must not end it earlier.
-_HANDSHAKE_SECONDS = 86_400
-_INTERRUPTED = "an exception interrupted the client, which closed its connections"
+from .loop_connections import LoopConnection, open_connection
 
 
 class EventLoopDriver(Driver):
@@ -25,10 +22,8 @@ class EventLoopDriver(Driver):
         super().__init__(settings)
         self.loop = loop
         self.tasks: set[asyncio.Task[Any]] = set()
-        # All connections share it, because each read is handled at once. Its first byte is zero between reads.
-        self.buffer = memoryview(bytearray(1 << 16))
         self._opening: dict[int, asyncio.Task[None]] = {}
-        self._connections: dict[int, _Connection] = {}
+        self._connections: dict[int, LoopConnection] = {}
         self.is_flush_scheduled = False
         self._polled_at = 0
         self._timer: asyncio.TimerHandle | None = None
@@ -71,8 +66,7 @@ class EventLoopDriver(Driver):
         try:
             Driver.flush(self)
         except BaseException as error:
-            # Outputs may be lost, and with them the order of replies.
-            self.close(_INTERRUPTED, error)
+            self.on_interrupt(error)
             raise
         due = self.machine.next_tick_ms
         if due is not None and (self._timer is None or due < self._timer_at) and not self.is_closed:
@@ -103,40 +97,48 @@ class EventLoopDriver(Driver):
 
     # Events of connections.
 
-    def on_connected(self, connection: _Connection) -> None:
+    def on_opened(self, connection: LoopConnection) -> None:
+        """Takes a connection over from the task that has opened it. Its TLS handshake may be still to come."""
         if self._opening.pop(connection.link, None) is None:
-            connection.transport.abort()
-            return
-        self._connections[connection.link] = connection
-        self.report(self.machine.connected, connection.link, now_ms())
-        self.flush()
+            connection.abort()
+        else:
+            self._connections[connection.link] = connection
 
-    def on_received(self, link: int, data: bytes | memoryview) -> None:
+    def on_connected(self, link: int) -> None:
+        if link in self._connections:
+            self.report(self.machine.connected, link, now_ms())
+            self.flush()
+
+    def on_interrupt(self, error: BaseException) -> None:
+        """Closes the driver: bytes or outputs may be lost, and with them the order of replies."""
+        self.close("an exception interrupted the client, which closed its connections", error)
+
+    def on_received(self, link: int, data: bytes) -> None:
         if link in self._connections:
             now = self._polled_at = now_ms()
             self.report(self.machine.received, link, data, now)
             self.flush()
 
     def on_closed(self, link: int, cause: BaseException | None) -> None:
-        if self._connections.pop(link, None) or self._opening.pop(link, None):
+        if self._opening.pop(link, None) or link in self._connections:
+            self._disconnect(link)
             self.report_closed(link, cause)
             self.flush()
 
     # Outputs of the machine.
 
     def _connect(self, link: int, host: str, port: int, context: ssl.SSLContext | None) -> None:
-        self._opening[link] = self._track(self.loop.create_task(self._open(link, host, port, context, self.connect_deadline())))
+        self._opening[link] = self._track(self.loop.create_task(self._open(link, host, port, context)))
 
     def _send(self, link: int, data: bytes) -> None:
-        # uvloop raises for a transport that is closing. Its `connection_lost` is about to be called.
-        if (connection := self._connections.get(link)) and not connection.transport.is_closing():
-            connection.transport.write(data)
+        if connection := self._connections.get(link):
+            connection.write(data)
 
     def _disconnect(self, link: int) -> None:
         if task := self._opening.pop(link, None):
             task.cancel()
         if connection := self._connections.pop(link, None):
-            connection.transport.abort()
+            connection.abort()
 
     def _disconnect_all(self) -> None:
         for link in [*self._opening, *self._connections]:
@@ -151,27 +153,16 @@ class EventLoopDriver(Driver):
         task.add_done_callback(self.tasks.discard)
         return task
 
-    async def _open(self, link: int, host: str, port: int, context: ssl.SSLContext | None, deadline: float) -> None:
+    async def _open(self, link: int, host: str, port: int, context: ssl.SSLContext | None) -> None:
         try:
-            if numeric := sockets.numeric_address(host, port):
-                addresses = [numeric]
-            else:
-                addresses = sockets.interleave(await self.loop.getaddrinfo(host, port, type=socket.SOCK_STREAM))
-            connected = await self._first_to_connect(addresses, deadline)
-            if context is None:
-                await self.loop.create_connection(partial(_PlainConnection, self, link, connected), sock=connected)
-            else:
-                await self.loop.create_connection(
-                    partial(_TlsConnection, self, link, connected),
-                    sock=connected,
-                    ssl=context,
-                    server_hostname=host,
-                    ssl_handshake_timeout=_HANDSHAKE_SECONDS,
-                )
+            numeric = sockets.numeric_address(host, port)
+            addresses = [numeric] if numeric else await self.loop.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+            connected = await self._first_to_connect(*self.plan_attempts(addresses))
+            await open_connection(self, link, connected, host, context)
         except Exception as error:
             self.on_closed(link, error)
 
-    async def _first_to_connect(self, addresses: list[sockets.AddressInfo], deadline: float) -> socket.socket:
+    async def _first_to_connect(self, addresses: list[sockets.AddressInfo], delay_ms: int) -> socket.socket:
         """Makes staggered attempts at the addresses (RFC 8305). uvloop lacks asyncio's ``happy_eyeballs_delay``."""
         attempts: dict[asyncio.Task[None], socket.socket] = {}
         error: BaseException = OSError("the host has no address")
@@ -179,7 +170,7 @@ class EventLoopDriver(Driver):
             while addresses or attempts:
                 delay = None
                 if addresses:
-                    delay = sockets.attempt_delay_ms(deadline - now_ms(), len(addresses)) / 1000
+                    delay = delay_ms / 1000
                     address = addresses.pop(0)
                     try:
                         attempt = sockets.new_socket(address)
@@ -206,45 +197,3 @@ def _close_attempt(attempt: socket.socket, task: asyncio.Task[None]) -> None:
     attempt.close()
     if not task.cancelled():
         task.exception()
-
-
-class _Connection(asyncio.BaseProtocol):
-    transport: asyncio.Transport
-
-    def __init__(self, driver: EventLoopDriver, link: int, connected: socket.socket) -> None:
-        self.driver = driver
-        self.link = link
-        self.socket = connected
-
-    def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        # uvloop's transports do not inherit from asyncio's.
-        self.transport = cast(asyncio.Transport, transport)
-        self.driver.on_connected(self)
-
-    def eof_received(self) -> None:
-        # `connection_lost` comes a turn later, after a flush that would write to this connection.
-        self.driver.on_closed(self.link, None)
-
-    def connection_lost(self, error: Exception | None) -> None:
-        self.driver.on_closed(self.link, error)
-
-
-class _PlainConnection(_Connection, asyncio.BufferedProtocol):
-    def get_buffer(self, sizehint: int) -> memoryview:
-        buffer = self.driver.buffer
-        if buffer[0]:
-            # A `KeyboardInterrupt` left the loop between an earlier read and its delivery.
-            self.driver.close(_INTERRUPTED)
-        return buffer
-
-    def buffer_updated(self, nbytes: int) -> None:
-        buffer = self.driver.buffer
-        self.driver.on_received(self.link, buffer[:nbytes])
-        buffer[0] = 0
-
-
-class _TlsConnection(_Connection, asyncio.Protocol):
-    """Not a `BufferedProtocol`: for those, asyncio drops what does not fit the buffer when the connection ends."""
-
-    def data_received(self, data: bytes) -> None:
-        self.driver.on_received(self.link, data)

@@ -1,4 +1,4 @@
-"""Socket options, address order, the default TLS context and fork safety, for both drivers."""
+"""Socket options, the default TLS context and fork safety, for both drivers."""
 
 from __future__ import annotations
 
@@ -6,8 +6,6 @@ import os
 import socket
 import ssl
 import weakref
-from collections.abc import Iterable
-from itertools import zip_longest
 from typing import Any, TypeAlias
 
 AddressInfo: TypeAlias = tuple[Any, ...]
@@ -42,19 +40,6 @@ def numeric_address(host: str, port: int) -> AddressInfo | None:
             raise  # From a signal handler. The error of `inet_pton` has no number either.
         return None
     return family, socket.SOCK_STREAM, 0, "", (host, port)
-
-
-def interleave(addresses: Iterable[AddressInfo]) -> list[AddressInfo]:
-    """Alternates between address families, starting with the resolver's first choice (RFC 8305, section 4)."""
-    families: dict[int, list[AddressInfo]] = {}
-    for address in addresses:
-        families.setdefault(address[0], []).append(address)
-    return [address for row in zip_longest(*families.values()) for address in row if address]
-
-
-def attempt_delay_ms(time_left_ms: float, addresses: int) -> float:
-    """Returns the time between connection attempts: 250 ms (RFC 8305, section 5), or less so that every address gets a turn."""
-    return max(10, min(250, time_left_ms / max(1, addresses)))
 
 
 def new_socket(address: AddressInfo) -> socket.socket:

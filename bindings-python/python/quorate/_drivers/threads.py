@@ -101,7 +101,7 @@ class PollingDriver(Driver):
         self._lookups = {address: lookup for address, lookup in self._lookups.items() if lookup.result is None}
         if (host, port) not in self._lookups:
             self._lookups[host, port] = Lookup(host, port, self.poller.wake)
-        self._connectors[link] = Connector(self.poller, self._lookups[host, port], context, self.connect_deadline())
+        self._connectors[link] = Connector(self.poller, self._lookups[host, port], context, self.plan_attempts)
         self._advance(link)
 
     def _send(self, link: int, data: bytes) -> None:
