@@ -103,10 +103,11 @@ class LoopConnection(ABC):
         was_established = tls.is_established
         tls.incoming.write(data)
         data = tls.read()
-        if tls.outgoing.pending:
-            self._send(tls.outgoing.read())
+        # The first command leaves with the end of the handshake. A second write could fail before the server's alert is read.
         if tls.is_established and not was_established:
             driver.on_connected(self.link)
+        if tls.outgoing.pending:
+            self._send(tls.outgoing.read())
         if data:
             driver.on_received(self.link, data)
         if tls.is_ended:
@@ -128,6 +129,7 @@ class _SelectorConnection(LoopConnection):
 
     def abort(self) -> None:
         if self.socket.fileno() >= 0:
+            self._connection.is_lost = True
             self._connection.close()
 
     def watch(self, watched: socket.socket, events: int, handler: object, /) -> None:
@@ -154,7 +156,7 @@ class _SelectorConnection(LoopConnection):
             while data := connection.read():
                 self._received(data)
                 # If a write has failed meanwhile, the server's last words say more.
-                if not connection.is_lost:
+                if not connection.is_lost or self.socket.fileno() < 0:
                     break
             if connection.is_lost:
                 self._driver.on_closed(self.link, connection.error)
