@@ -57,8 +57,8 @@ mod tests {
         let silent = socket.listen(0)?;
         let _filler = TcpStream::connect(silent.local_addr()?).await?;
         let open = TcpListener::bind("127.0.0.1:0").await?;
-        let stream = connect_to_any(&[silent.local_addr()?, open.local_addr()?], 200);
-        let stream = timeout(Duration::from_secs(30), stream).await??;
+        let addresses = [silent.local_addr()?, open.local_addr()?];
+        let stream = timeout(Duration::from_secs(30), connect_to_any(&addresses, 200)).await??;
         assert_eq!(stream.peer_addr()?, open.local_addr()?);
         Ok(())
     }

@@ -1,6 +1,7 @@
 //! What can go wrong.
 
 use quorate::client::{self, UrlError};
+use quorate::cluster::RouteError;
 use quorate::resp::{TypeError, Value};
 
 /// Why there is no reply, or none that is wanted.
@@ -16,7 +17,7 @@ pub enum Error {
     /// There is no reply, or the command was not taken.
     #[error(transparent)]
     Client(#[from] client::Error),
-    /// No server would run the command: at the first attempt, or until its deadline.
+    /// No server would answer the command: at the first attempt, or until its deadline.
     #[error("{error}: {cause}")]
     Unreachable {
         /// Which server.
@@ -43,19 +44,19 @@ impl Error {
         let client::Error::WithCause { error, cause } = error else {
             return Self::Client(error);
         };
-        match error.may_be_done() {
+        match *error {
             // A split command's error lists its failed parts itself.
-            true => Self::Client(*error),
-            false => Self::Unreachable { error: *error, cause },
+            error @ client::Error::Cluster(RouteError::Merge(_)) => Self::Client(error),
+            error => Self::Unreachable { error, cause },
         }
     }
 
     /// Whether the command may have been carried out all the same. If not, it can be given again without harm.
     pub fn may_be_done(&self) -> bool {
         match self {
-            Self::Client(error) => error.may_be_done(),
+            Self::Client(error) | Self::Unreachable { error, .. } => error.may_be_done(),
             Self::Closed | Self::Type(_) => true,
-            Self::Url(_) | Self::Reply(_) | Self::Unreachable { .. } => false,
+            Self::Url(_) | Self::Reply(_) => false,
         }
     }
 }

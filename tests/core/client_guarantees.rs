@@ -370,6 +370,76 @@ fn a_blocked_call_ends_when_sentinels_replace_its_master() {
     assert_eq!(results(net.wait(1_000, &mut answer("m2:1"))), ["unknown_outcome", "OK"]);
 }
 
+#[test]
+fn a_blocking_call_without_a_deadline_ends_when_its_server_stays_down() {
+    for url in [
+        "redis://a:1?",
+        "redis-cluster://a:1?",
+        "redis-sentinel://s?master=orders&",
+    ] {
+        let mut net = net(&format!("{url}timeout_ms=20000"));
+        let mut answer = |address: &str, command: &str| match url.contains("sentinel") {
+            true => sentinel(address, command, "a:1"),
+            false => cluster(address, command),
+        };
+        net.submit("GET bar");
+        net.wait(100_000, &mut answer);
+        close_all(&mut net);
+        net.submit("BLPOP bar 0");
+        assert_eq!(net.wait(19_000, &mut |_, _| None), [], "{url}");
+        let error = only_error(net.wait(8_000, &mut |_, _| None));
+        assert_eq!((error.code(), error.may_be_done()), ("timed_out", false), "{url}");
+        assert!(error.to_string().contains("no route"), "{url}: {error}");
+    }
+}
+
+#[test]
+fn a_read_that_loses_its_connection_again_and_again_backs_off_and_lets_others_pass() {
+    for commands in [["GET big", "GET small"], ["GET small", "GET big"]] {
+        let mut net = connected("redis://a:1?timeout_ms=2000");
+        net.closes_on = Some("big");
+        let requests = commands.map(|command| net.submit(command));
+        let small = requests[usize::from(commands[1] == "GET small")];
+        assert_eq!(net.wait(200, &mut cluster), [(small, Ok("\"a\"".into()))]);
+        let error = only_error(net.wait(1_800, &mut cluster)).to_string();
+        assert!(
+            error.contains("closed") && !error.contains("nothing was sent"),
+            "{error}"
+        );
+        assert!(net.asked.len() < 20, "{} attempts", net.asked.len());
+    }
+}
+
+#[test]
+fn a_read_on_a_connection_of_its_own_notices_silence() {
+    let mut net = connected("redis://a:1?timeout_ms=0");
+    net.closes_on = Some("big");
+    net.submit("GET big");
+    net.wait(200, &mut cluster);
+    net.closes_on = None;
+    assert_eq!(
+        net.wait(1_000, &mut server(|_, command| (command == "PING").then(|| OK.into()))),
+        []
+    );
+    assert_eq!(results(net.wait(15_000, &mut cluster)), ["a"]);
+}
+
+#[test]
+fn a_write_that_waits_to_be_sent_again_may_have_run() {
+    let mut config = Config::from_url("redis://a:1?timeout_ms=2000").unwrap();
+    config.retry_writes = true;
+    for (hello, is_reachable) in [("%0\r\n", false), ("-WRONGPASS no\r\n", true)] {
+        let mut net = net("redis://a:1");
+        net.client = Client::new(config.clone());
+        net.submit("INCR n");
+        net.settle(&mut server(|_, _| None));
+        close_all(&mut net);
+        net.hello = hello;
+        let error = only_error(net.wait(3_000, &mut |_, _| is_reachable.then(|| OK.into())));
+        assert!(error.may_be_done(), "{error}");
+    }
+}
+
 // ---- subscriptions
 
 const SUBSCRIBED: &str = ">3\r\n+subscribe\r\n+news\r\n:1\r\n";
@@ -530,86 +600,119 @@ fn a_strict_pipeline_keeps_its_order_across_the_nodes_of_a_cluster() {
 
 // ---- scans
 
+/// A server with that `run_id`, whose every page has the cursor 17.
+fn scanned(run_id: &'static str) -> impl FnMut(&str, &str) -> Option<String> {
+    const PAGE: &str = "*2\r\n+17\r\n*1\r\n+field\r\n";
+    let mut queued: Option<Vec<&str>> = None;
+    server(move |_, command| {
+        let reply = if command.contains("SCAN") { PAGE } else { OK };
+        Some(match (command, &mut queued) {
+            ("INFO server", None) => format!("+run_id:{run_id}\r\n"),
+            ("MULTI", _) => {
+                queued = Some(Vec::new());
+                OK.into()
+            }
+            ("EXEC", _) => queued.take().map(|all| format!("*{}\r\n{}", all.len(), all.concat()))?,
+            (_, Some(queued)) => {
+                queued.push(reply);
+                "+QUEUED\r\n".into()
+            }
+            _ => reply.into(),
+        })
+    })
+}
+
+/// Fetches a page in one of the ways that there are. Returns the cursor that the server was sent, and the one that the caller got.
+fn scan(net: &mut Net, way: &str, cursor: &str, run_id: &'static str) -> (String, String) {
+    let command = format!("HSCAN b {cursor}");
+    let (now, commands) = (net.now, split(&["SET b:{b} 1", &command]));
+    let session = net.client.session();
+    match way {
+        "call" => _ = net.submit(&command),
+        "pipeline" => _ = net.client.submit_all(&commands, now).unwrap(),
+        "transaction" => _ = net.client.submit_transaction(&commands, now).unwrap(),
+        "session" => _ = net.client.submit_in(session, &commands[1], now).unwrap(),
+        _ => {
+            for argv in [vec![vec!["MULTI"]], commands, vec![vec!["EXEC"]]].concat() {
+                net.client.submit_in(session, &argv, now).unwrap();
+            }
+        }
+    }
+    let page = results(net.wait(3_000, &mut scanned(run_id))).pop().unwrap();
+    net.client.end_session(session, net.now).unwrap();
+    assert!(page.contains("field"), "{page}");
+    let sent = net.asked.iter().rev().find_map(|asked| asked.split_once("HSCAN b "));
+    let got = page.split('"').find(|word| word.parse::<u64>().is_ok());
+    (sent.unwrap().1.into(), got.unwrap().into())
+}
+
 #[test]
 fn a_scan_starts_again_on_another_server_and_goes_on_with_the_same() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {
-        for (run_id, last) in [("one", "a:1: HSCAN b 17"), ("two", "a:1: HSCAN b 0")] {
-            let answer = |run_id: &'static str| {
-                server(move |_, command| match command {
-                    "INFO server" => Some(format!("$12\r\nrun_id:{run_id}\r\n\r\n")),
-                    _ => Some("*2\r\n+17\r\n*0\r\n".into()),
-                })
-            };
-            let mut net = connected(url);
-            net.submit("HSCAN b 0");
-            net.settle(&mut answer("one"));
-            close_all(&mut net);
-            net.submit("HSCAN b 17");
-            assert_eq!(net.wait(3_000, &mut answer(run_id)).len(), 1);
-            assert_eq!(net.asked.last().unwrap(), last, "{url}");
+        for way in ["call", "pipeline", "transaction", "session", "MULTI in a session"] {
+            for (run_id, expected) in [("one", ["17", "17", "17"]), ("two", ["17", "0", "17"])] {
+                let mut net = connected(url);
+                let (_, mut cursor) = scan(&mut net, "call", "0", "one");
+                close_all(&mut net);
+                let sent = [(); 3].map(|()| {
+                    let (sent, got) = scan(&mut net, way, &cursor, run_id);
+                    cursor = got;
+                    sent
+                });
+                assert_eq!(sent, expected, "{url}, {way}");
+            }
         }
     }
 }
 
 #[test]
+fn a_scan_that_stays_within_multi_gets_ahead() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let (mut net, mut cursor) = (connected(url), "0".to_owned());
+        let sent = [(); 6].map(|()| {
+            let (sent, got) = scan(&mut net, "MULTI in a session", &cursor, "one");
+            cursor = got;
+            sent
+        });
+        assert_eq!(sent[3..], ["17", "17", "17"], "{url}");
+    }
+}
+
+#[test]
 fn a_scan_whose_first_page_was_sent_again_still_notices_a_restart() {
-    let mut answer = server(|_, command| match command {
-        "INFO server" => Some("+run_id:two\r\n".into()),
-        _ => Some("*2\r\n+17\r\n*0\r\n".into()),
-    });
     let mut net = connected("redis://a:1");
-    net.submit("SCAN 0");
+    net.submit("HSCAN b 0");
     net.settle(&mut |_, _| None);
     close_all(&mut net);
-    assert_eq!(net.wait(3_000, &mut answer).len(), 1);
+    assert_eq!(net.wait(3_000, &mut scanned("one")).len(), 1);
     close_all(&mut net);
-    net.submit("SCAN 17");
-    assert_eq!(net.wait(3_000, &mut answer).len(), 1);
-    assert_eq!(net.asked.last().unwrap(), "a:1: SCAN 0");
+    let (_, cursor) = scan(&mut net, "call", "17", "two");
+    assert_eq!(scan(&mut net, "call", &cursor, "two").0, "0");
 }
 
 #[test]
 fn two_scans_of_a_key_are_told_apart_when_two_servers_issue_the_same_cursor() {
-    let answer = |run_id: &'static str| {
-        server(move |_, command| match command {
-            "INFO server" => Some(format!("+run_id:{run_id}\r\n")),
-            _ => Some("*2\r\n+17\r\n*1\r\n+field\r\n".into()),
-        })
-    };
     for url in ["redis://a:1", "redis-cluster://a:1"] {
         let mut net = connected(url);
-        let mut cursors = Vec::new();
-        for run_id in ["one", "two"] {
-            close_all(&mut net);
-            net.submit("HSCAN b 0");
-            let page = results(net.wait(3_000, &mut answer(run_id))).remove(0);
-            assert!(page.contains("field"), "{page}");
-            cursors.push(page.split('"').nth(1).unwrap().parse::<u64>().unwrap());
-        }
-        assert!(cursors[1] < 1 << 53, "JavaScript can keep it as a number");
-        for (cursor, last) in cursors.iter().zip(["a:1: HSCAN b 0", "a:1: HSCAN b 17"]) {
-            net.submit(&format!("HSCAN b {cursor}"));
-            assert_eq!(net.wait(3_000, &mut answer("two")).len(), 1);
-            assert_eq!(net.asked.last().unwrap(), last, "{url}");
+        let (_, earlier) = scan(&mut net, "call", "0", "one");
+        close_all(&mut net);
+        let (_, later) = scan(&mut net, "call", "0", "two");
+        assert!(later.parse::<u64>().unwrap() < 1 << 53, "it is safe in JavaScript");
+        for (cursor, expected) in [(earlier, "0"), (later, "17")] {
+            let (sent, next) = scan(&mut net, "call", &cursor, "two");
+            assert_eq!(sent, "17", "{url}");
+            assert_eq!(scan(&mut net, "call", &next, "two").0, expected, "{url}");
         }
     }
 }
 
 #[test]
 fn a_new_client_knows_the_cursors_that_it_inherits() {
-    let answer = |run_id: &'static str| {
-        server(move |_, command| match command {
-            "INFO server" => Some(format!("+run_id:{run_id}\r\n")),
-            _ => Some("*2\r\n+17\r\n*0\r\n".into()),
-        })
-    };
     let (mut old, mut new) = (net("redis://a:1"), net("redis://a:1"));
-    old.submit("SCAN 0");
-    old.settle(&mut answer("one"));
+    scan(&mut old, "call", "0", "one");
     new.client.inherit(&old.client, 0);
-    new.submit("SCAN 17");
-    new.settle(&mut answer("two"));
-    assert_eq!(new.asked.last().unwrap(), "a:1: SCAN 0");
+    let (_, cursor) = scan(&mut new, "call", "17", "two");
+    assert_eq!(scan(&mut new, "call", &cursor, "two").0, "0");
 }
 
 #[test]
@@ -648,6 +751,21 @@ fn the_user_is_kept_without_a_password_and_after_login() {
     let mut client = net("redis://ada:old@a:1").client;
     client.login(None, "new", 0);
     assert!(handshake(&mut client).contains("AUTH\r\n$3\r\nada\r\n$3\r\nnew\r\n"));
+}
+
+#[test]
+fn another_user_does_not_get_the_cached_replies() {
+    for (user, reads) in [(None, 0), (Some("ada"), 0), (Some("bob"), 1)] {
+        let mut net = net("redis://ada:pw@a:1?cache_mb=1");
+        let mut answer = server(|_, command| Some(if command == "PTTL k" { ":-1\r\n" } else { OK }.into()));
+        net.submit("GET k");
+        net.settle(&mut answer);
+        net.asked.clear();
+        net.client.login(user, "new", 0);
+        net.submit("GET k");
+        assert_eq!(net.settle(&mut answer).len(), 1);
+        assert_eq!(net.asked.iter().filter(|asked| asked.ends_with("GET k")).count(), reads);
+    }
 }
 
 #[test]
@@ -782,6 +900,7 @@ fn a_deadline_that_comes_before_discovery_gives_up_names_the_cause() {
         net.submit("GET a");
         let error = only_error(net.wait(1_000, &mut |address, command| sentinel(address, command, "m:1")));
         assert!(error.to_string().contains(cause) && !error.may_be_done(), "{error}");
+        assert!(!error.to_string().contains("did not answer GET"), "{error}");
     }
 }
 

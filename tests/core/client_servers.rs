@@ -21,6 +21,8 @@ pub(crate) struct Net {
     pub(crate) interrupted: usize,
     /// What all servers reply to `HELLO`.
     pub(crate) hello: &'static str,
+    /// A server closes its connection, without any reply, when a write has this text.
+    pub(crate) closes_on: Option<&'static str>,
 }
 
 impl Net {
@@ -33,6 +35,7 @@ impl Net {
             now: 0,
             interrupted: 0,
             hello: "%0\r\n",
+            closes_on: None,
         }
     }
 
@@ -81,6 +84,14 @@ impl Net {
 
     fn serve(&mut self, link: u64, bytes: &[u8], answer: Answer<'_>) {
         let address = self.links[&link].clone();
+        if let Some(text) = self
+            .closes_on
+            .filter(|text| String::from_utf8_lossy(bytes).contains(text))
+        {
+            self.asked.push(format!("{address}: {text}"));
+            assert!(self.asked.len() < 1_000, "the client does not back off");
+            return self.client.closed(link, self.now).expect("it is open");
+        }
         let mut decoder = Decoder::default();
         decoder.feed(bytes);
         for command in decoder.poll_all().expect("commands") {

@@ -263,7 +263,7 @@ impl Cache {
         self.verified.insert(link, queued_at);
     }
 
-    fn clear(&mut self) {
+    pub(super) fn clear(&mut self) {
         self.bytes = 0;
         (self.entries, self.order, self.misses, self.misses_by_key) = Default::default();
     }

@@ -12,6 +12,7 @@ use super::error::Error;
 use super::machine::{Client, Event};
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use super::replies::{Processed, error_text};
+use super::scan::is_scan;
 use super::timers::earlier;
 use super::topology::{MAP, Topology};
 use super::transaction::Outcome;
@@ -93,7 +94,17 @@ impl Cluster {
     }
 
     /// Tells the router that a send will get no reply.
-    fn lost(&mut self, send: u64, was_sent: bool, now: u64) {
+    fn lost(&mut self, send: u64, was_sent: bool, timeout_ms: u64, now: u64) {
+        // The wait that a blocking command asks for does not count while it has no connection.
+        if let Some(request) = self.router.request_of(send)
+            && let Some(pending) = self.requests.get_mut(&request)
+        {
+            if was_sent {
+                pending.queued_at = now;
+            } else if timeout_ms > 0 && now.saturating_sub(pending.queued_at) >= timeout_ms {
+                _ = self.router.deadline(request, now.min(pending.deadline));
+            }
+        }
         let pending = self.request_of(send).copied();
         if let Some(pending) = &pending {
             self.pipelines.delayed(pending, &self.router, send);
@@ -123,7 +134,7 @@ impl Client {
     pub(super) fn route_admitted<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A]) -> Result<(), Error> {
         let now = self.now;
         // A replica would miss the pipeline's writes, and does not know the cursors of other nodes.
-        match pending.pipeline().is_some() || pending.name.ends_with("scan") {
+        match pending.pipeline().is_some() || is_scan(pending.name) {
             true => self.route(pending, |router| router.submit_to_primary(argv, now)),
             false => self.route(pending, |router| router.submit(argv, now)),
         }
@@ -141,7 +152,10 @@ impl Client {
             // The router has just accepted it.
             _ = cluster.router.deadline(router_request, pending.deadline);
         }
-        cluster.requests.insert(router_request, pending);
+        let queued_at = self.now;
+        cluster
+            .requests
+            .insert(router_request, PendingRequest { queued_at, ..pending });
         cluster.router_requests.insert(pending.request, router_request);
         Ok(())
     }
@@ -204,7 +218,7 @@ impl Client {
                     skip: replies.saturating_sub(1),
                     ..PendingRequest::internal(RequestKind::Command)
                 };
-                self.identify_server(index, request);
+                self.identify_server_for(index, request);
                 self.begin_pass(index, request);
                 self.push_bytes(index, pending, &bytes);
                 self.request_ttl(index, request);
@@ -351,6 +365,7 @@ impl Client {
         else {
             return false;
         };
+        self.scans.answered(pending.request, &self.connections[index]);
         let replacement = match outcome {
             Outcome::Replied if !is_rejected && self.scan_replied(index, send, pending) => return true,
             Outcome::Aborted(reply) => reply,
@@ -359,7 +374,6 @@ impl Client {
                 self.fail(&pending, error);
                 Value::Null
             }
-            Outcome::Replied if !is_rejected && self.intercept_scan(index, pending.request) => Value::Null,
             Outcome::Replied => match self.check_order(&pending, send, is_rejected) {
                 Some(reply) => reply,
                 None => return false,
@@ -436,7 +450,7 @@ impl Client {
             match (send.request, &mut self.cluster) {
                 (MAP, _) => has_lost_map = true,
                 (INTERNAL, _) | (_, None) => self.fail(&send, Error::NoServers),
-                (id, Some(cluster)) => cluster.lost(id, was_sent, self.now),
+                (id, Some(cluster)) => cluster.lost(id, was_sent, self.config.timeout_ms, self.now),
             }
         }
         if has_lost_map {

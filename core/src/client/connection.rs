@@ -86,8 +86,11 @@ pub(super) struct Connection {
     /// The sockets lost since the last successful handshake, and why the latest was.
     pub(super) failures: u32,
     pub(super) last_failure: Option<String>,
-    /// The sockets closed for silence since the last reply.
+    /// When the first of those sockets was lost.
+    pub(super) down_since: u64,
+    /// Since the last reply, the sockets closed for silence, and those that the server closed with requests in flight.
     pub(super) silences: u32,
+    pub(super) drops: u32,
     /// When bytes last came, or when the wait for a reply began.
     pub(super) last_heard: u64,
     /// Whether it is among the connections that `poll` will process.
@@ -142,7 +145,9 @@ impl Connection {
             has_retried_hello: false,
             failures: 0,
             last_failure: None,
+            down_since: 0,
             silences: 0,
+            drops: 0,
             last_heard: 0,
             is_scheduled: false,
         }
@@ -168,7 +173,7 @@ impl Connection {
 
     /// Removes the first request, whose final reply has come.
     pub(super) fn pop(&mut self) {
-        self.silences = 0;
+        (self.silences, self.drops) = (0, 0);
         if self.socket.queued.count > 0 {
             self.socket.queued = QueuedReplies::default();
         }

@@ -103,9 +103,15 @@ pub enum Error {
     /// nothing ran. Only with [`Config::names_causes`](super::Config::names_causes).
     #[error("the cluster did not answer {0} in time, and the command may have run")]
     WriteTimedOut(String),
+    /// The command would change a session's connection for good. Only with [`Config::names_causes`](super::Config::names_causes).
+    #[error("{0} is refused in a session too, because it changes a connection that later callers reuse")]
+    ChangesSession(String),
     /// A command of a pipeline failed after others may have run.
     #[error("{0}; other commands of the pipeline may have run")]
     Pipeline(Box<Error>),
+    /// A write failed while it waited to be [sent again](super::Config::retry_writes).
+    #[error("{0}; an earlier attempt may have run")]
+    Resent(Box<Error>),
     /// An error with the failure behind it. Only with [`Config::names_causes`](super::Config::names_causes).
     #[error("{error}: {cause}")]
     WithCause {
@@ -122,6 +128,10 @@ impl Error {
             command: written(name),
             instead,
         }
+    }
+
+    pub(super) fn changes_session(name: &str) -> Self {
+        Self::ChangesSession(written(name))
     }
 
     pub(super) fn unknown(name: &str, address: Address) -> Self {
@@ -142,7 +152,7 @@ impl Error {
     pub fn code(&self) -> &'static str {
         match self {
             Self::EmptyCommand | Self::NoServers => "invalid_argument",
-            Self::ChangesConnection { .. } => "changes_connection",
+            Self::ChangesConnection { .. } | Self::ChangesSession(_) => "changes_connection",
             Self::Full(_) => "full",
             Self::Unreachable(_) => "unreachable",
             Self::NoMaster { failure, .. } => failure.code(),
@@ -150,7 +160,7 @@ impl Error {
             Self::Refused { .. } => "refused",
             Self::TimedOut { .. } => "timed_out",
             Self::Unknown { .. } | Self::NotAtomic(_) | Self::OutOfOrder | Self::WriteTimedOut(_) => "unknown_outcome",
-            Self::Pipeline(error) | Self::WithCause { error, .. } => error.code(),
+            Self::Pipeline(error) | Self::Resent(error) | Self::WithCause { error, .. } => error.code(),
             Self::SessionLost(_) => "session_lost",
             Self::Protocol { .. } => "protocol_error",
             Self::UnknownLink(_) => "unknown_link",
@@ -171,6 +181,7 @@ impl Error {
                 | Self::OutOfOrder
                 | Self::WriteTimedOut(_)
                 | Self::Pipeline(_)
+                | Self::Resent(_)
                 | Self::Protocol { .. }
                 | Self::TimedOut { sent: true, .. }
                 // Of a command that was split, some nodes may have done their part.

@@ -19,7 +19,7 @@ use super::sentinel::Sentinels;
 use super::timers::earlier;
 use crate::cluster::{Address, Recent, SlotMap};
 use crate::random::Random;
-use crate::resp::{Decoder, Encoder, Limits, Value};
+use crate::resp::{Decoder, Encoder, Limits, Value, View};
 
 /// An output that owns its data. Events go out before any connection is processed.
 #[derive(Clone, Debug)]
@@ -36,11 +36,15 @@ pub(super) enum Event {
 
 impl Event {
     pub(super) fn reply(request: u64, reply: &Value) -> Self {
-        let mut encoder = Encoder::default();
-        // It was made of decoded replies, so it can be encoded.
-        _ = encoder.value(reply);
-        Self::Reply(request, encoder.take())
+        Self::Reply(request, encoded(reply))
     }
+}
+
+fn encoded(reply: &Value) -> Vec<u8> {
+    let mut encoder = Encoder::default();
+    // It was made of decoded replies, so it can be encoded.
+    _ = encoder.value(reply);
+    encoder.take()
 }
 
 /// For bytes that have passed the configured limits already, or that the client encoded itself.
@@ -58,6 +62,14 @@ struct Lent {
     address: Address,
     decoder: Decoder,
     bytes: Vec<u8>,
+}
+
+impl Lent {
+    fn decode(&mut self, reply: &[u8]) -> Option<View<'_>> {
+        self.decoder.reset();
+        self.decoder.feed(reply);
+        self.decoder.poll().ok()?
+    }
 }
 
 /// A client of one server, of sentinels or of a cluster, without its sockets. See the [module](super) for the contract.
@@ -244,6 +256,13 @@ impl Client {
                 continue;
             };
             match self.process(index) {
+                // Its cursor may have to be replaced.
+                Processed::Reply(request) if self.scans.contains(request) => {
+                    let connection = &self.connections[index];
+                    self.scans.answered(request, connection);
+                    let reply = connection.socket.decoder.last().next()?;
+                    self.events.push_back(Event::Reply(request, reply.raw().to_vec()));
+                }
                 Processed::Reply(request) => {
                     let socket = &self.connections[index].socket;
                     let reply = socket.decoder.last().next()?;
@@ -256,7 +275,6 @@ impl Client {
                             None => cache.cancel(request),
                         }
                     }
-                    self.scans.finish(request, Some(&reply));
                     return Some(Output::Done { request, reply });
                 }
                 Processed::Monitored(session) => {
@@ -296,11 +314,10 @@ impl Client {
                 Output::Connect { link, address, tls }
             }
             Event::Reply(request, reply) => {
-                self.lent.decoder.reset();
-                self.lent.decoder.feed(&reply);
-                _ = self.lent.decoder.poll();
+                if let Some(changed) = self.scans.finish(request, &self.lent.decode(&reply)?) {
+                    self.lent.decode(&encoded(&changed));
+                }
                 let reply = self.lent.decoder.last().next()?;
-                self.scans.finish(request, Some(&reply));
                 self.cluster_scans.forget(request);
                 if let Some(cache) = &mut self.cache {
                     cache.cancel(request);
@@ -353,7 +370,7 @@ impl Client {
 
     /// Drops what the cache and the scans keep for a request that ends without a reply.
     pub(super) fn forget(&mut self, request: u64) {
-        self.scans.finish(request, None);
+        self.scans.forget(request);
         self.cluster_scans.forget(request);
         if let Some(cache) = &mut self.cache {
             cache.cancel(request);

@@ -41,6 +41,7 @@ impl Client {
         if connection.held.is_empty() && rejection.is_none() {
             return false;
         }
+        self.scans.answered(pending.request, connection);
         let reply = connection.socket.decoder.last().next();
         connection.held.push(HeldReply {
             pending,

@@ -52,6 +52,8 @@ pub(super) struct PendingRequest {
     pub(super) is_idempotent: bool,
     /// Whether the command itself asks the server to wait, as `BLPOP` and `WAIT` do.
     pub(super) may_block: bool,
+    /// Whether it was sent on an earlier socket, which was lost before the reply.
+    pub(super) may_have_run: bool,
 }
 
 impl PendingRequest {
@@ -69,6 +71,7 @@ impl PendingRequest {
             kind,
             is_idempotent: false,
             may_block: false,
+            may_have_run: false,
         }
     }
 
@@ -260,6 +263,10 @@ impl RequestQueue {
 
     /// Marks the requests that `keep` accepts as unsent. Removes the others, and returns them with whether they had been sent.
     pub(super) fn rewind(&mut self, keep: impl Fn(&PendingRequest, bool) -> bool) -> Vec<(PendingRequest, bool)> {
+        let in_flight = self.count_sent();
+        for pending in self.pending.range_mut(..in_flight) {
+            pending.may_have_run = true;
+        }
         let sent = core::mem::take(&mut self.sent);
         let removed = self.retain(0, |pending| keep(pending, pending.start < sent));
         self.sent = self.first().map_or(self.end(), |first| first.start);
@@ -272,12 +279,30 @@ impl RequestQueue {
         let mut extracted = Vec::new();
         for index in 0..self.pending.len() {
             let pending = self.pending[index];
-            if pending.request != INTERNAL && select(&pending, self.is_sent(&pending)) {
-                extracted.push((pending, self.bytes(&pending).to_vec()));
+            let is_sent = self.is_sent(&pending);
+            if pending.request != INTERNAL && select(&pending, is_sent) {
+                let may_have_run = pending.may_have_run || is_sent;
+                extracted.push((
+                    PendingRequest {
+                        may_have_run,
+                        ..pending
+                    },
+                    self.bytes(&pending).to_vec(),
+                ));
                 self.abandon(index);
             }
         }
         extracted
+    }
+
+    /// Makes `now` the deadline of the callers' requests that were queued by that time.
+    pub(super) fn give_up(&mut self, queued_by: u64, now: u64) {
+        for pending in &mut self.pending {
+            if pending.request != INTERNAL && pending.queued_at <= queued_by && pending.deadline > now {
+                pending.deadline = now;
+                self.next_deadline = Some(self.next_deadline.map_or(now, |next| next.min(now)));
+            }
+        }
     }
 
     /// Cancels the requests whose deadline has come. Returns them with whether they had been sent.

@@ -25,6 +25,11 @@ impl Client {
         match (pending.kind, &mut self.cache) {
             (RequestKind::Ttl(read), Some(cache)) => cache.cancel(read),
             _ if pending.request == INTERNAL => {}
+            // With `retry_writes`, a write can fail while it waits to be sent again.
+            _ if pending.may_have_run && !pending.is_idempotent && !error.may_be_done() => {
+                let error = Error::Resent(Box::new(error));
+                self.events.push_back(Event::Failed(pending.request, error));
+            }
             (RequestKind::Pipeline { is_partly_done, .. }, _) if is_partly_done && !error.may_be_done() => {
                 let error = Error::Pipeline(Box::new(error));
                 self.events.push_back(Event::Failed(pending.request, error));
@@ -101,6 +106,8 @@ impl Client {
         if self.config.tls && matches!(connection.state, State::Connecting { .. }) {
             connection.last_failure = Some(explain_tls_failure(connection.last_failure.as_deref()));
         }
+        let is_dropped = connection.is_established() && connection.queue.has_in_flight();
+        connection.drops += u32::from(is_dropped && !self.config.silence_fails_writes);
         let will_reconnect = self.was_connected || (closed_on_hello && connection.skips_hello);
         self.lose(index, will_reconnect, None);
     }
@@ -118,9 +125,12 @@ impl Client {
             Purpose::HealthCheck => return self.health_check_lost(index),
             _ => {}
         }
+        if connection.failures == 0 {
+            connection.down_since = self.now;
+        }
         connection.failures = connection.failures.saturating_add(1);
         connection.is_placed = false;
-        let (failures, is_retired) = (connection.failures, connection.is_retired);
+        let (failures, is_retired) = (connection.failures.max(connection.drops), connection.is_retired);
         // Before its first socket, a session has nothing to lose.
         let is_opening = will_reconnect && !was_established && !connection.queue.is_empty();
         self.fail_lost_requests(index, will_reconnect && !is_retired, error);
@@ -128,8 +138,10 @@ impl Client {
             Purpose::Session(_) if is_opening => self.refresh_map(),
             Purpose::Session(_) => self.break_session(index),
             Purpose::Subscriptions => self.resubscribe(index, was_established),
+            Purpose::Shared | Purpose::Reader if was_established => self.isolate_first_read(index),
             _ => {}
         }
+        self.limit_outage(index);
         // The first attempt after an established connection is made at once.
         let backoff = if failures > 1 { self.backoff(failures - 2) } else { 0 };
         self.connections[index].state = State::Disconnected {
@@ -143,6 +155,32 @@ impl Client {
         }
         self.open(index);
         self.poll_router();
+    }
+
+    /// Moves the first read off a connection that its server keeps closing. A reply that exceeds the server's output buffer does that,
+    /// and would take the other callers' replies with it each time.
+    fn isolate_first_read(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        let first = connection.queue.first();
+        let Some(&first) = first.filter(|first| connection.drops > 1 && first.may_have_run && first.can_resend())
+        else {
+            return;
+        };
+        for (pending, bytes) in connection.queue.extract(|pending, _| pending.request == first.request) {
+            let own = self.dedicated_connection();
+            self.identify_server_for(own, pending.request);
+            self.push_bytes(own, pending, &bytes);
+        }
+    }
+
+    /// Ends the requests that have had no connection for `timeout_ms`. The wait that a blocking command asks for has not begun.
+    fn limit_outage(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        let limit = Some(self.config.timeout_ms).filter(|limit| *limit > 0);
+        let began_by = limit.and_then(|limit| self.now.checked_sub(limit));
+        if let Some(began_by) = began_by.filter(|at| connection.down_since <= *at) {
+            connection.queue.give_up(began_by, self.now);
+        }
     }
 
     /// Resets a connection's socket, and drops the cache entries that depended on it. Returns the old socket.

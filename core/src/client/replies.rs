@@ -34,6 +34,14 @@ pub(super) fn error_text<'a>(reply: &View<'a>) -> Option<&'a [u8]> {
     reply.is_error().then(|| reply.as_bytes()).flatten()
 }
 
+/// Gives the decoder's last reply to its caller, if there still is one.
+fn deliver(pending: &PendingRequest) -> Processed {
+    match pending.request {
+        INTERNAL => Processed::Continue,
+        request => Processed::Reply(request),
+    }
+}
+
 impl Client {
     /// Reads the next reply of a connection, or else sends what is queued.
     pub(super) fn process(&mut self, index: usize) -> Processed {
@@ -120,7 +128,7 @@ impl Client {
         }
         let is_error = reply.is_error();
         // Nearly all replies go straight to their callers.
-        let is_plain = !is_error && first.skip == 0 && connection.held.is_empty() && self.scans.is_empty();
+        let is_plain = !is_error && first.skip == 0 && connection.held.is_empty();
         if is_plain && first.request != INTERNAL && !matches!(connection.purpose, Purpose::Node { .. }) {
             let request = first.request;
             connection.pop();
@@ -169,16 +177,7 @@ impl Client {
             return self.unusual_reply(index, first);
         }
         connection.pop();
-        self.deliver(index, first)
-    }
-
-    /// Gives the decoder's last reply to its caller, if there still is one.
-    fn deliver(&mut self, index: usize, pending: PendingRequest) -> Processed {
-        match pending.request {
-            INTERNAL => Processed::Continue,
-            request if self.intercept_scan(index, request) => Processed::Continue,
-            request => Processed::Reply(request),
-        }
+        deliver(&first)
     }
 
     /// Handles an error, the end of a transaction, or a reply that follows a rejected command of its pipeline.
@@ -226,7 +225,7 @@ impl Client {
                 self.events.push_back(Event::reply(first.request, &reply));
                 Processed::Continue
             }
-            _ => self.deliver(index, first),
+            _ => deliver(&first),
         }
     }
 

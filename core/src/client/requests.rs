@@ -9,6 +9,7 @@ use super::error::Error;
 use super::handshake::auth_command;
 use super::machine::{Client, Event};
 use super::queue::{INTERNAL, PendingRequest, RequestKind, is_idempotent};
+use super::scan::is_scan;
 use crate::cluster::{Nature, ReadPolicy, key_slot};
 use crate::resp::{encode_command, with_slices};
 
@@ -97,7 +98,7 @@ impl Client {
         argv: &[&[u8]],
         connection: Option<usize>,
     ) -> Result<(), Error> {
-        if self.cache.is_some() || self.cluster.is_some() || nature.name.ends_with("scan") {
+        if self.cache.is_some() || self.cluster.is_some() || is_scan(nature.name) {
             return self.dispatch_tracked(pending, nature, argv, connection);
         }
         let index = connection.unwrap_or_else(|| self.connection_for(nature));
@@ -123,7 +124,7 @@ impl Client {
                 return Ok(());
             }
         }
-        if nature.name.ends_with("scan") {
+        if is_scan(nature.name) {
             // In a pipeline that writes, a second attempt would be out of order.
             if self.cluster.is_some()
                 && nature.name == "scan"
@@ -133,7 +134,7 @@ impl Client {
                 let result = self.route_command(pending, false, &command);
                 return result.inspect_err(|_| self.forget(pending.request));
             }
-            if let Some(command) = self.scans.begin(pending, argv, self.cluster.is_some()) {
+            if let Some(command) = self.scans.begin(pending.request, None, argv, self.cluster.is_some()) {
                 let command: Vec<&[u8]> = command.iter().map(Vec::as_slice).collect();
                 return self.enqueue(pending, nature, &command, connection);
             }
@@ -153,7 +154,7 @@ impl Client {
             return result.inspect_err(|_| self.forget(pending.request));
         }
         let index = connection.unwrap_or_else(|| self.connection_for(nature));
-        self.identify_server(index, pending.request);
+        self.identify_server_for(index, pending.request);
         self.push(index, pending, |buffer| encode_command(argv, buffer));
         self.request_ttl(index, pending.request);
         Ok(())
@@ -201,12 +202,13 @@ impl Client {
     /// As [`submit`](Self::submit).
     pub fn submit_transaction<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<u64, Error> {
         self.now = now;
-        let commands: Vec<Vec<&[u8]>> = commands
+        let mut commands: Vec<Vec<&[u8]>> = commands
             .iter()
             .map(|argv| argv.iter().map(AsRef::as_ref).collect())
             .collect();
-        for argv in &commands {
-            self.check(argv)?;
+        let mut scans = Vec::new();
+        for (position, argv) in commands.iter().enumerate() {
+            scans.extend(is_scan(self.check(argv)?.name).then_some(position));
         }
         if let Some(cache) = &mut self.cache {
             commands.iter().for_each(|argv| cache.invalidate_written(argv));
@@ -216,11 +218,19 @@ impl Client {
             skip: u32::try_from(commands.len() + 1).unwrap_or(u32::MAX),
             ..self.new_request(Some(0))
         };
+        let begin = |at: usize| Some((at, self.scans.begin(pending.request, Some(at), &commands[at], false)?));
+        let replaced: Vec<(usize, Vec<Vec<u8>>)> = scans.into_iter().filter_map(begin).collect();
+        for (position, command) in &replaced {
+            commands[*position] = command.iter().map(Vec::as_slice).collect();
+        }
         if self.cluster.is_some() {
             let result = self.route(pending, |router| router.submit_transaction(&commands, now));
             self.poll_router();
-            return result.map(|()| pending.request);
+            return result
+                .map(|()| pending.request)
+                .inspect_err(|_| self.forget(pending.request));
         }
+        self.identify_server_for(self.shared, pending.request);
         self.push(self.shared, pending, |buffer| {
             encode_command(&[b"MULTI"], buffer);
             commands.iter().for_each(|argv| encode_command(argv, buffer));
@@ -261,6 +271,12 @@ impl Client {
     pub fn login(&mut self, username: Option<&str>, password: &str, now: u64) {
         self.now = now;
         self.logins += 1;
+        // Another user may not be allowed to read what is cached.
+        let is_other_user = username.is_some_and(|user| user != self.config.username.as_deref().unwrap_or("default"));
+        if let (Some(cache), true) = (&mut self.cache, is_other_user) {
+            cache.clear();
+            self.events.push_back(Event::Invalidated(None));
+        }
         self.config.username = username.map(Into::into).or(self.config.username.take());
         self.config.password = Some(password.into());
         let mut auth = Vec::new();

@@ -1,7 +1,7 @@
 //! Scans that outlive their server. A cursor is a position in one process's hash table, so another server would skip elements.
 //!
-//! The client remembers which server issued each recent cursor. If another one answers, the scan starts again, which `SCAN` allows:
-//! it may return an element twice. If two servers issue the same cursor, the caller gets an alias for the second.
+//! The client remembers which server issued each recent cursor. If another one answers, the caller gets an alias for the scan's start
+//! as its next cursor. `SCAN` allows that: it may return an element twice. An alias also tells equal cursors of two servers apart.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::ToString;
@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::connection::Connection;
-use super::machine::{Client, Event};
+use super::machine::Client;
 use super::queue::{PendingRequest, RequestKind};
-use crate::cluster::{Address, scan_restart_cursor};
+use crate::cluster::{Address, CommandName, scan_restart_cursor};
 use crate::resp::{Value, View, encode_command};
 
 /// How many issued cursors are remembered.
@@ -97,20 +97,41 @@ impl<T> RecentCursors<T> {
     }
 }
 
+/// What the cursor that a caller has got stands for.
+#[derive(Clone, Debug)]
+struct Issued {
+    /// The cursor to send, and the server that it is valid on. The start of a scan is valid on any.
+    cursor: Vec<u8>,
+    server: Option<Server>,
+}
+
 #[derive(Clone, Debug)]
 struct Scan {
-    pending: PendingRequest,
     key: Option<Vec<u8>>,
-    /// The server that issued its cursor, and the command that starts again.
-    origin: Option<(Server, Vec<Vec<u8>>)>,
+    /// The cursor with which it would start again.
+    start: u64,
+    /// The server that issued its cursor, if that is known.
+    issuer: Option<Server>,
+    /// In a transaction, its index in the reply of `EXEC`.
+    position: Option<usize>,
+}
+
+/// The scans of one request: several in a transaction.
+#[derive(Clone, Debug, Default)]
+struct Request {
+    scans: Vec<Scan>,
     answered_by: Option<Server>,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Scans {
-    in_flight: BTreeMap<u64, Scan>,
-    /// For each cursor that a caller has got, the server and that server's own cursor.
-    issuers: RecentCursors<(Server, Vec<u8>)>,
+    /// By request. Those that a session has queued after `MULTI` are under the session's number.
+    in_flight: BTreeMap<u64, Request>,
+    issued: RecentCursors<Issued>,
+}
+
+pub(super) fn is_scan(name: CommandName) -> bool {
+    name.ends_with("scan")
 }
 
 impl Scans {
@@ -118,79 +139,125 @@ impl Scans {
         self.in_flight.is_empty()
     }
 
-    /// Takes over the cursors that were issued to another client.
-    pub(super) fn inherit(&mut self, previous: &Self) {
-        self.issuers.clone_from(&previous.issuers);
+    #[inline]
+    pub(super) fn contains(&self, request: u64) -> bool {
+        !self.is_empty() && self.in_flight.contains_key(&request)
     }
 
-    /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`. Returns the command to send in its place, if its cursor is an alias.
-    pub(super) fn begin(&mut self, pending: PendingRequest, argv: &[&[u8]], is_cluster: bool) -> Option<Vec<Vec<u8>>> {
-        let position = if pending.name == "scan" { 1 } else { 2 };
-        let cursor = argv.get(position)?;
-        let key = (position == 2).then(|| argv[1].to_vec());
-        let start = match is_cluster && key.is_none() {
+    /// Returns whether a caller has ever got a cursor.
+    pub(super) fn has_issued(&self) -> bool {
+        !self.issued.entries.is_empty()
+    }
+
+    /// Takes over the cursors that were issued to another client.
+    pub(super) fn inherit(&mut self, previous: &Self) {
+        self.issued.clone_from(&previous.issued);
+    }
+
+    /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`. If its cursor is an alias, returns the command to send in its place.
+    ///
+    /// If `is_routed`, the cursor of a `SCAN` has the router's format.
+    pub(super) fn begin(
+        &mut self,
+        request: u64,
+        position: Option<usize>,
+        argv: &[&[u8]],
+        is_routed: bool,
+    ) -> Option<Vec<Vec<u8>>> {
+        let at = if argv[0].eq_ignore_ascii_case(b"scan") { 1 } else { 2 };
+        let given = *argv.get(at)?;
+        let key = (at == 2).then(|| argv[1].to_vec());
+        let issued = self.issued.get(key.as_deref(), given);
+        let cursor = issued.map_or(given, |issued| &issued.cursor);
+        let start = match is_routed && key.is_none() {
             true => scan_restart_cursor(cursor),
             false => 0,
         };
-        let start = start.to_string().into_bytes();
-        // In a pipeline that writes, a second attempt would be out of order.
-        let can_restart = **cursor != start && pending.can_resend();
-        let with_cursor = |cursor: &[u8]| {
-            let mut command: Vec<Vec<u8>> = argv.iter().map(|argument| argument.to_vec()).collect();
-            command[position] = cursor.to_vec();
-            command
-        };
-        let issued = self.issuers.get(key.as_deref(), cursor);
-        let origin = issued.filter(|_| can_restart);
-        let origin = origin.map(|(issuer, _)| (issuer.clone(), with_cursor(&start)));
-        let replacement = issued.filter(|(_, own)| own != cursor).map(|(_, own)| with_cursor(own));
+        let issuer = issued.and_then(|issued| issued.server.clone());
         let scan = Scan {
-            pending,
             key,
-            origin,
-            answered_by: None,
+            start,
+            issuer: issuer.filter(|_| cursor != start.to_string().as_bytes()),
+            position,
         };
-        self.in_flight.insert(pending.request, scan);
-        replacement
+        self.in_flight.entry(request).or_default().scans.push(scan);
+        (cursor != given).then(|| {
+            let mut command: Vec<Vec<u8>> = argv.iter().map(|argument| argument.to_vec()).collect();
+            command[at] = cursor.to_vec();
+            command
+        })
     }
 
-    /// Forgets a request if it is a scan, and remembers the cursor in its reply.
-    #[inline]
-    pub(super) fn finish(&mut self, request: u64, reply: Option<&View<'_>>) {
-        if !self.is_empty() {
-            self.remember(request, reply);
+    /// Gives the scans that a session has queued to the request of its `EXEC`.
+    pub(super) fn execute(&mut self, session: u64, request: u64) {
+        if let Some(queued) = self.in_flight.remove(&session) {
+            self.in_flight.insert(request, queued);
         }
     }
 
-    fn remember(&mut self, request: u64, reply: Option<&View<'_>>) -> Option<()> {
-        let scan = self.in_flight.remove(&request)?;
-        let cursor = reply?.items().next()?.as_bytes().filter(|cursor| *cursor != b"0")?;
-        let issued = (scan.answered_by?, cursor.to_vec());
-        self.issuers.insert(scan.key, cursor.to_vec(), issued);
-        Some(())
+    pub(super) fn forget(&mut self, request: u64) {
+        self.in_flight.remove(&request);
     }
 
-    /// Finishes a scan whose new cursor another server has issued too. Returns its reply with an alias for that cursor.
-    fn finish_with_alias(&mut self, request: u64, reply: &View<'_>) -> Option<Value> {
-        let scan = self.in_flight.get(&request)?;
-        let (key, server) = (scan.key.as_deref(), scan.answered_by.as_ref()?);
-        let cursor = reply.items().next()?.as_bytes()?;
-        let is_free = |alias: &[u8]| {
-            let issued = self.issuers.get(key, alias);
-            issued.is_none_or(|(issuer, own)| server.is(issuer) && own == cursor)
-        };
-        if is_free(cursor) {
-            return None;
+    /// Records the connection whose server has answered a request, if that has a scan.
+    pub(super) fn answered(&mut self, request: u64, connection: &Connection) {
+        if let Some(request) = self.in_flight.get_mut(&request) {
+            request.answered_by = Some(Server::of(connection));
         }
-        let number: u64 = str::from_utf8(cursor).ok()?.parse().ok()?;
-        let aliases = (1..1 << ALIAS_BITS.len()).map(|tag: u64| number ^ (tag << ALIAS_BITS.start));
-        let mut aliases = aliases.map(|alias| alias.to_string().into_bytes());
-        let alias = aliases.find(|alias| alias != b"0" && is_free(alias))?;
-        let page = Vec::from([Value::bulk(alias.clone()), reply.items().nth(1)?.to_value()]);
-        let scan = self.in_flight.remove(&request)?;
-        let issued = (scan.answered_by?, cursor.to_vec());
-        self.issuers.insert(scan.key, alias, issued);
-        Some(Value::Array(page.into()))
+    }
+
+    /// Remembers the cursors in a request's reply. Returns the reply for the caller, if that needs an alias.
+    pub(super) fn finish(&mut self, request: u64, reply: &View<'_>) -> Option<Value> {
+        let Request { scans, answered_by } = self.in_flight.remove(&request)?;
+        let mut changed: Option<Value> = None;
+        let results: Vec<View<'_>> = reply.items().collect();
+        for scan in scans {
+            let position = scan.position;
+            let page = position.map_or(Some(reply), |position| results.get(position));
+            let cursor = page.and_then(|page| page.items().next()?.as_bytes());
+            let Some(alias) = cursor.and_then(|cursor| self.issue(scan, answered_by.as_ref(), cursor)) else {
+                continue;
+            };
+            let reply = changed.get_or_insert_with(|| reply.to_value());
+            let page = match position {
+                Some(position) => item_of(reply, position),
+                None => Some(reply),
+            };
+            if let Some(cursor) = page.and_then(|page| item_of(page, 0)) {
+                *cursor = Value::bulk(alias);
+            }
+        }
+        changed
+    }
+
+    /// Remembers where a scan goes on, given the cursor that `server` has replied. Returns the caller's cursor if that is another.
+    fn issue(&mut self, scan: Scan, server: Option<&Server>, replied: &[u8]) -> Option<Vec<u8>> {
+        let is_valid = |issuer: &Server| server.is_some_and(|server| server.is(issuer));
+        let (number, server) = match scan.issuer.as_ref().is_none_or(is_valid) {
+            true if replied == b"0" => return None,
+            true => (str::from_utf8(replied).ok()?.parse().ok()?, Some(server?.clone())),
+            false => (scan.start, None),
+        };
+        let cursor = number.to_string().into_bytes();
+        let is_same = |other: &Issued| {
+            let is_same_server = other.server.as_ref().map_or(server.is_none(), is_valid);
+            other.cursor == cursor && other.server.is_some() == server.is_some() && is_same_server
+        };
+        let aliases = (0..1 << ALIAS_BITS.len()).map(|tag: u64| number ^ (tag << ALIAS_BITS.start));
+        // A cursor of 0 would end the scan.
+        let mut aliases = aliases
+            .filter(|alias| *alias != 0)
+            .map(|alias| alias.to_string().into_bytes());
+        let alias = aliases.find(|alias| self.issued.get(scan.key.as_deref(), alias).is_none_or(is_same))?;
+        self.issued.insert(scan.key, alias.clone(), Issued { cursor, server });
+        (alias != replied).then_some(alias)
+    }
+}
+
+fn item_of(array: &mut Value, index: usize) -> Option<&mut Value> {
+    match array {
+        Value::Array(items) => items.get_mut(index),
+        _ => None,
     }
 }
 
@@ -201,49 +268,18 @@ impl Client {
         !(self.scans.is_empty() && self.cluster_scans.is_empty())
     }
 
-    /// Asks a connection's server for its `run_id`, ahead of the first scan on its socket.
-    pub(super) fn identify_server(&mut self, index: usize, request: u64) {
-        if (self.scans.in_flight.contains_key(&request) || self.cluster_scans.contains(request))
-            && !core::mem::replace(&mut self.connections[index].socket.server_id.is_requested, true)
-        {
+    /// Asks a connection's server for its `run_id`, if this request has a scan.
+    pub(super) fn identify_server_for(&mut self, index: usize, request: u64) {
+        if self.scans.contains(request) || self.cluster_scans.contains(request) {
+            self.identify_server(index);
+        }
+    }
+
+    /// Asks a connection's server for its `run_id`, once on each socket.
+    pub(super) fn identify_server(&mut self, index: usize) {
+        if !core::mem::replace(&mut self.connections[index].socket.server_id.is_requested, true) {
             let info = PendingRequest::internal(RequestKind::ServerId);
             self.push(index, info, |buffer| encode_command(&[b"INFO", b"server"], buffer));
-        }
-    }
-
-    /// Handles the decoder's last reply if it answers a scan and must not reach the caller as it is. Returns whether it did.
-    #[inline]
-    pub(super) fn intercept_scan(&mut self, index: usize, request: u64) -> bool {
-        let Some(scan) = self.scans.in_flight.get_mut(&request) else {
-            return false;
-        };
-        let connection = &self.connections[index];
-        let server = scan.answered_by.insert(Server::of(connection));
-        let pending = scan.pending;
-        if let Some((_, argv)) = scan.origin.take_if(|(issuer, _)| !server.is(issuer)) {
-            self.restart_scan(index, pending, &argv);
-            return true;
-        }
-        // The router has yet to add its slot to the cursor of a cluster's `SCAN`.
-        let can_alias = pending.can_resend() && (self.cluster.is_none() || scan.key.is_some());
-        let reply = connection.socket.decoder.last().next().filter(|_| can_alias);
-        let Some(reply) = reply.and_then(|reply| self.scans.finish_with_alias(request, &reply)) else {
-            return false;
-        };
-        self.cancel_routed(request);
-        self.events.push_back(Event::reply(request, &reply));
-        true
-    }
-
-    fn restart_scan(&mut self, index: usize, pending: PendingRequest, argv: &[Vec<u8>]) {
-        let argv: Vec<&[u8]> = argv.iter().map(Vec::as_slice).collect();
-        if self.cancel_routed(pending.request) {
-            if let Err(error) = self.route_command(pending, false, &argv) {
-                self.fail(&pending, error);
-            }
-        } else {
-            self.identify_server(index, pending.request);
-            self.push(index, pending, |buffer| encode_command(&argv, buffer));
         }
     }
 }

@@ -58,17 +58,6 @@ impl Sentinels {
         let next = self.discovery.next_tick_ms()?;
         Some(u64::try_from(next).unwrap_or(0))
     }
-
-    /// Returns why discovery has not yet found a server for this connection.
-    pub(super) fn cause_of_delay(&self, index: usize) -> Option<String> {
-        let (request, _) = self.waiting.iter().find(|(_, waiting)| **waiting == index)?;
-        match (&self.refusal, self.discovery.failure_of(*request), &self.last_failure) {
-            (Some((refusal, _)), _, _) => Some(refusal.to_string()),
-            (_, Some(failure), Some(cause)) => Some(format!("{failure}: {cause}")),
-            (_, Some(failure), None) => Some(failure.to_string()),
-            (_, None, cause) => cause.clone(),
-        }
-    }
 }
 
 fn millis(time: u64) -> Millis {
@@ -224,19 +213,32 @@ impl Client {
         self.schedule(to);
     }
 
+    fn no_master_error(&self, failure: Failure) -> Error {
+        let Some(sentinels) = &self.sentinels else {
+            return Error::NoServers;
+        };
+        let (name, failure) = (sentinels.name.clone(), failure.into());
+        self.with_cause(Error::NoMaster { name, failure }, sentinels.last_failure.clone())
+    }
+
+    /// Returns the error that a connection which waits for discovery would get if that gave up now.
+    pub(super) fn pending_discovery_error(&self, index: usize) -> Option<Error> {
+        let sentinels = self.sentinels.as_ref()?;
+        let (request, _) = sentinels.waiting.iter().find(|(_, waiting)| **waiting == index)?;
+        let failure = sentinels.discovery.failure_of(*request).cloned();
+        let refusal = sentinels.refusal.clone().map(|(refusal, _)| refusal);
+        Some(refusal.unwrap_or_else(|| self.no_master_error(failure.unwrap_or(Failure::TimedOut))))
+    }
+
     fn discovery_failed(&mut self, request: u64, failure: Failure) {
         let Some(sentinels) = &mut self.sentinels else { return };
         let Some(index) = sentinels.waiting.remove(&request) else {
             return;
         };
-        let (name, cause) = (sentinels.name.clone(), sentinels.last_failure.clone());
         let (error, is_final) = match sentinels.refusal.take() {
             // Another sentinel may yet name the master.
             Some((refusal, is_sentinel)) => (refusal, !is_sentinel),
-            None => {
-                let failure = failure.into();
-                (self.with_cause(Error::NoMaster { name, failure }, cause), false)
-            }
+            None => (self.no_master_error(failure), false),
         };
         if matches!(error, Error::Refused { .. }) {
             self.report_subscriptions(index, &error);

@@ -6,6 +6,7 @@ use super::connection::{Purpose, State};
 use super::error::Error;
 use super::machine::{Client, Event};
 use super::queue::PendingRequest;
+use super::scan::is_scan;
 use crate::cluster::{CommandName, Instead, Nature, key_slot, keys_of};
 use crate::resp::encode_command;
 
@@ -16,6 +17,8 @@ pub(super) struct SessionState {
     is_broken: bool,
     is_watching: bool,
     is_in_multi: bool,
+    /// The number of commands since `MULTI`.
+    queued: u32,
     is_monitoring: bool,
     /// Whether a command has failed, so that the flags above may be wrong.
     pub(super) has_error: bool,
@@ -29,9 +32,11 @@ impl SessionState {
             "watch" => self.is_watching = true,
             "unwatch" if !self.is_in_multi => self.is_watching = false,
             "multi" => self.is_in_multi = true,
-            "exec" | "discard" if self.is_in_multi => (self.is_in_multi, self.is_watching) = (false, false),
+            "exec" | "discard" if self.is_in_multi => {
+                (self.is_in_multi, self.is_watching, self.queued) = (false, false, 0)
+            }
             "monitor" => self.is_monitoring = true,
-            _ => {}
+            _ => self.queued += u32::from(self.is_in_multi),
         }
     }
 
@@ -67,6 +72,7 @@ impl Client {
         match nature.instead {
             None => _ = self.check(&argv)?,
             Some((_, Instead::Transaction) | ("watch" | "unwatch" | "monitor", _)) => {}
+            Some((name, _)) if self.config.names_causes => return Err(Error::changes_session(name)),
             Some((name, instead)) => return Err(Error::changes(name, instead)),
         }
         let connection = &self.connections[index];
@@ -85,6 +91,7 @@ impl Client {
             self.place_session(index, &argv, can_move);
         }
         let owed_multi = core::mem::take(&mut state.owes_multi);
+        let position = state.is_in_multi.then_some(state.queued as usize);
         state.record(nature.name);
         state.owes_multi = can_move && !owed_multi && nature.name == "multi" && argv.len() == 1;
         self.connections[index].purpose = Purpose::Session(state);
@@ -96,6 +103,15 @@ impl Client {
         if let Some(cache) = &mut self.cache {
             cache.invalidate_written(&argv);
         }
+        let replaced = self.track_scans(session, &pending, position, &argv);
+        let argv = replaced
+            .as_ref()
+            .map_or(argv, |command| command.iter().map(Vec::as_slice).collect());
+        // Within a transaction it would be too late to ask, so any client that has scanned asks ahead of it.
+        let begins_multi = owed_multi || (nature.name == "multi" && position.is_none());
+        if (begins_multi && self.scans.has_issued()) || (position.is_none() && is_scan(nature.name)) {
+            self.identify_server(index);
+        }
         pending.skip = u32::from(owed_multi);
         self.push(index, pending, |buffer| {
             if owed_multi {
@@ -104,6 +120,24 @@ impl Client {
             encode_command(&argv, buffer);
         });
         Ok(pending.request)
+    }
+
+    /// Tells the scans of a session's command, which has a `position` if it follows `MULTI`. Returns a command to send in its place.
+    fn track_scans(
+        &mut self,
+        session: u64,
+        pending: &PendingRequest,
+        position: Option<usize>,
+        argv: &[&[u8]],
+    ) -> Option<Vec<Vec<u8>>> {
+        match (pending.name, position) {
+            ("exec", _) => self.scans.execute(session, pending.request),
+            ("discard", _) => self.scans.forget(session),
+            (name, None) if is_scan(name) => return self.scans.begin(pending.request, None, argv, false),
+            (name, Some(_)) if is_scan(name) => return self.scans.begin(session, position, argv, false),
+            _ => {}
+        }
+        None
     }
 
     /// Binds a cluster session to the slot of a command's first key. If `can_move`, a socket to another node is dropped.
@@ -163,6 +197,8 @@ impl Client {
         self.now = now;
         let index = self.sessions.remove(&session).ok_or(Error::UnknownSession(session))?;
         let connection = &mut self.connections[index];
+        let requests = connection.queue.iter().map(|pending| pending.request);
+        requests.chain([session]).for_each(|request| self.scans.forget(request));
         let is_clean = matches!(connection.purpose, Purpose::Session(state) if state.is_clean());
         let is_current = connection.socket.handshake.logins == self.logins;
         // In a cluster, the next session may need another node.

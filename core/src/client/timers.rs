@@ -1,6 +1,7 @@
 //! A connection's timers: deadlines, silence, idleness and retries.
 
 use alloc::format;
+use alloc::string::ToString;
 
 use super::connection::{Connection, Purpose, State};
 use super::error::Error;
@@ -69,12 +70,8 @@ impl Client {
         {
             self.release_held_replies(index);
         }
-        let sentinels = self.sentinels.as_ref();
-        let cause = sentinels.and_then(|sentinels| sentinels.cause_of_delay(index));
-        let cause = cause.or_else(|| self.connections[index].last_failure.clone());
         for (pending, sent) in &expired {
-            let error = Error::timed_out(pending.name, self.connections[index].address.clone(), *sent);
-            self.fail(pending, self.with_cause(error, cause.clone().filter(|_| !sent)));
+            self.fail(pending, self.explain_timeout(index, pending, *sent));
         }
         if expired.iter().any(|(_, sent)| !sent) {
             self.session_skipped_command(index);
@@ -85,19 +82,37 @@ impl Client {
         }
     }
 
+    fn explain_timeout(&self, index: usize, pending: &PendingRequest, is_sent: bool) -> Error {
+        let connection = &self.connections[index];
+        let has_left = is_sent || (pending.may_have_run && self.config.names_causes);
+        let error = Error::timed_out(pending.name, connection.address.clone(), has_left);
+        let cause = match self.pending_discovery_error(index) {
+            // The address is still that of a sentinel.
+            Some(error) if !self.was_connected && self.config.names_causes => return error,
+            Some(error) => Some(error.to_string()),
+            None if pending.may_have_run && connection.drops > 1 => Some(format!(
+                "the server closed the connection {} times instead; the reply may exceed its client-output-buffer-limit",
+                connection.drops
+            )),
+            None if is_sent => None,
+            None => connection.last_failure.clone(),
+        };
+        self.with_cause(error, cause)
+    }
+
     /// Returns when an established connection will have been silent for too long.
     fn silent_at(&self, connection: &Connection) -> Option<u64> {
         let limit = self.config.silence_ms;
         let is_legacy = self.config.silence_fails_writes;
-        // A dedicated connection's commands may block, but a new login between them does not.
-        let is_logging_in = || {
-            connection
-                .queue
-                .first()
-                .is_some_and(|first| first.kind == RequestKind::Login)
+        // A dedicated connection's commands may block, but a new login between them does not, nor a read that was moved there.
+        let may_block = || {
+            let is_read = |pending: &PendingRequest| pending.can_resend() && !pending.may_block;
+            let mut requests = connection.queue.iter().peekable();
+            let is_logging_in = requests.peek().is_some_and(|first| first.kind == RequestKind::Login);
+            !is_logging_in && !requests.all(|pending| pending.kind == RequestKind::ServerId || is_read(pending))
         };
         let limit = match connection.purpose {
-            _ if limit == 0 || connection.is_retired || (connection.is_dedicated() && !is_logging_in()) => return None,
+            _ if limit == 0 || connection.is_retired || (connection.is_dedicated() && may_block()) => return None,
             // Discovery and the router have their own timers.
             Purpose::Discovery { .. } => return None,
             Purpose::Node { .. } if is_legacy => return None,
