@@ -152,6 +152,40 @@ def test_keyboard_interrupt_inside_the_loop(server, function):
         runner.run(redis.aclose())
 
 
+def test_calls_end_wherever_a_signal_handler_raises_in_the_driver(server):
+    functions = {"schedule_flush", "_after_next_poll", "_flush_after_poll", "_scheduled_flush", "flush", "_tick", "_fail"}
+
+    async def work():
+        async with aio.connect(server.url + "?timeout_ms=1000") as redis:
+            # The paused server answers no write, so only a timer ends that call.
+            for commands in [["ECHO", "a"], ["ECHO", "b"]], [["SET", "k", "v"]]:
+                calls = [asyncio.ensure_future(redis.call(*argv)) for argv in commands]
+                _, hanging = await asyncio.wait(calls, timeout=30)
+                assert not hanging
+                assert all(call.exception() or call.result() == argv[1] for call, argv in zip(calls, commands, strict=True))
+
+    def interrupt_at(target):
+        """Returns the lines that were reached. Python ends the tracing when the exception is raised."""
+        reached = set()
+
+        def trace(frame, event, argument):
+            if frame.f_code.co_name not in functions or "quorate" not in frame.f_globals["__name__"]:
+                return None
+            reached.add((frame.f_code.co_qualname, frame.f_lineno))
+            if target in reached:
+                raise TimeoutError
+            return trace
+
+        sys.settrace(trace)
+        asyncio.run(work())
+        return reached
+
+    server.call("CLIENT", "PAUSE", 120_000, "WRITE")
+    lines = in_thread(interrupt_at, None)()
+    runs = {line: in_thread(interrupt_at, line) for line in lines}
+    assert sum(line in result() for line, result in runs.items()) > 30
+
+
 def test_second_loop_is_refused_while_the_first_is_open(run, server):
     redis = aio.connect(server.url)
     run(redis.call("PING"))

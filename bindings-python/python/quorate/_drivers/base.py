@@ -255,22 +255,23 @@ class Driver(ABC):
             pending = self.pending
             for output in outputs:
                 if type(output) is Done:
-                    target, reply = pending.pop(output.request, None), output.reply
-                    if target is None:
-                        continue
+                    request, reply = output.request, output.reply
+                    target = pending.get(request)
                     if type(target) is _Batch:
-                        target.replies[output.request] = reply
+                        target.replies[request] = reply
                         target.remaining -= 1
                         if target.raises_reply_errors and type(reply) is ReplyError:
                             self._fail_batch(target, reply)
                         elif not target.remaining and not target.waiter.done():
                             target.waiter.set_result(list(target.replies.values()))
-                    elif target.done():
-                        continue
+                    elif target is None or target.done():
+                        pass
                     elif type(reply) is ReplyError:
                         target.set_exception(reply)
                     else:
                         target.set_result(reply)
+                    # Only now: after an interrupt, `close` ends the waiters that are still pending.
+                    pending.pop(request, None)
                 elif type(output) is Send:
                     self._send(output.link, output.data)
                 else:
@@ -308,16 +309,17 @@ class Driver(ABC):
             lines._end()
 
     def _fail(self, request: int, error: Exception) -> None:
-        target = self.pending.pop(request, None)
+        target = self.pending.get(request)
         if isinstance(target, _Batch):
             self._fail_batch(target, error)
         elif target is not None and not target.done():
             target.set_exception(error)
+        self.pending.pop(request, None)
 
     def _fail_batch(self, batch: _Batch, error: Exception) -> None:
-        self.cancel(batch.waiter, list(batch.replies))
         if not batch.waiter.done():
             batch.waiter.set_exception(error)
+        self.cancel(batch.waiter, list(batch.replies))
 
     def _with_cause(self, error: Exception) -> Exception:
         """Chains the exception of the last failed connection to an error that names it."""

@@ -14,6 +14,9 @@ from . import sockets
 from .base import Driver, Settings, now_ms
 from .loop_connections import LoopConnection, open_connection
 
+# An exception from a signal handler can cost a callback of the loop. So long afterwards, a second timer makes up for it.
+_WATCHDOG_MS = 1000
+
 
 class EventLoopDriver(Driver):
     """A driver that belongs to one event loop."""
@@ -28,6 +31,8 @@ class EventLoopDriver(Driver):
         self._polled_at = 0
         self._timer: asyncio.TimerHandle | None = None
         self._timer_at = 0
+        self._watchdog: asyncio.TimerHandle | None = None
+        self._watchdog_at = 0
 
     def is_usable(self) -> bool:
         return not self.is_closed and self.process == os.getpid() and not self.loop.is_closed()
@@ -54,26 +59,46 @@ class EventLoopDriver(Driver):
             return
         if now - self._polled_at > 1:
             # The loop may have been blocked, or be starved by cache hits. A close or an invalidation may be waiting.
-            self.is_flush_scheduled = True
+            self._start_watchdog(now)
             self._after_next_poll(self._flush_after_poll)
+            self.is_flush_scheduled = True
         elif len(self.pending) == 1:
             self.flush()
         else:
-            self.is_flush_scheduled = True
+            self._start_watchdog(now)
             self.loop.call_soon(self._scheduled_flush)
+            self.is_flush_scheduled = True
 
     def flush(self) -> None:
         try:
             Driver.flush(self)
+            due = self.machine.next_tick_ms
+            if due is not None and (self._timer is None or due < self._timer_at) and not self.is_closed:
+                self._start_timer(due)
         except BaseException as error:
             self.on_interrupt(error)
             raise
-        due = self.machine.next_tick_ms
-        if due is not None and (self._timer is None or due < self._timer_at) and not self.is_closed:
-            if self._timer:
-                self._timer.cancel()
-            self._timer_at = due
-            self._timer = self.loop.call_later(max(0, due - now_ms()) / 1000, self._after_next_poll, self._tick)
+
+    def _start_timer(self, due: int) -> None:
+        now = now_ms()
+        self._start_watchdog(now)
+        if self._timer:
+            self._timer.cancel()
+        self._timer_at = due
+        self._timer = self.loop.call_later(max(0, due - now) / 1000, self._after_next_poll, self._tick)
+
+    def _start_watchdog(self, now: int) -> None:
+        if now >= self._watchdog_at and not self.is_closed:
+            if self._watchdog:
+                self._watchdog.cancel()
+            self._watchdog = self.loop.call_later(_WATCHDOG_MS / 1000, self._on_watchdog)
+            self._watchdog_at = now + _WATCHDOG_MS
+
+    def _on_watchdog(self) -> None:
+        self._watchdog_at, now = 0, now_ms()
+        if self.pending or self.is_flush_scheduled or self._timer or self.machine.next_tick_ms is not None:
+            self._start_watchdog(now)
+        self._after_next_poll(self._tick if self._timer and self._timer_at <= now else self._scheduled_flush)
 
     def _after_next_poll(self, callback: Callable[[], None]) -> None:
         # One `call_soon` would run before the I/O callbacks of the next turn.
@@ -89,8 +114,8 @@ class EventLoopDriver(Driver):
 
     def _tick(self) -> None:
         if self._timer:
-            self._timer.cancel()
-            self._timer = None
+            timer, self._timer = self._timer, None
+            timer.cancel()
         if not self.is_closed:
             self.machine.tick(now_ms())
             self.flush()
@@ -143,8 +168,8 @@ class EventLoopDriver(Driver):
     def _disconnect_all(self) -> None:
         for link in [*self._opening, *self._connections]:
             self._disconnect(link)
-        if self._timer:
-            self._timer.cancel()
+        for timer in filter(None, [self._timer, self._watchdog]):
+            timer.cancel()
 
     # Opening a connection.
 
