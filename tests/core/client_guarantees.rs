@@ -905,26 +905,28 @@ fn a_deadline_that_comes_before_discovery_gives_up_names_the_cause() {
 }
 
 #[test]
-fn a_session_waits_for_its_first_connection_and_names_why_there_is_none() {
-    for url in ["redis://a:1?timeout_ms=2000", "redis-cluster://a:1?timeout_ms=2000"] {
-        for is_cured in [true, false] {
-            let mut net = connected(url);
-            net.hello = "-ERR max number of clients reached\r\n";
-            let session = net.client.session();
-            net.client.submit_in(session, &["WATCH", "bar"], 0).unwrap();
-            assert_eq!(net.wait(500, &mut cluster), [], "{url}");
-            net.client.submit_in(session, &["MULTI"], net.now).unwrap();
-            if is_cured {
-                net.hello = "%0\r\n";
-                assert_eq!(results(net.wait(1_500, &mut cluster)), ["OK", "OK"], "{url}");
-                continue;
-            }
-            let ended = net.wait(1_500, &mut cluster);
-            assert!(ended[0].1.as_ref().unwrap_err().to_string().contains("max number"));
-            // The transaction would run without its `WATCH`.
-            assert_eq!(results(ended), ["timed_out", "session_lost"], "{url}");
-        }
+fn a_session_names_why_it_has_no_connection() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        net.hello = "-ERR max number of clients reached\r\n";
+        let session = net.client.session();
+        net.client.submit_in(session, &["WATCH", "bar"], 0).unwrap();
+        let error = only_error(net.settle(&mut cluster));
+        assert_eq!(error.code(), "session_lost");
+        assert!(error.to_string().contains("max number"), "{url}: {error}");
     }
+}
+
+#[test]
+fn a_transaction_does_not_run_after_its_watch_has_timed_out_unsent() {
+    let mut net = connected("redis://a:1?timeout_ms=2000");
+    net.hello = "";
+    let session = net.client.session();
+    for command in [&["WATCH", "bar"][..], &["MULTI"]] {
+        net.client.submit_in(session, command, net.now).unwrap();
+        assert_eq!(net.wait(500, &mut cluster), []);
+    }
+    assert_eq!(results(net.wait(1_000, &mut cluster)), ["timed_out", "session_lost"]);
 }
 
 #[test]

@@ -131,11 +131,8 @@ impl Client {
         connection.failures = connection.failures.saturating_add(1);
         connection.is_placed = false;
         let (failures, is_retired) = (connection.failures.max(connection.drops), connection.is_retired);
-        // Before its first socket, a session has nothing to lose.
-        let is_opening = will_reconnect && !was_established && !connection.queue.is_empty();
         self.fail_lost_requests(index, will_reconnect && !is_retired, error);
         match self.connections[index].purpose {
-            Purpose::Session(_) if is_opening => self.refresh_map(),
             Purpose::Session(_) => self.break_session(index),
             Purpose::Subscriptions => self.resubscribe(index, was_established),
             Purpose::Shared | Purpose::Reader if was_established => self.isolate_first_read(index),
@@ -200,18 +197,21 @@ impl Client {
     fn fail_lost_requests(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
         self.release_held_replies(index);
         let connection = &mut self.connections[index];
-        let is_session = matches!(connection.purpose, Purpose::Session(_)) && connection.is_established();
+        let is_session = matches!(connection.purpose, Purpose::Session(_));
         let retry_writes = self.config.retry_writes;
         let lost = connection.queue.rewind(|pending, was_sent| {
             let can_stay = will_reconnect && !is_session && pending.request != INTERNAL;
             can_stay && (!was_sent || pending.can_resend() || retry_writes)
         });
         let (address, cause) = (connection.address.clone(), connection.last_failure.clone());
+        let was_established = connection.is_established();
         for (pending, was_sent) in lost {
             let address = address.clone();
             let error = match error {
                 _ if was_sent => Error::unknown(pending.name, address),
-                _ if is_session && will_reconnect => Error::SessionLost(address),
+                _ if is_session && will_reconnect => {
+                    self.with_cause(Error::SessionLost(address), cause.clone().filter(|_| !was_established))
+                }
                 Some(error) => error.clone(),
                 None => self.with_cause(Error::Unreachable(address), cause.clone()),
             };

@@ -33,7 +33,7 @@ impl SessionState {
             "unwatch" if !self.is_in_multi => self.is_watching = false,
             "multi" => self.is_in_multi = true,
             "exec" | "discard" if self.is_in_multi => {
-                (self.is_in_multi, self.is_watching, self.queued) = (false, false, 0)
+                (self.is_in_multi, self.is_watching, self.queued) = (false, false, 0);
             }
             "monitor" => self.is_monitoring = true,
             _ => self.queued += u32::from(self.is_in_multi),
