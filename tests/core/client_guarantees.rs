@@ -386,6 +386,8 @@ fn a_blocking_call_without_a_deadline_ends_when_its_server_stays_down() {
         net.wait(100_000, &mut answer);
         close_all(&mut net);
         net.submit("BLPOP bar 0");
+        // This one has a deadline, which nothing brings forward.
+        net.submit("BLPOP bar 30");
         assert_eq!(net.wait(19_000, &mut |_, _| None), [], "{url}");
         let error = only_error(net.wait(8_000, &mut |_, _| None));
         assert_eq!((error.code(), error.may_be_done()), ("timed_out", false), "{url}");

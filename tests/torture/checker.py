@@ -227,6 +227,10 @@ def calls_do_not_end_early(history: History, index: Index) -> Findings:
             continue
         if not operation.failure or operation.end - operation.start > TIMEOUT + waits(operation) - ROUNDING:
             continue
+        # A call without a deadline ends, unsent, when it has had no connection for the timeout.
+        is_unsent = operation.failure.code == "timed_out" and not operation.failure.may_be_done
+        if waits(operation) == inf and is_unsent and operation.end - operation.start > TIMEOUT - ROUNDING:
+            continue
         if operation.failure.code in GIVE_UP_CODES:
             yield operation.worker, f"gave up before its deadline: {operation}"
         # A client may leave a server that has been replaced. A single one shows that by `READONLY`.

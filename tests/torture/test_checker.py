@@ -38,6 +38,19 @@ class Story(History):
         return bool(list(rule(self, checker.Index(self))))
 
 
+def test_only_a_call_without_a_deadline_may_end_unsent_after_the_timeout():
+    for wait, seconds, failure, is_early in [
+        ("0", 2.1, NOT_SENT, False),
+        ("0", 1.5, NOT_SENT, True),
+        ("0", 2.1, Failure("timed_out", "", True), True),
+        ("2.5", 2.1, NOT_SENT, True),
+    ]:
+        story = Story()
+        story.call(READ, start=0, end=0.5, reply=[])
+        story.call(["BLPOP", "queue", "#3", wait], start=1, end=1 + seconds, failure=failure)
+        assert story.breaks(checker.calls_do_not_end_early) == is_early
+
+
 def test_a_round_needs_successes_faults_and_no_crash():
     story = Story()
     story.faults.append(Fault("kill", 1))

@@ -93,18 +93,23 @@ impl Cluster {
         Some(pending)
     }
 
-    /// Tells the router that a send will get no reply.
-    fn lost(&mut self, send: u64, was_sent: bool, timeout_ms: u64, now: u64) {
-        // The wait that a blocking command asks for does not count while it has no connection.
+    /// Ends a request without a deadline when its attempts have reached no node for `timeout_ms`. Call this after each failed one.
+    fn limit_outage(&mut self, send: u64, has_reached_node: bool, timeout_ms: u64, now: u64) {
         if let Some(request) = self.router.request_of(send)
             && let Some(pending) = self.requests.get_mut(&request)
+            && pending.deadline == u64::MAX
         {
-            if was_sent {
+            if has_reached_node {
                 pending.queued_at = now;
             } else if timeout_ms > 0 && now.saturating_sub(pending.queued_at) >= timeout_ms {
-                _ = self.router.deadline(request, now.min(pending.deadline));
+                _ = self.router.deadline(request, now);
             }
         }
+    }
+
+    /// Tells the router that a send will get no reply.
+    fn lost(&mut self, send: u64, was_sent: bool, timeout_ms: u64, now: u64) {
+        self.limit_outage(send, was_sent, timeout_ms, now);
         let pending = self.request_of(send).copied();
         if let Some(pending) = &pending {
             self.pipelines.delayed(pending, &self.router, send);
@@ -339,6 +344,9 @@ impl Client {
         if let (true, Some(text)) = (redirect.as_ref().is_some_and(is_wait), error_text(&reply)) {
             let cause = format!("{}: {}", connection.address, String::from_utf8_lossy(text));
             cluster.last_failure = Some((self.now, cause));
+        }
+        if redirect.is_some() {
+            cluster.limit_outage(send, true, self.config.timeout_ms, self.now);
         }
         connection.pop();
         let is_usual = !is_error && cluster.pipelines.is_in_order() && !self.is_scanning();

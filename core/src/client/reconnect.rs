@@ -170,7 +170,7 @@ impl Client {
         }
     }
 
-    /// Ends the requests that have had no connection for `timeout_ms`. The wait that a blocking command asks for has not begun.
+    /// Ends the requests without a deadline, such as `BLPOP key 0`, that have had no connection for `timeout_ms`.
     fn limit_outage(&mut self, index: usize) {
         let connection = &mut self.connections[index];
         let limit = Some(self.config.timeout_ms).filter(|limit| *limit > 0);

@@ -221,13 +221,13 @@ impl Client {
         self.with_cause(Error::NoMaster { name, failure }, sentinels.last_failure.clone())
     }
 
-    /// Returns the error that a connection which waits for discovery would get if that gave up now.
+    /// Returns the error that a connection which waits for discovery would get if that gave up now, once an attempt has failed.
     pub(super) fn pending_discovery_error(&self, index: usize) -> Option<Error> {
         let sentinels = self.sentinels.as_ref()?;
         let (request, _) = sentinels.waiting.iter().find(|(_, waiting)| **waiting == index)?;
         let failure = sentinels.discovery.failure_of(*request).cloned();
         let refusal = sentinels.refusal.clone().map(|(refusal, _)| refusal);
-        Some(refusal.unwrap_or_else(|| self.no_master_error(failure.unwrap_or(Failure::TimedOut))))
+        refusal.or_else(|| Some(self.no_master_error(failure?)))
     }
 
     fn discovery_failed(&mut self, request: u64, failure: Failure) {
