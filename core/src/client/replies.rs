@@ -105,10 +105,8 @@ impl Client {
                         connection.subscribed.insert(subscription);
                     }
                     Incoming::Unsubscribed(subscription) => _ = connection.subscribed.remove(&subscription),
-                    Incoming::Other if reply.is_push() => {
-                        self.invalidation_received(index);
-                        return Processed::Continue;
-                    }
+                    // Such as an invalidation. Nothing that is cached came over this connection.
+                    Incoming::Other if reply.is_push() => return Processed::Continue,
                     Incoming::Other => {}
                 }
             }
