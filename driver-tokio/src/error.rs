@@ -44,10 +44,10 @@ impl Error {
         let client::Error::WithCause { error, cause } = error else {
             return Self::Client(error);
         };
-        match *error {
-            // A split command's error lists its failed parts itself.
-            error @ client::Error::Cluster(RouteError::Merge(_)) => Self::Client(error),
-            error => Self::Unreachable { error, cause },
+        // A split command's error lists its failed parts itself.
+        match matches!(*error, client::Error::Cluster(RouteError::Merge(_))) {
+            true => Self::Client(*error),
+            false => Self::Unreachable { error: *error, cause },
         }
     }
 
