@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
 # Tests the C library as its consumers would: `run.sh PREFIX OUTDIR` builds every program here against the install tree at
 # PREFIX, into OUTDIR, and runs it. A line a test: `PASS name`, `FAIL name` after its output, `SKIP name reason`.
+# With `--valgrind`, it only runs the programs under valgrind.
 set -u
-if [ $# -ne 2 ]; then
-    echo "usage: run.sh PREFIX OUTDIR" >&2
+if [ $# -ne 2 ] && [ "$#${3:-}" != 3--valgrind ]; then
+    echo "usage: run.sh PREFIX OUTDIR [--valgrind]" >&2
     exit 2
 fi
 here=$(cd "$(dirname "$0")" && pwd)
@@ -71,6 +72,19 @@ mode() {
     done
 }
 
+if [ $# -eq 3 ]; then
+    include=-I$prefix/include
+    shared="-L$prefix/lib -lquorate -Wl,-rpath,$prefix/lib"
+    mode valgrind "$cc" "-std=c99 $include" "$shared" \
+        valgrind --quiet "--suppressions=$here/valgrind.supp" --leak-check=full --show-leak-kinds=definite,indirect,possible \
+        --errors-for-leak-kinds=definite,indirect,possible --error-exitcode=9
+    # Valgrind does see leaks here: a program that leaks a decoder fails.
+    printf '#include <quorate.h>\nint main(void) { return quorate_resp_decoder_new(0) == 0; }\n' >"$out/leak.c"
+    check leak-check-can-fail bash -c "$cc -std=c99 $include '$out/leak.c' -o '$out/leak' $shared &&
+        { valgrind --quiet --leak-check=full --error-exitcode=9 '$out/leak'; test \$? = 9; }"
+    exit $failed
+fi
+
 # The boundary, and that its check can fail.
 check boundary bash -c "bash '$here/boundary.sh' \$(find '$source' -name '*.rs')"
 printf 'pub extern "C" fn quorate_bad() -> i32 {\n    let x = 1;\n    boundary::guard(|| x)\n}\n' >"$out/bad.rs"
@@ -125,22 +139,6 @@ if have pkg-config; then
         $cc -std=c99 $include '$out/beside.c' -o '$out/beside' $static '$out/libother.a' $private && '$out/beside'"
     mode cxx17 "$cxx" "-std=c++17 -x c++ $include" "-x none $shared"
     mode sanitized "$cc" "-std=c99 -fsanitize=address,undefined -fno-sanitize-recover=all $include" "$static"
-    if have valgrind; then
-        mode valgrind "$cc" "-std=c99 $include" "$shared" \
-            valgrind --quiet "--suppressions=$here/valgrind.supp" --leak-check=full --show-leak-kinds=definite,indirect,possible \
-            --errors-for-leak-kinds=definite,indirect,possible --error-exitcode=9
-    else
-        skip valgrind "is not installed (apt-get install valgrind)"
-    fi
-    # The sanitizer and valgrind do see leaks here: a program that leaks a decoder fails.
-    printf '#include <quorate.h>\nint main(void) { return quorate_resp_decoder_new(0) == 0; }\n' >"$out/leak.c"
-    # shellcheck disable=SC2086
-    if have valgrind; then
-        check leak-check-can-fail bash -c "$cc -std=c99 $include '$out/leak.c' -o '$out/leak' $shared &&
-            { valgrind --quiet --leak-check=full --error-exitcode=9 '$out/leak'; test \$? = 9; }"
-    else
-        skip leak-check-can-fail "needs valgrind (apt-get install valgrind)"
-    fi
 else
     skip pkg-config "is not installed (apt-get install pkg-config)"
 fi

@@ -30,7 +30,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --live runs the client against a redis-server of its own; --no-serve starts no web server and exits;
                                 --verbose prints every command, a Raft diagram, and tables of results and build times
   test [--only WHAT | --step NAME...]
-                                run everything; only rust, python, js, c or live; or the steps of these names, and what they need
+                                run the tests; only rust, python, js, c or live; or the steps of these names, and what they need
+  interop                       run the long tests: Python's and Node's live tests on Redis 8 and Valkey 9, and C's under valgrind
   dist [--only WHAT | --lab | --check]
                                 build dist/*.whl, dist/*.tgz, dist/c, dist/visualizer and dist/reference as they are shipped, or only python, js, c,
                                 visualizer, reference or wheels, which are those for other machines; or dist/lab: the simulator for browsers, with rules that can be broken, for lessons.
@@ -69,6 +70,7 @@ fn run() -> Result<bool, String> {
     match args.word().as_deref() {
         Some("demo") => steps::demo::demo(args),
         Some("test") => steps::test::test(args),
+        Some("interop") => steps::test::interop(args),
         Some("dist") => steps::dist::dist(args),
         Some("gen") => steps::r#gen::r#gen(args),
         Some("bench") => steps::bench::bench(args),

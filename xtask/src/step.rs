@@ -56,6 +56,8 @@ pub(crate) struct Step {
     pub(crate) alone_in: Option<&'static str>,
     /// Whether it mostly waits for servers or a browser. Such steps have lanes of their own.
     pub(crate) in_real_time: bool,
+    /// Whether `cargo xtask interop` runs it, and `cargo xtask test` only by its name.
+    pub(crate) is_interop: bool,
     pub(crate) count: Count,
     /// When it is ended, so that none that hangs eats the run.
     pub(crate) limit: Duration,
@@ -81,6 +83,7 @@ impl Step {
             uses: Vec::new(),
             alone_in: None,
             in_real_time: false,
+            is_interop: false,
             count,
             limit: LIMIT,
             live: false,
@@ -135,6 +138,11 @@ impl Step {
 
     pub(crate) fn in_real_time(mut self) -> Self {
         self.in_real_time = true;
+        self
+    }
+
+    pub(crate) fn interop(mut self) -> Self {
+        self.is_interop = true;
         self
     }
 

@@ -1,4 +1,4 @@
-//! `cargo xtask test`: everything. Each step below tests a built artifact as its consumer would.
+//! `cargo xtask test` and `interop`. Each step below tests a built artifact as its consumer would.
 
 use std::fs;
 
@@ -33,13 +33,25 @@ pub(crate) fn test(mut args: Args) -> Result<bool, String> {
     };
     let steps = plan::select(steps, |step| match language {
         _ if !named.is_empty() => named.iter().any(|name| name == step.name),
+        _ if step.is_interop => false,
         Some(language) => step.language == language,
         None => only.is_none() || step.live,
     });
+    Ok(run(steps))
+}
+
+/// `cargo xtask interop`: the tests that would make `test` too long.
+pub(crate) fn interop(args: Args) -> Result<bool, String> {
+    args.end()?;
+    Ok(run(plan::select(steps(), |step| step.is_interop)))
+}
+
+/// Returns whether no test failed.
+fn run(steps: Vec<Step>) -> bool {
     let outcome = plan::run(steps, Progress::Stdout);
     outcome.print();
     // A skip is no failure here; where CI=true it has been counted as one.
-    Ok(outcome.total().failed == 0)
+    outcome.total().failed == 0
 }
 
 /// The step that installs the wheel where pytest and Python's peers are.
@@ -281,7 +293,7 @@ fn servers() -> Step {
 /// The live tests of the core that need no Redis.
 const NOT_TODAY: &str = "--skip raft:: --skip revision::";
 
-/// The live tests that are about servers, on today's.
+/// The live tests that are about servers, on today's. Python's and Node's take long, and belong to `interop`.
 fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
     let rust = |name, folder| {
         let step = Step::new(Language::Rust, name, Count::Cargo).after(&[SERVERS, "rust live tests"]);
@@ -299,11 +311,13 @@ fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
         let step = Step::new(Language::Python, name, Count::Pytest)
             .after(&[SERVERS, PYTHON_WHEEL])
             .live_on(folder);
-        step.run(cmd(line).arg("not etcd and not revision and not raft"))
+        step.interop()
+            .run(cmd(line).arg("not etcd and not revision and not raft"))
     };
     let node = |name, folder| {
         let step = Step::new(Language::JavaScript, name, Count::Node).after(&[SERVERS, NODE_PACKAGE]);
         step.live_on(folder)
+            .interop()
             .run(cmd("node tests/js/run.mjs live/js").env("QUORATE_ONLY_REDIS", "1"))
     };
     vec![
@@ -419,12 +433,18 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
 fn c(purpose: Purpose) -> Vec<Step> {
     let prefix = purpose.c_prefix();
     let out = target("consumer/c");
-    vec![
-        Step::new(Language::C, "c tests", Count::Lines)
-            .needs(&[Tool::Cc, Tool::Cxx, Tool::PkgConfig, Tool::Cmake, Tool::Valgrind])
+    let tests = |name, flag| {
+        Step::new(Language::C, name, Count::Lines)
+            .needs(&[Tool::Cc, Tool::Cxx, Tool::PkgConfig, Tool::Cmake])
             .after(&[C_LIBRARY])
             .alone_in("target/consumer/c")
-            .run(cmd(format!("bash tests/c/run.sh {prefix} {out}"))),
+            .run(cmd(format!("bash tests/c/run.sh {prefix} {out} {flag}")))
+    };
+    vec![
+        tests("c tests", ""),
+        tests("c tests, valgrind", "--valgrind")
+            .needs(&[Tool::Valgrind])
+            .interop(),
         Step::new(Language::C, "c live", Count::Lines)
             .needs(&C_TOOLS)
             .uses(&[Tool::Libuv, Tool::OpenSsl])
