@@ -42,10 +42,10 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   conformance raft|sentinel|revision PATH...
                                 run etcd-io/raft's scripts, or recorded runs of sentinels or of etcd, which PATHs name or hold, and print
                                 where we differ
-  soak raft|sentinel|cluster|revision [--seeds N] [--from S] [--jobs J] [--broken RULE]
-                                run N storms of the simulator, from seed S on, J at a time; print what goes wrong as a script
   soak client [--driver D] [--topology T] [--minutes N] [--seed S]
                                 run the client's drivers against real servers under random faults, and check the client's guarantees
+  soak raft|sentinel|cluster|revision [--seeds N] [--from S] [--jobs J] [--broken RULE]
+                                run N storms of the simulator, from seed S on, J at a time; print what goes wrong as a script
   record                        write anew what a real redis-server answers, into tests/corpus/recordings
 
 Whatever is missing on the machine is installed, or the command to install it is printed.";
