@@ -396,6 +396,60 @@ fn a_blocking_call_without_a_deadline_ends_when_its_server_stays_down() {
 }
 
 #[test]
+fn without_a_timeout_calls_end_when_their_server_stays_down() {
+    let urls = [
+        "redis://a:1?",
+        "redis-cluster://a:1?",
+        "redis-sentinel://s?master=orders&",
+    ];
+    let limits = [
+        ("", Some(60_000)),
+        ("&outage_timeout_ms=9000", Some(9_000)),
+        ("&outage_timeout_ms=0", None),
+    ];
+    for (url, (option, limit)) in urls.into_iter().flat_map(|url| limits.map(|limit| (url, limit))) {
+        let mut net = net(&format!("{url}timeout_ms=0{option}"));
+        let mut answer = |address: &str, command: &str| match url.contains("sentinel") {
+            true => sentinel(address, command, "a:1"),
+            false => cluster(address, command),
+        };
+        net.submit("GET bar");
+        net.wait(100_000, &mut answer);
+        close_all(&mut net);
+        net.submit("GET bar");
+        net.submit("SET bar 1");
+        let ended = net.wait(limit.unwrap_or(200_000) - 1_000, &mut |_, _| None);
+        assert_eq!(ended, [], "{url}{option}");
+        let expected = if limit.is_some() { &["timed_out"; 2][..] } else { &[] };
+        assert_eq!(results(net.wait(8_000, &mut |_, _| None)), expected, "{url}{option}");
+    }
+}
+
+#[test]
+fn without_a_timeout_a_read_ends_when_its_server_accepts_connections_and_never_answers() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(&format!("{url}?timeout_ms=0"));
+        net.hello = "";
+        net.submit("GET bar");
+        assert_eq!(net.wait(60_000, &mut server(|_, _| None)), [], "{url}");
+        assert_eq!(
+            results(net.wait(30_000, &mut server(|_, _| None))),
+            ["timed_out"],
+            "{url}"
+        );
+    }
+}
+
+#[test]
+fn a_session_refuses_a_command_that_would_outlast_it() {
+    let mut net = connected("redis://a:1");
+    let session = net.client.session();
+    let error = net.client.submit_in(session, &["select", "2"], 0).unwrap_err();
+    assert_eq!(error, Error::ChangesSession("SELECT".into()));
+    assert_eq!(error.code(), "changes_connection");
+}
+
+#[test]
 fn a_read_that_loses_its_connection_again_and_again_backs_off_and_lets_others_pass() {
     for commands in [["GET big", "GET small"], ["GET small", "GET big"]] {
         let mut net = connected("redis://a:1?timeout_ms=2000");

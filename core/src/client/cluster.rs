@@ -93,23 +93,23 @@ impl Cluster {
         Some(pending)
     }
 
-    /// Ends a request without a deadline when its attempts have reached no node for `timeout_ms`. Call this after each failed one.
-    fn limit_outage(&mut self, send: u64, has_reached_node: bool, timeout_ms: u64, now: u64) {
+    /// Ends a request without a deadline when its attempts have reached no node for too long. Call this after each failed one.
+    fn limit_outage(&mut self, send: u64, has_reached_node: bool, config: &Config, now: u64) {
         if let Some(request) = self.router.request_of(send)
             && let Some(pending) = self.requests.get_mut(&request)
             && pending.deadline == u64::MAX
         {
             if has_reached_node {
                 pending.queued_at = now;
-            } else if timeout_ms > 0 && now.saturating_sub(pending.queued_at) >= timeout_ms {
+            } else if config.is_outage_too_long(now.saturating_sub(pending.queued_at)) {
                 _ = self.router.deadline(request, now);
             }
         }
     }
 
     /// Tells the router that a send will get no reply.
-    fn lost(&mut self, send: u64, was_sent: bool, timeout_ms: u64, now: u64) {
-        self.limit_outage(send, was_sent, timeout_ms, now);
+    fn lost(&mut self, send: u64, was_sent: bool, config: &Config, now: u64) {
+        self.limit_outage(send, was_sent, config, now);
         let pending = self.request_of(send).copied();
         if let Some(pending) = &pending {
             self.pipelines.delayed(pending, &self.router, send);
@@ -346,7 +346,7 @@ impl Client {
             cluster.last_failure = Some((self.now, cause));
         }
         if redirect.is_some() {
-            cluster.limit_outage(send, true, self.config.timeout_ms, self.now);
+            cluster.limit_outage(send, true, &self.config, self.now);
         }
         connection.pop();
         let is_usual = !is_error && cluster.pipelines.is_in_order() && !self.is_scanning();
@@ -458,7 +458,7 @@ impl Client {
             match (send.request, &mut self.cluster) {
                 (MAP, _) => has_lost_map = true,
                 (INTERNAL, _) | (_, None) => self.fail(&send, Error::NoServers),
-                (id, Some(cluster)) => cluster.lost(id, was_sent, self.config.timeout_ms, self.now),
+                (id, Some(cluster)) => cluster.lost(id, was_sent, &self.config, self.now),
             }
         }
         if has_lost_map {

@@ -7,6 +7,8 @@ use core::fmt;
 use crate::cluster::{Address, ReadPolicy};
 use crate::resp::Limits;
 
+const DEFAULT_TIMEOUT_MS: u64 = 60_000;
+
 /// The servers that a client talks to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -79,6 +81,9 @@ pub struct Config {
     /// How long a command may take from [`submit`](super::Client::submit) to its end, in milliseconds. A blocking command's own timeout
     /// is added. 0 is no limit. Default 60,000: a failover at the servers' default settings takes less.
     pub timeout_ms: u64,
+    /// How many milliseconds a command without a deadline waits for a connection. 0 is no limit. The default, `None`, means
+    /// `timeout_ms`, or 60,000 if that is 0.
+    pub outage_timeout_ms: Option<u64>,
     /// After so many milliseconds without an expected reply, a connection is replaced and its reads are sent again. Its writes wait
     /// for their deadlines; without one, they fail. Health checks use it too. 0 is never. Default 10,000.
     pub silence_ms: u64,
@@ -125,7 +130,8 @@ impl Default for Config {
             database: 0,
             name: None,
             connect_timeout_ms: 5_000,
-            timeout_ms: 60_000,
+            timeout_ms: DEFAULT_TIMEOUT_MS,
+            outage_timeout_ms: None,
             silence_ms: 10_000,
             silence_fails_writes: false,
             idle_timeout_ms: 10_000,
@@ -163,6 +169,15 @@ impl Config {
         }
     }
 
+    /// Returns whether a command without a deadline has waited too long for a connection.
+    pub(super) fn is_outage_too_long(&self, waited_ms: u64) -> bool {
+        match (self.outage_timeout_ms, self.timeout_ms) {
+            (Some(0), _) => false,
+            (None, 0) => waited_ms >= DEFAULT_TIMEOUT_MS,
+            (Some(limit), _) | (None, limit) => waited_ms >= limit,
+        }
+    }
+
     /// Returns the settings for connections to sentinels, which have their own users and no databases.
     pub(super) fn for_sentinels(&self) -> Self {
         Self {
@@ -191,6 +206,7 @@ impl fmt::Debug for Config {
             .field("name", &self.name)
             .field("connect_timeout_ms", &self.connect_timeout_ms)
             .field("timeout_ms", &self.timeout_ms)
+            .field("outage_timeout_ms", &self.outage_timeout_ms)
             .field("silence_ms", &self.silence_ms)
             .field("silence_fails_writes", &self.silence_fails_writes)
             .field("idle_timeout_ms", &self.idle_timeout_ms)

@@ -295,10 +295,10 @@ impl RequestQueue {
         extracted
     }
 
-    /// Makes `now` the deadline of the callers' requests that have none, and were queued by `queued_by`.
-    pub(super) fn give_up(&mut self, queued_by: u64, now: u64) {
+    /// Makes `now` the deadline of the callers' requests that have none, and whose `queued_at` is too old.
+    pub(super) fn give_up(&mut self, is_too_old: impl Fn(u64) -> bool, now: u64) {
         for pending in &mut self.pending {
-            if pending.request != INTERNAL && pending.queued_at <= queued_by && pending.deadline == u64::MAX {
+            if pending.request != INTERNAL && pending.deadline == u64::MAX && is_too_old(pending.queued_at) {
                 pending.deadline = now;
                 self.next_deadline = Some(self.next_deadline.map_or(now, |next| next.min(now)));
             }

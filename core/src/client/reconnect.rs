@@ -170,13 +170,12 @@ impl Client {
         }
     }
 
-    /// Ends the requests without a deadline, such as `BLPOP key 0`, that have had no connection for `timeout_ms`.
+    /// Ends the requests without a deadline, such as `BLPOP key 0`, that have had no connection for too long.
     fn limit_outage(&mut self, index: usize) {
         let connection = &mut self.connections[index];
-        let limit = Some(self.config.timeout_ms).filter(|limit| *limit > 0);
-        let began_by = limit.and_then(|limit| self.now.checked_sub(limit));
-        if let Some(began_by) = began_by.filter(|at| connection.down_since <= *at) {
-            connection.queue.give_up(began_by, self.now);
+        let is_too_long = |since: u64| self.config.is_outage_too_long(self.now.saturating_sub(since));
+        if is_too_long(connection.down_since) {
+            connection.queue.give_up(is_too_long, self.now);
         }
     }
 

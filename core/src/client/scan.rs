@@ -239,9 +239,10 @@ impl Scans {
             false => (scan.start, None),
         };
         let cursor = number.to_string().into_bytes();
-        let is_same = |other: &Issued| {
-            let is_same_server = other.server.as_ref().map_or(server.is_none(), is_valid);
-            other.cursor == cursor && other.server.is_some() == server.is_some() && is_same_server
+        let is_same = |other: &Issued| match (&server, &other.server) {
+            (Some(server), Some(issuer)) => other.cursor == cursor && server.is(issuer),
+            (None, None) => other.cursor == cursor,
+            _ => false,
         };
         let aliases = (0..1 << ALIAS_BITS.len()).map(|tag: u64| number ^ (tag << ALIAS_BITS.start));
         // A cursor of 0 would end the scan.

@@ -8,7 +8,7 @@ use super::error::Error;
 use super::machine::Client;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 
-/// Returns the earlier of two timers. Drivers ask for the next one after every read, and an iterator costs several times as much.
+/// Returns the earlier of two timers. Drivers ask for the next one after every read, and an iterator costs about twice as much.
 #[inline(always)]
 pub(super) fn earlier(one: Option<u64>, other: Option<u64>) -> Option<u64> {
     match (one, other) {

@@ -26,7 +26,7 @@ pub enum UrlError {
     Percent,
     /// An option that is not known.
     #[error(
-        "there is no option {0:?}: db, client_name, timeout_ms, connect_timeout_ms, silence_ms, idle_timeout_ms, strict_pipelines, cache_mb, cache_stale_ms, cache_max_age_ms, seed, master, sentinel_username, sentinel_password and reads are known"
+        "there is no option {0:?}: db, client_name, timeout_ms, connect_timeout_ms, outage_timeout_ms, silence_ms, idle_timeout_ms, strict_pipelines, cache_mb, cache_stale_ms, cache_max_age_ms, seed, master, sentinel_username, sentinel_password and reads are known"
     )]
     Option(String),
     /// Sentinels are asked for a master by its name, and there is none.
@@ -72,8 +72,9 @@ impl UrlError {
 impl Config {
     /// Reads `redis://`, `rediss://` (TLS), `valkey://` and `valkeys://`, with a user, a password, a port and a database; each but the host may be
     /// left out. `redis-sentinel://` and `redis-cluster://` take several addresses, with commas between them. Options stand behind a `?`: `db`,
-    /// `client_name`, `cache_mb`, and the fields `timeout_ms`, `connect_timeout_ms`, `silence_ms`, `idle_timeout_ms`, `cache_stale_ms`,
-    /// `cache_max_age_ms`, `strict_pipelines`, `seed` and `reads`; `master`, `sentinel_username` and `sentinel_password` for sentinels.
+    /// `client_name`, `cache_mb`, and the fields `timeout_ms`, `connect_timeout_ms`, `outage_timeout_ms`, `silence_ms`,
+    /// `idle_timeout_ms`, `cache_stale_ms`, `cache_max_age_ms`, `strict_pipelines`, `seed` and `reads`;
+    /// `master`, `sentinel_username` and `sentinel_password` for sentinels.
     ///
     /// ```
     /// use quorate::client::{Config, Servers};
@@ -142,6 +143,7 @@ impl Config {
                 }
                 "connect_timeout_ms" if number()? == 0 => return Err(unusable("connect_timeout_ms", "is at least 1")),
                 "connect_timeout_ms" => config.connect_timeout_ms = number()?,
+                "outage_timeout_ms" => config.outage_timeout_ms = Some(number()?),
                 "silence_ms" => config.silence_ms = number()?,
                 "idle_timeout_ms" => config.idle_timeout_ms = number()?,
                 "cache_stale_ms" => config.cache_stale_ms = number()?,
