@@ -89,13 +89,14 @@ class EventLoopDriver(Driver):
 
     def _start_watchdog(self, now: int) -> None:
         if now >= self._watchdog_at and not self.is_closed:
-            if self._watchdog:
-                self._watchdog.cancel()
-            self._watchdog = self.loop.call_later(_WATCHDOG_MS / 1000, self._on_watchdog)
+            # The previous one is due, and is not cancelled: a busy client would put off its check forever.
+            self._watchdog = self.loop.call_later(_WATCHDOG_MS / 1000, self._on_watchdog, now + _WATCHDOG_MS)
             self._watchdog_at = now + _WATCHDOG_MS
 
-    def _on_watchdog(self) -> None:
-        self._watchdog_at, now = 0, now_ms()
+    def _on_watchdog(self, due: int) -> None:
+        now = now_ms()
+        if due == self._watchdog_at:
+            self._watchdog_at = 0
         if self.pending or self.is_flush_scheduled or self._timer or self.machine.next_tick_ms is not None:
             self._start_watchdog(now)
         self._after_next_poll(self._tick if self._timer and self._timer_at <= now else self._scheduled_flush)
