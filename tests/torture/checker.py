@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from history import (
     CACHE_STALE_MS,
+    KEEPALIVE_SECONDS,
     PASSWORD_PREFIX,
     STATIC_ELEMENTS,
     TAG_PREFIX,
@@ -29,6 +30,7 @@ from history import (
 )
 
 TIMEOUT, CONNECT_TIMEOUT, SILENCE = (URL_OPTIONS[name] / 1000 for name in ("timeout_ms", "connect_timeout_ms", "silence_ms"))
+MAX_BACKOFF = 1.0
 SLACK = 2.0
 """How many running seconds a timer may be late."""
 ROUNDING = 0.01
@@ -198,7 +200,7 @@ def pipelines_keep_their_order(history: History, index: Index) -> Findings:
             effects += [(argv, [one.sent for one in runs])] if runs else []
         for (first, first_times), (second, second_times) in combinations(effects, 2):
             is_ordered = {first[0], second[0]} & WRITES and (history.topology != "cluster" or first[1] == second[1])
-            if is_ordered and min(first_times) > max(second_times):
+            if (is_ordered or operation.worker in history.strict_workers) and min(first_times) > max(second_times):
                 yield operation.worker, f"{second} took effect before {first}: {operation}"
 
 
@@ -216,6 +218,27 @@ def calls_end_by_their_deadlines(history: History, index: Index) -> Findings:
             yield operation.worker, f"took {took:.1f} s, with a deadline of {limit:.1f} s: {operation}"
 
 
+def outages(history: History, index: Index, operation: Operation) -> list[tuple[float, float]]:
+    """Returns the periods of a call in which no server had its command. The last one ends with the call."""
+    periods, start = [], operation.start
+    for exchange in index.of(operation, operation.commands[0]):
+        periods.append((start, exchange.sent))
+        start = min(exchange.replied, history.connections[exchange.connection].closed)
+    return [*periods, (start, operation.end)]
+
+
+def calls_without_deadlines_end_in_outages(history: History, index: Index) -> Findings:
+    """The limit is checked when an attempt fails. A half-open connection swallows a command, and hides the outage."""
+    limit = TIMEOUT + MAX_BACKOFF + CONNECT_TIMEOUT
+    for operation in (one for one in history.operations if waits(one) == inf):
+        hidden = [fault.start for fault in history.faults if fault.kind == "half-open" and fault.worker == operation.worker]
+        for start, end in outages(history, index, operation):
+            grace = KEEPALIVE_SECONDS if any(start - KEEPALIVE_SECONDS < at < end for at in hidden) else 0
+            waited = history.running_seconds(operation.worker, start, end)
+            if waited > limit + grace + SLACK:
+                yield operation.worker, f"waited {waited:.1f} s for a connection: {operation}"
+
+
 def calls_do_not_end_early(history: History, index: Index) -> Findings:
     """Until a client has connected once, a failed attempt ends its calls. A forked child has a new client."""
     demoted = {one.connection for one in history.exchanges if is_error(one.reply) and "READONLY" in one.reply["error"]}
@@ -228,9 +251,10 @@ def calls_do_not_end_early(history: History, index: Index) -> Findings:
         if not operation.failure or operation.end - operation.start > TIMEOUT + waits(operation) - ROUNDING:
             continue
         # A call without a deadline ends, unsent, when it has had no connection for the timeout.
-        is_unsent = operation.failure.code == "timed_out" and not operation.failure.may_be_done
-        if waits(operation) == inf and is_unsent and operation.end - operation.start > TIMEOUT - ROUNDING:
-            continue
+        if waits(operation) == inf and operation.failure.code == "timed_out" and not operation.failure.may_be_done:
+            outage_start, outage_end = outages(history, index, operation)[-1]
+            if outage_end - outage_start > TIMEOUT - ROUNDING:
+                continue
         if operation.failure.code in GIVE_UP_CODES:
             yield operation.worker, f"gave up before its deadline: {operation}"
         # A client may leave a server that has been replaced. A single one shows that by `READONLY`.
@@ -443,6 +467,7 @@ RULES: list[tuple[int, Callable[[History, Index], Findings]]] = [
     (2, writes_run_at_most_once),
     (3, pipelines_keep_their_order),
     (4, calls_end_by_their_deadlines),
+    (4, calls_without_deadlines_end_in_outages),
     (4, calls_do_not_end_early),
     (4, busy_callers_get_their_replies),
     (4, blocked_calls_notice_dead_servers),

@@ -20,6 +20,8 @@ NETWORK_PAUSE_SECONDS = 4.0
 """The mean pause between two faults of one worker's connections."""
 LONG_STOP_SECONDS = 5.0
 """Long enough to show that a blocked command notices a stopped server."""
+LONG_OUTAGE_SECONDS = 9.0
+"""Long enough to show that a command without a deadline stops waiting for a connection."""
 
 NETWORK_FAULTS: dict[str, Callable[[Link, Random], None]] = {
     "cut": lambda link, _: link.cut(),
@@ -67,7 +69,9 @@ class ServerFaults:
                     return
 
     async def kill(self) -> None:
-        await self._kill(await self._primary(), fails_over=self.random.random() < 0.7)
+        fails_over = self.random.random() < 0.7
+        is_long = not fails_over and self.random.random() < 0.5
+        await self._kill(await self._primary(), fails_over, LONG_OUTAGE_SECONDS if is_long else None)
 
     async def kill_other(self) -> None:
         """Kills any node: mostly a replica or a sentinel."""
@@ -126,8 +130,8 @@ class ServerFaults:
             await sleep(self.random.uniform(0.3, 1.5))
             await self._log_in()
 
-    async def _kill(self, node: Node, fails_over: bool) -> None:
-        refuses, seconds = self.random.random() < 0.7, self.random.uniform(0.1, 2.5)
+    async def _kill(self, node: Node, fails_over: bool, seconds: float | None = None) -> None:
+        refuses, seconds = self.random.random() < 0.7, seconds or self.random.uniform(0.1, 2.5)
         if not node.is_sentinel:
             await to_thread(node.tell, "SAVE")
         with self._record("kill", server=node.port):

@@ -17,6 +17,8 @@ URL_OPTIONS = {"timeout_ms": 2_000, "connect_timeout_ms": 1_000, "silence_ms": 8
 CACHE_STALE_MS = 200
 TICK_SECONDS = 0.2
 """The pause between a worker's answer to one ping and the next ping."""
+KEEPALIVE_SECONDS = 3.0
+"""When a half-open connection with a blocked command is reset. The proxy's kernel answers the probes that would do that."""
 PASSWORD_PREFIX = "secret"
 """A password is this and a serial number."""
 TAG_PREFIX = "#"
@@ -140,6 +142,8 @@ class History:
     faults: list[Fault] = field(default_factory=list)
     crashes: dict[str, str] = field(default_factory=dict)
     """The workers that exited, or wrote to standard error."""
+    strict_workers: list[str] = field(default_factory=list)
+    """The workers with `strict_pipelines=1`."""
     healed: float = inf
     """When the last fault was over and the servers were healthy."""
 

@@ -12,11 +12,8 @@ from math import inf
 from time import monotonic
 from typing import Any, Literal
 
-from history import Connection, History, is_error
+from history import KEEPALIVE_SECONDS, Connection, History, is_error
 from wire import Conversation, Frames, message_of
-
-KEEPALIVE_SECONDS = 3.0
-"""When a half-open connection with a blocked command is reset. The proxy's kernel answers the probes that would do that."""
 
 
 class Proxy:

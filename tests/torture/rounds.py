@@ -55,6 +55,9 @@ def _url(deployment: Single, proxy: Proxy, seed: int) -> str:
         options |= {"cache_mb": 1, "cache_stale_ms": CACHE_STALE_MS}
     elif deployment.name != "single":
         options |= {"reads": random.choice(["replica", "any"])}
+    if deployment.name == "cluster" and random.random() < 0.5:
+        options |= {"strict_pipelines": 1}
+        proxy.history.strict_workers.append(proxy.worker)
     hosts = ",".join(f"127.0.0.1:{proxy.ports[node.port]}" for node in deployment.seeds())
     query = "&".join(f"{name}={value}" for name, value in options.items())
     return f"{deployment.scheme}://{proxy.worker}:{PASSWORD_PREFIX}0@{hosts}?{query}{deployment.options}"

@@ -51,6 +51,38 @@ def test_only_a_call_without_a_deadline_may_end_unsent_after_the_timeout():
         assert story.breaks(checker.calls_do_not_end_early) == is_early
 
 
+def test_an_outage_counts_from_the_last_reply_of_a_server():
+    story, pop = Story(), ["BLPOP", "queue", "#3", "0"]
+    story.call(READ, start=0, end=0.5, reply=[])
+    operation = story.call(pop, end=7.1, failure=NOT_SENT)
+    story.wire(pop, {"error": "LOADING"}, at=5)
+    assert not story.breaks(checker.calls_do_not_end_early)
+    operation.end = 6
+    assert story.breaks(checker.calls_do_not_end_early)
+
+
+def test_a_call_without_a_deadline_ends_in_a_long_outage():
+    story, pop = Story(), ["BLPOP", "queue", "#3", "0"]
+    story.call(pop, end=30, reply=[])
+    exchange = story.wire(pop, [], at=3)
+    exchange.replied = 30
+    assert not story.breaks(checker.calls_without_deadlines_end_in_outages)
+    exchange.sent = 9
+    assert story.breaks(checker.calls_without_deadlines_end_in_outages)
+    story.faults.append(Fault("half-open", 2, 2, worker=WORKER))
+    assert not story.breaks(checker.calls_without_deadlines_end_in_outages)
+
+
+def test_strict_pipelines_are_ordered_across_the_keys_of_a_cluster():
+    story, other = Story("cluster"), ["HSET", "other", "value", "#4"]
+    story.call(WRITE, other, kind="pipeline", reply=[1, 1])
+    story.wire(other, 1, at=1.1)
+    story.wire(WRITE, 1, at=1.2, connection=1)
+    assert not story.breaks(checker.pipelines_keep_their_order)
+    story.strict_workers.append(WORKER)
+    assert story.breaks(checker.pipelines_keep_their_order)
+
+
 def test_a_round_needs_successes_faults_and_no_crash():
     story = Story()
     story.faults.append(Fault("kill", 1))
