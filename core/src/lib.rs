@@ -77,6 +77,8 @@ pub mod resp;
 pub mod revision;
 #[cfg(feature = "serde")]
 pub mod saved;
+#[cfg(feature = "client")]
+mod secrets;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;
 pub mod text;

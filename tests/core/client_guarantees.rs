@@ -1142,3 +1142,58 @@ fn clients_with_different_seeds_read_from_different_replicas_first() {
         );
     }
 }
+
+#[test]
+fn the_limit_on_waiting_commands_holds_on_every_path() {
+    type Submit = fn(&mut Client, u64, &[&[u8]]) -> Result<(), Error>;
+    let alone: Submit = |client, _, argv| client.submit(argv, 0).map(drop);
+    let in_session: Submit = |client, session, argv| client.submit_in(session, argv, 0).map(drop);
+    let in_transaction: Submit = |client, _, argv| client.submit_transaction(&[argv.to_vec()], 0).map(drop);
+    let held_back: Submit = |client, _, argv| {
+        client
+            .submit_all(&[vec![&b"DEL"[..], b"k"], argv.to_vec()], 0)
+            .map(drop)
+    };
+    let value = [b'x'; 1_000];
+    let set: &[&[u8]] = &[b"SET", b"k", &value];
+    let paths = [
+        ("redis://a", alone, set),
+        ("redis://a", alone, &[b"BLPOP", &value, b"0"]),
+        ("redis://a", in_session, set),
+        ("redis-sentinel://s?master=m&reads=replica", alone, &[b"GET", &value]),
+        ("redis-cluster://a", alone, set),
+        ("redis-cluster://a", in_session, set),
+        ("redis-cluster://a", in_transaction, set),
+        ("redis-cluster://a?strict_pipelines=1", held_back, set),
+    ];
+    for (index, (url, submit, argv)) in paths.into_iter().enumerate() {
+        let mut config = Config::from_url(url).unwrap();
+        config.max_waiting = 9_900;
+        let mut client = Client::new(config);
+        let session = client.session();
+        let refused = (0..100).find_map(|count| Some((count, submit(&mut client, session, argv).err()?)));
+        assert!(
+            matches!(refused, Some((10, Error::Full(_)))),
+            "path {index}: {refused:?}"
+        );
+    }
+}
+
+#[test]
+fn commands_that_end_in_any_way_no_longer_count_as_waiting() {
+    let mut net = connected("redis-cluster://a?strict_pipelines=1&timeout_ms=100");
+    let pipeline = vec![vec!["SET", "bar", "1"]; 3];
+    net.client.submit_all(&pipeline, net.now).unwrap();
+    assert_eq!(
+        net.client.waiting(),
+        3 * "*3\r\n$3\r\nSET\r\n$3\r\nbar\r\n$1\r\n1\r\n".len()
+    );
+    assert_eq!((net.settle(&mut cluster).len(), net.client.waiting()), (3, 0));
+    for request in net.client.submit_all(&pipeline, net.now).unwrap().rev() {
+        net.client.cancel(request, net.now).unwrap();
+    }
+    assert_eq!(net.client.waiting(), 0);
+    net.client.submit_all(&pipeline, net.now).unwrap();
+    let ended = net.wait(200, &mut |_, _| Some(String::new()));
+    assert_eq!((ended.len(), net.client.waiting()), (3, 0));
+}

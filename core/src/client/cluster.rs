@@ -10,7 +10,7 @@ use super::config::{Config, Servers};
 use super::connection::{Connection, Purpose, State};
 use super::error::Error;
 use super::machine::{Client, Event};
-use super::queue::{INTERNAL, PendingRequest, RequestKind};
+use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use super::replies::{Processed, error_text};
 use super::scan::is_scan;
 use super::timers::earlier;
@@ -26,9 +26,11 @@ pub(super) struct Cluster {
     pub(super) pipelines: Pipelines,
     /// The shared connections, by node and by whether the node is read from as a replica.
     connections: BTreeMap<(Address, bool), usize>,
-    /// The callers' requests by the router's numbers, and the reverse.
+    /// The callers' requests by the router's numbers, and for each of them that number and its size in bytes.
     requests: BTreeMap<u64, PendingRequest>,
-    router_requests: BTreeMap<u64, u64>,
+    router_requests: BTreeMap<u64, (u64, usize)>,
+    /// The sum of those sizes.
+    routed_bytes: usize,
     /// When and why a node last failed to serve.
     last_failure: Option<(u64, String)>,
 }
@@ -49,11 +51,7 @@ impl Cluster {
             ..RouterConfig::default()
         });
         let mut router = router.ok()?;
-        router.set_answer_timeout_ms(if config.silence_fails_writes {
-            config.silence_ms
-        } else {
-            0
-        });
+        router.set_answer_timeout_ms(if config.has_legacy_rules { config.silence_ms } else { 0 });
         router.learn();
         router.set_first_turn(config.seed as u32);
         Some(Self {
@@ -63,12 +61,18 @@ impl Cluster {
             connections: BTreeMap::new(),
             requests: BTreeMap::new(),
             router_requests: BTreeMap::new(),
+            routed_bytes: 0,
             last_failure: None,
         })
     }
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
         earlier(self.router.next_tick_ms(), self.topology.deadline)
+    }
+
+    /// Returns the bytes of the commands that the router has, or that pipelines hold back.
+    pub(super) fn waiting(&self) -> usize {
+        self.routed_bytes + self.pipelines.held_bytes
     }
 
     /// Returns the caller's request that a send belongs to, if the caller still waits.
@@ -79,14 +83,17 @@ impl Cluster {
     /// Forgets a request that the router has finished.
     fn finish(&mut self, router_request: u64) -> Option<PendingRequest> {
         let pending = self.requests.remove(&router_request)?;
-        self.router_requests.remove(&pending.request);
+        self.routed_bytes -= self
+            .router_requests
+            .remove(&pending.request)
+            .map_or(0, |(_, size)| size);
         self.pipelines.finished(&pending);
         Some(pending)
     }
 
     /// Cancels a request in the router, and returns it if it was there.
     pub(super) fn cancel(&mut self, request: u64) -> Option<PendingRequest> {
-        let router_request = *self.router_requests.get(&request)?;
+        let (router_request, _) = *self.router_requests.get(&request)?;
         _ = self.router.cancel(router_request);
         let pending = self.finish(router_request)?;
         self.pipelines.cancelled(&pending);
@@ -132,16 +139,19 @@ impl Client {
         let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
         match cluster.pipelines.admit(pending, is_blocking, argv, &cluster.router) {
             true => self.route_admitted(pending, argv),
-            false => Ok(()),
+            false => {
+                self.most_waiting = self.most_waiting.saturating_add(command_size(argv));
+                Ok(())
+            }
         }
     }
 
     pub(super) fn route_admitted<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A]) -> Result<(), Error> {
-        let now = self.now;
+        let (now, size) = (self.now, command_size(argv));
         // A replica would miss the pipeline's writes, and does not know the cursors of other nodes.
         match pending.pipeline().is_some() || is_scan(pending.name) {
-            true => self.route(pending, |router| router.submit_to_primary(argv, now)),
-            false => self.route(pending, |router| router.submit(argv, now)),
+            true => self.route(pending, size, |router| router.submit_to_primary(argv, now)),
+            false => self.route(pending, size, |router| router.submit(argv, now)),
         }
     }
 
@@ -149,6 +159,7 @@ impl Client {
     pub(super) fn route(
         &mut self,
         pending: PendingRequest,
+        size: usize,
         submit: impl FnOnce(&mut Router) -> Result<u64, RouteError>,
     ) -> Result<(), Error> {
         let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
@@ -161,7 +172,9 @@ impl Client {
         cluster
             .requests
             .insert(router_request, PendingRequest { queued_at, ..pending });
-        cluster.router_requests.insert(pending.request, router_request);
+        cluster.router_requests.insert(pending.request, (router_request, size));
+        cluster.routed_bytes += size;
+        self.most_waiting = self.most_waiting.saturating_add(size);
         Ok(())
     }
 

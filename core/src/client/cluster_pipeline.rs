@@ -16,7 +16,7 @@ use core::ops::Range;
 
 use super::error::Error;
 use super::machine::{Client, Event};
-use super::queue::PendingRequest;
+use super::queue::{PendingRequest, command_size};
 use crate::cluster::Router;
 use crate::resp::Value;
 
@@ -28,6 +28,7 @@ struct HeldBack {
     pending: PendingRequest,
     runs_alone: bool,
     argv: Vec<Vec<u8>>,
+    size: usize,
 }
 
 #[derive(Clone, Debug)]
@@ -62,6 +63,8 @@ pub(super) struct Pipelines {
     /// The first requests of those that hold commands back, and the number of those with delayed commands.
     holding_back: Vec<u64>,
     with_delays: usize,
+    /// The size of all held-back commands.
+    pub(super) held_bytes: usize,
 }
 
 impl Pipelines {
@@ -83,6 +86,7 @@ impl Pipelines {
         let pipeline = self.all.remove(&first)?;
         self.holding_back.retain(|other| *other != first);
         self.with_delays -= usize::from(!pipeline.delayed.is_empty());
+        self.held_bytes -= pipeline.held_back.iter().map(|held| held.size).sum::<usize>();
         let held_back = pipeline.held_back.iter().map(|held| held.pending.request);
         Some((pipeline.requests, held_back.collect()))
     }
@@ -110,7 +114,10 @@ impl Pipelines {
             }
             self.holding_back.push(pipeline.requests.start);
         }
+        let size = command_size(argv);
+        self.held_bytes += size;
         pipeline.held_back.push_back(HeldBack {
+            size,
             pending,
             runs_alone,
             argv: argv.iter().map(|argument| argument.as_ref().to_vec()).collect(),
@@ -132,6 +139,7 @@ impl Pipelines {
         if let Some(position) = position {
             self.holding_back.swap_remove(position);
         }
+        self.held_bytes -= held.size;
         Some(held)
     }
 
@@ -143,7 +151,8 @@ impl Pipelines {
         let found = pipeline
             .held_back
             .binary_search_by_key(&request, |held| held.pending.request);
-        let is_found = found.map(|index| pipeline.held_back.remove(index)).is_ok();
+        let removed = found.ok().and_then(|index| pipeline.held_back.remove(index));
+        let is_found = removed.map(|held| self.held_bytes -= held.size).is_some();
         if is_found && pipeline.held_back.is_empty() {
             self.holding_back.retain(|other| *other != first);
             if pipeline.routed == 0 {

@@ -2,10 +2,10 @@
 
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::fmt;
 
 use crate::cluster::{Address, ReadPolicy};
 use crate::resp::Limits;
+use crate::secrets::debug_without_secrets;
 
 const DEFAULT_TIMEOUT_MS: u64 = 60_000;
 
@@ -87,9 +87,9 @@ pub struct Config {
     /// After so many milliseconds without an expected reply, a connection is replaced and its reads are sent again. Its writes wait
     /// for their deadlines; without one, they fail. Health checks use it too. 0 is never. Default 10,000.
     pub silence_ms: u64,
-    /// Makes silence fail writes before their deadlines. The simulator's saved runs depend on it.
+    /// Makes silence fail writes before their deadlines, and keeps the order of sentinels. The simulator's saved runs depend on both.
     #[doc(hidden)]
-    pub silence_fails_writes: bool,
+    pub has_legacy_rules: bool,
     /// After so many idle milliseconds, a connection for blocking commands, sessions or subscriptions is closed. 0 is never. Default 10,000.
     pub idle_timeout_ms: u64,
     /// Whether errors come as [`Error::WithCause`](super::Error::WithCause) where the cause is known. Default false; all drivers set it.
@@ -133,7 +133,7 @@ impl Default for Config {
             timeout_ms: DEFAULT_TIMEOUT_MS,
             outage_timeout_ms: None,
             silence_ms: 10_000,
-            silence_fails_writes: false,
+            has_legacy_rules: false,
             idle_timeout_ms: 10_000,
             names_causes: false,
             backoff_ms: 8,
@@ -190,37 +190,8 @@ impl Config {
     }
 }
 
-/// Hides the passwords.
-impl fmt::Debug for Config {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let hidden = |password: &Option<String>| password.as_ref().map(|_| "...");
-        f.debug_struct("Config")
-            .field("servers", &self.servers)
-            .field("tls", &self.tls)
-            .field("username", &self.username)
-            .field("password", &hidden(&self.password))
-            .field("sentinel_username", &self.sentinel_username)
-            .field("sentinel_password", &hidden(&self.sentinel_password))
-            .field("reads", &self.reads)
-            .field("database", &self.database)
-            .field("name", &self.name)
-            .field("connect_timeout_ms", &self.connect_timeout_ms)
-            .field("timeout_ms", &self.timeout_ms)
-            .field("outage_timeout_ms", &self.outage_timeout_ms)
-            .field("silence_ms", &self.silence_ms)
-            .field("silence_fails_writes", &self.silence_fails_writes)
-            .field("idle_timeout_ms", &self.idle_timeout_ms)
-            .field("names_causes", &self.names_causes)
-            .field("backoff_ms", &self.backoff_ms)
-            .field("max_backoff_ms", &self.max_backoff_ms)
-            .field("retry_writes", &self.retry_writes)
-            .field("strict_pipelines", &self.strict_pipelines)
-            .field("max_waiting", &self.max_waiting)
-            .field("cache_bytes", &self.cache_bytes)
-            .field("cache_stale_ms", &self.cache_stale_ms)
-            .field("cache_max_age_ms", &self.cache_max_age_ms)
-            .field("limits", &self.limits)
-            .field("seed", &self.seed)
-            .finish()
-    }
-}
+debug_without_secrets!(Config {
+    servers, tls, username, sentinel_username, reads, database, name, connect_timeout_ms, timeout_ms, outage_timeout_ms, silence_ms,
+    has_legacy_rules, idle_timeout_ms, names_causes, backoff_ms, max_backoff_ms, retry_writes, strict_pipelines, max_waiting,
+    cache_bytes, cache_stale_ms, cache_max_age_ms, limits, seed; password, sentinel_password
+});

@@ -102,6 +102,8 @@ pub struct Client {
     /// Requests and sessions share one sequence of numbers.
     pub(super) last_request: u64,
     pub(super) last_link: u64,
+    /// An upper bound of [`waiting`](Self::waiting), so that a submission need not visit every connection.
+    pub(super) most_waiting: usize,
     pub(super) last_health_check: u64,
     /// How often the credentials have changed.
     pub(super) logins: u64,
@@ -137,6 +139,7 @@ impl Client {
             now: 0,
             last_request: INTERNAL,
             last_link: 0,
+            most_waiting: 0,
             last_health_check: 0,
             logins: 0,
             was_connected: false,
@@ -360,8 +363,13 @@ impl Client {
 
     /// Returns how many bytes of commands wait for their replies. A driver can use it for backpressure.
     pub fn waiting(&self) -> usize {
-        let queues = self.connections.iter().map(|connection| connection.queue.waiting());
-        queues.sum()
+        // What a node's connection has is counted with the router's requests.
+        let others = self
+            .connections
+            .iter()
+            .filter(|other| !matches!(other.purpose, Purpose::Node { .. }));
+        let queued: usize = others.map(|connection| connection.queue.waiting()).sum();
+        queued + self.cluster.as_ref().map_or(0, Cluster::waiting)
     }
 
     fn index_of(&self, link: u64) -> Result<usize, Error> {

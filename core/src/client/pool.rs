@@ -15,7 +15,8 @@ impl Client {
             connection.last_heard = self.now;
         }
         let queued_at = self.now;
-        connection.queue.push(PendingRequest { queued_at, ..pending }, write);
+        let added = connection.queue.push(PendingRequest { queued_at, ..pending }, write);
+        self.most_waiting = self.most_waiting.saturating_add(added);
         if connection.state != State::Ready {
             self.open(index);
         }

@@ -124,9 +124,16 @@ pub(super) struct RequestQueue {
     cancelled: u64,
 }
 
+/// Returns how many bytes a command has on the wire.
+pub(super) fn command_size<A: AsRef<[u8]>>(argv: &[A]) -> usize {
+    let header = |count: usize| count.max(1).ilog10() as usize + 4;
+    let lengths = argv.iter().map(|argument| argument.as_ref().len());
+    header(argv.len()) + lengths.map(|length| header(length) + length + 2).sum::<usize>()
+}
+
 impl RequestQueue {
-    /// Appends a command, which `write` encodes.
-    pub(super) fn push(&mut self, pending: PendingRequest, write: impl FnOnce(&mut Vec<u8>)) {
+    /// Appends a command, which `write` encodes, and returns its size.
+    pub(super) fn push(&mut self, pending: PendingRequest, write: impl FnOnce(&mut Vec<u8>)) -> usize {
         let start = self.end();
         write(&mut self.buffer);
         let end = self.end();
@@ -134,6 +141,7 @@ impl RequestQueue {
             self.next_deadline = Some(pending.deadline);
         }
         self.pending.push_back(PendingRequest { start, end, ..pending });
+        (end - start) as usize
     }
 
     fn end(&self) -> u64 {

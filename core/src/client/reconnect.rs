@@ -107,7 +107,7 @@ impl Client {
             connection.last_failure = Some(explain_tls_failure(connection.last_failure.as_deref()));
         }
         let is_dropped = connection.is_established() && connection.queue.has_in_flight();
-        connection.drops += u32::from(is_dropped && !self.config.silence_fails_writes);
+        connection.drops += u32::from(is_dropped && !self.config.has_legacy_rules);
         let will_reconnect = self.was_connected || (closed_on_hello && connection.skips_hello);
         self.lose(index, will_reconnect, None);
     }

@@ -8,7 +8,7 @@ use super::connection::{Purpose, State};
 use super::error::Error;
 use super::handshake::auth_command;
 use super::machine::{Client, Event};
-use super::queue::{INTERNAL, PendingRequest, RequestKind, is_idempotent};
+use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size, is_idempotent};
 use super::scan::is_scan;
 use crate::cluster::{Nature, ReadPolicy, key_slot};
 use crate::resp::{encode_command, with_slices};
@@ -189,7 +189,9 @@ impl Client {
             if let Some(cache) = &mut self.cache {
                 cache.invalidate_written(&[b"DEL", key]);
             }
-            let result = self.route(pending, |router| router.submit_to_slot(argv, key_slot(key), now));
+            let result = self.route(pending, command_size(argv), |router| {
+                router.submit_to_slot(argv, key_slot(key), now)
+            });
             self.poll_router();
             result.map(|()| pending.request)
         })
@@ -224,7 +226,8 @@ impl Client {
             commands[*position] = command.iter().map(Vec::as_slice).collect();
         }
         if self.cluster.is_some() {
-            let result = self.route(pending, |router| router.submit_transaction(&commands, now));
+            let size = commands.iter().map(|argv| command_size(argv)).sum();
+            let result = self.route(pending, size, |router| router.submit_transaction(&commands, now));
             self.poll_router();
             return result
                 .map(|()| pending.request)
@@ -303,12 +306,11 @@ impl Client {
         if !has_servers {
             return Err(Error::NoServers);
         }
-        let waiting = match self.cluster {
-            Some(_) => self.waiting(),
-            None => self.connections[self.shared].queue.waiting(),
-        };
-        if waiting > self.config.max_waiting {
-            return Err(Error::Full(waiting));
+        if self.most_waiting > self.config.max_waiting {
+            self.most_waiting = self.waiting();
+            if self.most_waiting > self.config.max_waiting {
+                return Err(Error::Full(self.most_waiting));
+            }
         }
         let nature = self.recent.nature(argv);
         match nature.instead {

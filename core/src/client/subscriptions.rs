@@ -121,9 +121,11 @@ impl Client {
             self.connections[target].subscribed.insert(subscription);
             match target == index {
                 // The caller opens this one, after its backoff.
-                true => self.connections[index]
-                    .queue
-                    .push(pending, |buffer| buffer.extend(bytes)),
+                true => {
+                    _ = self.connections[index]
+                        .queue
+                        .push(pending, |buffer| buffer.extend(bytes));
+                }
                 false => self.push_bytes(target, pending, &bytes),
             }
         }

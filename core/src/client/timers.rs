@@ -103,7 +103,7 @@ impl Client {
     /// Returns when an established connection will have been silent for too long.
     fn silent_at(&self, connection: &Connection) -> Option<u64> {
         let limit = self.config.silence_ms;
-        let is_legacy = self.config.silence_fails_writes;
+        let is_legacy = self.config.has_legacy_rules;
         // A dedicated connection's commands may block, but a new login between them does not, nor a read that was moved there.
         let may_block = || {
             let is_read = |pending: &PendingRequest| pending.can_resend() && !pending.may_block;
@@ -135,7 +135,7 @@ impl Client {
     pub(super) fn outlasts_silence(&self, pending: &PendingRequest) -> bool {
         let config = &self.config;
         let would_fail = pending.request != INTERNAL && !pending.can_resend() && !config.retry_writes;
-        would_fail && (config.timeout_ms != 0 || pending.may_block) && !config.silence_fails_writes
+        would_fail && (config.timeout_ms != 0 || pending.may_block) && !config.has_legacy_rules
     }
 
     fn went_silent(&mut self, index: usize) {

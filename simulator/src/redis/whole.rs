@@ -114,7 +114,7 @@ impl Whole {
         config.seed = world.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15);
         // A command may outlast a server that does not answer.
         (config.connect_timeout_ms, config.silence_ms, config.timeout_ms) = (patience, patience, 8 * patience);
-        config.silence_fails_writes = true;
+        config.has_legacy_rules = true;
         Self {
             workload: Workload::new(id, world),
             clients: BTreeMap::from([(None, client::Client::new(config.clone()))]),
