@@ -40,6 +40,33 @@ impl<T, const SINCE: usize> DerefMut for Added<T, SINCE> {
     }
 }
 
+/// A field that is saved, but left out of the state hash: ordinary runs change it, and recorded runs have hashes without it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(transparent))]
+pub(crate) struct Unhashed<T>(T);
+
+impl<T> Pinned for Unhashed<T> {
+    fn write(&self, _: &mut Text) {}
+
+    fn is_omitted(&self) -> bool {
+        true
+    }
+}
+
+impl<T> Deref for Unhashed<T> {
+    type Target = T;
+
+    fn deref(&self) -> &T {
+        &self.0
+    }
+}
+
+impl<T> DerefMut for Unhashed<T> {
+    fn deref_mut(&mut self) -> &mut T {
+        &mut self.0
+    }
+}
+
 #[cfg(feature = "serde")]
 pub(crate) use as_serde::{NAMES, UNUSED_4};
 

@@ -29,6 +29,47 @@ fn sentinels_are_asked_in_order_and_who_answers_is_asked_first_from_then_on() {
 }
 
 #[test]
+fn a_stale_sentinel_does_not_hide_the_primary() {
+    for (give_up_after_ms, is_old_primary_up) in [(10_000, false), (10_000, true), (0, false), (0, true)] {
+        let mut net = Net::new(|config| (config.listeners, config.give_up_after_ms) = (0, Some(give_up_after_ms)));
+        net.fail_over(2);
+        net.nodes[0].up = is_old_primary_up;
+        net.sentinels[0].primary = Some(at(1));
+        net.ask(PRIMARY);
+        net.run(1_000);
+        assert_eq!(net.events, [Event::Resolved(at(2), NodeRole::Primary)]);
+        assert_eq!(net.asked, [sentinel(0), sentinel(1)]);
+    }
+}
+
+#[test]
+fn a_request_with_one_round_asks_each_misleading_sentinel_once() {
+    let mut net = Net::new(|config| (config.listeners, config.give_up_after_ms) = (0, Some(0)));
+    net.nodes[0].up = false;
+    net.ask(PRIMARY);
+    net.run(5_000);
+    assert_eq!(net.events, [Event::Failed(Failure::NodeUnreachable { address: at(1) })]);
+    assert_eq!(net.asked, [sentinel(0), sentinel(1), sentinel(2)]);
+}
+
+#[test]
+fn dead_sentinels_are_not_learned_and_only_a_few_are_kept() {
+    let mut net = Net::new(|config| {
+        config.sentinels.truncate(1);
+        config.listeners = 0;
+    });
+    net.sentinels[0].others_down = true;
+    net.ask(PRIMARY);
+    assert_eq!(net.discovery.sentinels(), [sentinel(0)]);
+    (net.sentinels[0].others_down, net.listed_sentinels) = (false, 24);
+    net.ask(PRIMARY);
+    assert_eq!(net.discovery.sentinels().len(), 24);
+    net.listed_sentinels = 3;
+    net.ask(PRIMARY);
+    assert_eq!(net.discovery.sentinels(), (0..7).map(sentinel).collect::<Vec<_>>());
+}
+
+#[test]
 fn a_sentinel_that_is_silent_costs_no_more_than_its_timeout() {
     let mut net = Net::new(|config| config.listeners = 0);
     net.sentinels[0].silent = true;

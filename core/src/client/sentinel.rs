@@ -42,6 +42,9 @@ impl Sentinels {
         settings.give_up_after_ms = Some(millis(config.connect_timeout_ms));
         settings.seed = config.seed;
         let mut discovery = Discovery::new(settings).ok()?;
+        if config.has_legacy_rules {
+            discovery = discovery.with_legacy_rules();
+        }
         discovery.set_first_turn(config.seed as u32);
         Some(Self {
             discovery,

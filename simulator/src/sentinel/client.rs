@@ -89,7 +89,7 @@ impl Client {
         Self {
             workload: Workload::new(id, config),
             // Its settings are right whatever those of the world.
-            discovery: discovery.ok(),
+            discovery: discovery.ok().map(Discovery::with_legacy_rules),
             numbers: Numbers::of(Address::Client(id)),
             opened: BTreeMap::new(),
             master: None,

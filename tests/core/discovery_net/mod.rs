@@ -40,6 +40,8 @@ pub(crate) struct Net {
     pub(crate) discovery: Discovery,
     pub(crate) now: Millis,
     pub(crate) sentinels: Vec<FakeSentinel>,
+    /// How many sentinels the answers list. Only the first three exist.
+    pub(crate) listed_sentinels: usize,
     pub(crate) nodes: Vec<FakeNode>,
     aliases: Vec<(Address, Address)>,
     links: BTreeMap<LinkId, (Address, Purpose)>,
@@ -87,6 +89,7 @@ impl Net {
             discovery: Discovery::new(config).expect("a config"),
             now: 1_000,
             sentinels: (0..3).map(fake).collect(),
+            listed_sentinels: 3,
             nodes: Vec::new(),
             aliases: Vec::new(),
             links: BTreeMap::new(),
@@ -316,7 +319,9 @@ impl Net {
             ("GET-MASTER-ADDR-BY-NAME", None) => Value::NullArray,
             (_, None) => Value::SimpleError("ERR No such master with that name".into()),
             ("SENTINELS", _) => {
-                let others = (0..3).map(sentinel).filter(|other| *other != self.real(address));
+                let others = (0..self.listed_sentinels)
+                    .map(sentinel)
+                    .filter(|other| *other != self.real(address));
                 let flags = if asked.others_down {
                     "s_down,sentinel"
                 } else {

@@ -33,7 +33,7 @@ pub struct Config {
     pub listeners: usize,
     /// How many other sentinels a sentinel must reach to be believed. Default 0. Those that it calls down do not count.
     pub min_other_sentinels: usize,
-    /// Whether sentinels that others name are asked too, after those known from the start. Default true.
+    /// Whether sentinels that others name are asked too, after those known from the start. Dead ones are not learned. Default true.
     pub learn_sentinels: bool,
     /// The most sentinels that are known at once. Default 64.
     pub max_sentinels: usize,

@@ -167,6 +167,14 @@ impl Discovery {
         *self.first_turn = turn;
     }
 
+    /// Never moves a sentinel back or forgets it, and learns dead ones. The simulator's saved runs depend on this.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_legacy_rules(mut self) -> Self {
+        self.rounds.trust.has_legacy_rules = true;
+        self
+    }
+
     /// Nobody waits for that request any more.
     ///
     /// # Errors
@@ -433,7 +441,7 @@ impl Discovery {
 
     /// Requests that are tried once only have failed when they are to be tried again.
     fn fail_hopeless(&mut self) {
-        while self.config.give_up_after_ms == Some(0) {
+        while self.config.give_up_after_ms == Some(0) && self.rounds.current.is_none() {
             let hopeless = |request: &Request| request.is_waiting() && request.failure.is_some();
             let Some(at) = self.requests.iter().position(hopeless) else {
                 return;
@@ -489,6 +497,11 @@ impl Discovery {
         let Some(candidate) = rest.pop_front() else {
             let preference = self.requests[at].preference;
             self.requests[at].probe = None;
+            // A request with only one round is still owed the other sentinels.
+            if self.rounds.distrust_answer() && self.config.give_up_after_ms == Some(0) {
+                self.start_round_if_due();
+                return;
+            }
             let again_in_ms = self.rounds.back_off(&self.config, &mut self.random, self.now);
             self.trace(|| Trace::NoneFit {
                 preference,

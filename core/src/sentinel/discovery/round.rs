@@ -9,12 +9,17 @@ use super::config::Config;
 use super::error::{Error, Failure};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Skipped, Trace};
-use crate::hash::pinned;
+use crate::added::{Added, Unhashed};
+use crate::hash::{pinned, serde_names};
 use crate::random::Random;
 use crate::resp::Value;
 
+/// How many learned sentinels are kept although the last answer called them down or left them out. That answer may come from one that
+/// is cut off, so some must stay; but each dead one costs a timeout.
+const MAX_DOUBTED_SENTINELS: usize = 4;
+
 /// The sentinels, and when they are asked.
-#[pinned("Rounds sentinels current next_at failed")]
+#[pinned("Rounds sentinels current next_at failed trust")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Rounds {
@@ -25,6 +30,20 @@ pub(super) struct Rounds {
     next_at: Option<Millis>,
     /// How many in succession were of no use.
     failed: u32,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) trust: Added<Unhashed<Trust>, 4>,
+}
+
+/// What has come of the sentinels' answers.
+#[serde_names("Trust is_answer_untested misleading has_legacy_rules")]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+pub(super) struct Trust {
+    /// Whether the first sentinel has named servers that are still being tried.
+    is_answer_untested: bool,
+    /// How many answers in a row have led to no server.
+    misleading: usize,
+    pub(super) has_legacy_rules: bool,
 }
 
 /// A round that is under way.
@@ -82,6 +101,7 @@ impl Rounds {
             current: None,
             next_at: None,
             failed: 0,
+            trust: Added::default(),
         }
     }
 
@@ -107,6 +127,17 @@ impl Rounds {
     pub(super) fn succeeded(&mut self) {
         self.failed = 0;
         self.next_at = None;
+        (self.trust.is_answer_untested, self.trust.misleading) = (false, 0);
+    }
+
+    /// Moves the sentinel that answered last to the back, since its servers were of no use. Returns whether another is left to ask
+    /// before all have had their turn.
+    pub(super) fn distrust_answer(&mut self) -> bool {
+        if core::mem::take(&mut self.trust.is_answer_untested) {
+            self.sentinels.rotate_left(1);
+            self.trust.misleading = (self.trust.misleading + 1) % self.sentinels.len();
+        }
+        self.trust.misleading > 0
     }
 
     pub(super) fn put_first(&mut self, sentinel: &Address) {
@@ -242,7 +273,9 @@ impl Discovery {
             Question::Sentinels => {
                 let others = answers::instances(reply).unwrap_or_default();
                 round.living_others = others.iter().filter(|other| !other.is_down).count();
-                round.others = Some(others.into_iter().map(|other| other.address).collect());
+                let keeps_dead = self.rounds.trust.has_legacy_rules;
+                let living = others.into_iter().filter(|other| keeps_dead || !other.is_down);
+                round.others = Some(living.map(|other| other.address).collect());
             }
             Question::Replicas if reply.is_error() => {
                 round.open.push_back(Question::Slaves);
@@ -275,12 +308,35 @@ impl Discovery {
             return;
         };
         self.rounds.put_first(&sentinel);
-        self.learn_sentinels(round.others.as_deref().unwrap_or_default());
+        let living = round.others.as_deref().unwrap_or_default();
+        if self.rounds.trust.has_legacy_rules {
+            self.learn_sentinels(living);
+        } else {
+            self.rounds.trust.is_answer_untested = true;
+            self.update_sentinels(living);
+        }
         self.trace(|| Trace::SentinelAnswered {
             sentinel,
             primary: primary.clone(),
         });
         self.round_answered(&round, &primary, round.replicas.as_deref());
+    }
+
+    /// Learns the living sentinels. Other learned ones go to the back, or are forgotten.
+    fn update_sentinels(&mut self, living: &[Address]) {
+        let is_doubted = |known: &Address| {
+            !living
+                .iter()
+                .chain(&self.config.sentinels)
+                .any(|other| other.same(known))
+        };
+        let (doubted, kept): (Vec<_>, Vec<_>) = self.rounds.sentinels.drain(1..).partition(is_doubted);
+        self.rounds.sentinels.extend(kept);
+        self.learn_sentinels(living);
+        let room = self.config.max_sentinels.saturating_sub(self.rounds.sentinels.len());
+        self.rounds
+            .sentinels
+            .extend(doubted.into_iter().take(room.min(MAX_DOUBTED_SENTINELS)));
     }
 
     fn learn_sentinels(&mut self, others: &[Address]) {
