@@ -7,12 +7,15 @@
     sentinel down-after-milliseconds mymaster 5000
 
 and keeps in it what must not be forgotten. Others may be real sentinels. What it publishes is printed, a line each.
+It listens on plain TCP, at one address. Directives that have no effect are reported.
 """
 
 import asyncio
+import ipaddress
 import itertools
 import os
 import secrets
+import shutil
 import socket
 import sys
 import time
@@ -26,6 +29,26 @@ from quorate.resp import ProtocolError, RequestDecoder, RequestError
 
 def now() -> int:
     return time.monotonic_ns() // 1_000_000
+
+
+def listening_address(lines: Sequence[str]) -> tuple[str, int]:
+    """Applies the directives that the sentinel leaves to its driver."""
+    host, port, is_protected = "127.0.0.1", 26379, False
+    for words in sentinel.driver_directives(lines):
+        match words:
+            case ["port", number] if number != "0":
+                port = int(number)
+            case ["bind", address]:
+                host = address
+            case ["protected-mode", on]:
+                is_protected = on.lower() != "no"
+            case [name, *_] if name in ("port", "bind") or name.startswith("tls-"):
+                raise SystemExit(f"cannot apply `{name}`: only plain TCP on one address is supported")
+            case _:
+                print(f"`{words[0]}` is ignored", file=sys.stderr)
+    if is_protected and not ipaddress.ip_address(host).is_loopback:
+        raise SystemExit("`protected-mode` is supported only with a loopback address in `bind`")
+    return host, port
 
 
 class Link:
@@ -50,13 +73,11 @@ class Link:
 class Driver:
     def __init__(self, path: Path) -> None:
         self.path = path
-        lines = path.read_text("utf-8").splitlines()
-        self.other_lines = [line for line in lines if not line.startswith("sentinel ")]
-        words = dict(line.split(maxsplit=1) for line in self.other_lines if " " in line)
-        self.port = int(words.get("port", 26379))
+        self.lines = path.read_text("utf-8").splitlines()
+        self.host, self.port = listening_address(self.lines)
         # The id and the seed are drawn anew; if the file has an id, that one holds.
-        config = sentinel.Config(id=secrets.token_hex(20), seed=secrets.randbits(64), port=self.port)
-        self.sentinel = sentinel.Sentinel(config, lines, now())
+        config = sentinel.Config(id=secrets.token_hex(20), seed=secrets.randbits(64), ip=self.host, port=self.port)
+        self.sentinel = sentinel.Sentinel(config, self.lines, now())
         self.links: dict[int, Link] = {}
         self.clients: dict[int, asyncio.StreamWriter] = {}
         self.numbers = itertools.count(1)
@@ -64,7 +85,7 @@ class Driver:
         self.tasks: set[asyncio.Task[None]] = set()
 
     async def run(self) -> None:
-        async with await asyncio.start_server(self.serve, "127.0.0.1", self.port):
+        async with await asyncio.start_server(self.serve, self.host, self.port):
             self.work()
             while True:
                 await asyncio.sleep(self.sentinel.tick_period / 1000)
@@ -87,12 +108,20 @@ class Driver:
             case sentinel.Close(number):
                 if number in self.links:
                     self.links.pop(number).close()
+            case sentinel.CloseClient(client):
+                if writer := self.clients.get(client):
+                    writer.close()
             case sentinel.Reply(client, data):
                 if writer := self.clients.get(client):
                     writer.write(data)
             case sentinel.Persist(ticket, lines):
-                self.write(lines)
-                self.sentinel.persisted(ticket)
+                try:
+                    self.write(lines)
+                except OSError as error:
+                    print("cannot write the configuration file:", error, file=sys.stderr)
+                    self.sentinel.persist_failed(ticket)
+                else:
+                    self.sentinel.persisted(ticket)
             case sentinel.Event(kind, message):
                 print(kind, message, flush=True)
             case sentinel.Resolve(host):
@@ -115,7 +144,9 @@ class Driver:
         """Puts the lines in place of the file's, so that a crash leaves the old ones or the new ones."""
         fresh = self.path.with_suffix(".new")
         with fresh.open("w", encoding="utf-8") as file:
-            file.writelines(f"{line}\n" for line in [*self.other_lines, *lines])
+            with suppress(FileNotFoundError):
+                shutil.copymode(self.path, fresh)  # It holds passwords.
+            file.writelines(f"{line}\n" for line in sentinel.rewrite_config(self.lines, lines))
             file.flush()
             os.fsync(file.fileno())
         fresh.replace(self.path)
@@ -145,13 +176,20 @@ class Driver:
         """Answers a client, or another sentinel."""
         client, requests = next(self.numbers), RequestDecoder()
         self.clients[client] = writer
+        self.sentinel.accepted(client, str(sentinel.Address(*writer.get_extra_info("peername")[:2])), now())
+        self.work()
         try:
             with suppress(OSError):
                 while data := await reader.read(65536):
                     requests.feed(data)
                     for request in requests:
+                        if writer.is_closing():  # The sentinel has closed this client.
+                            return
+                        for path in sentinel.script_paths(request):
+                            if not os.access(path, os.X_OK):
+                                self.sentinel.script_missing(path)
                         self.sentinel.command(client, request, now())
-                    self.work()
+                        self.work()
                     await writer.drain()
         except RequestError as error:
             writer.write(f"-ERR {error}\r\n".encode())

@@ -72,7 +72,11 @@ mod _quorate {
         store::{Store, prefix_end},
     };
     #[pymodule_export]
-    use super::sentinel::{discovery::Discovery, server::Sentinel};
+    use super::sentinel::{
+        discovery::Discovery,
+        files::{driver_directives, rewrite_config, script_paths},
+        server::Sentinel,
+    };
     #[pymodule_export]
     use super::sim::World;
 

@@ -66,6 +66,8 @@ pub mod client;
 #[cfg(feature = "resp")]
 pub mod cluster;
 mod hash;
+#[cfg(feature = "resp")]
+mod host;
 #[cfg(feature = "raft")]
 pub mod raft;
 mod random;
@@ -77,7 +79,7 @@ pub mod resp;
 pub mod revision;
 #[cfg(feature = "serde")]
 pub mod saved;
-#[cfg(feature = "client")]
+#[cfg(any(feature = "sentinel", feature = "replication"))]
 mod secrets;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;

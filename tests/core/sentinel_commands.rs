@@ -1,5 +1,6 @@
 //! What clients can ask and set, in the server's own words; scripts, credentials, renamed commands and names of hosts.
 
+use crate::sentinel_bare::Bare;
 use crate::sentinels as world;
 
 use quorate::resp::Value;
@@ -10,73 +11,6 @@ fn one() -> World {
     let mut world = World::new(1, 1, 1);
     world.run_for(5_000);
     world
-}
-
-/// A sentinel without a world: what it answers, and all that it gives out.
-struct Bare {
-    sentinel: Sentinel,
-    now: i64,
-    outputs: Vec<Output>,
-}
-
-impl Bare {
-    fn new(config: Config) -> Self {
-        Self::with(config, &[])
-    }
-
-    fn with(config: Config, lines: &[&str]) -> Self {
-        let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
-        let mut bare = Self {
-            sentinel: Sentinel::new(config, &lines, 0).unwrap(),
-            now: 0,
-            outputs: Vec::new(),
-        };
-        bare.drain();
-        bare
-    }
-
-    fn drain(&mut self) {
-        while let Some(output) = self.sentinel.poll() {
-            if let Output::Persist { ticket, .. } = output {
-                self.sentinel.persisted(ticket).unwrap();
-            }
-            self.outputs.push(output);
-        }
-    }
-
-    fn tick(&mut self, span: i64) {
-        self.now += span;
-        self.sentinel.tick(self.now);
-        self.drain();
-    }
-
-    fn ask_as(&mut self, client: u64, words: &[&str]) -> Vec<Value> {
-        let argv: Vec<&[u8]> = words.iter().map(|word| word.as_bytes()).collect();
-        let from = self.outputs.len();
-        self.sentinel.command(client, &argv, self.now);
-        self.drain();
-        let replies = self.outputs[from..].iter().filter_map(|output| match output {
-            Output::Reply { client: to, value } if *to == client => Some(value.clone()),
-            _ => None,
-        });
-        replies.collect()
-    }
-
-    fn ask(&mut self, command: &str) -> String {
-        let words: Vec<&str> = command.split(' ').collect();
-        text(&self.ask_as(1, &words)[0])
-    }
-
-    fn sent(&self) -> Vec<String> {
-        let sent = self.outputs.iter().filter_map(|output| match output {
-            Output::Send { argv, .. } => {
-                let words: Vec<_> = argv.iter().map(|arg| String::from_utf8_lossy(arg)).collect();
-                Some(words.join(" "))
-            }
-            _ => None,
-        });
-        sent.collect()
-    }
 }
 
 #[test]

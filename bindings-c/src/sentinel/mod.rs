@@ -5,5 +5,6 @@ pub mod config;
 pub mod discovery;
 pub mod discovery_config;
 pub mod discovery_output;
+pub mod files;
 pub mod output;
 pub mod server;

@@ -58,8 +58,8 @@ pub enum quorate_sentinel_output_kind {
     QUORATE_SENTINEL_OUTPUT_CLOSE = 2,
     /// `as.send`: send a command. Replies are matched in the order of the commands of one link.
     QUORATE_SENTINEL_OUTPUT_SEND = 3,
-    /// `as.persist`: make these lines durable in place of all that were persisted before, then call quorate_sentinel_persisted.
-    /// Until then nothing else is given out.
+    /// `as.persist`: make these lines durable in place of all that were persisted before, then call quorate_sentinel_persisted
+    /// or quorate_sentinel_persist_failed. Other outputs wait until then.
     QUORATE_SENTINEL_OUTPUT_PERSIST = 4,
     /// `as.reply`: answer a client, or tell it of a message that it has subscribed to.
     QUORATE_SENTINEL_OUTPUT_REPLY = 5,
@@ -76,6 +76,8 @@ pub enum quorate_sentinel_output_kind {
     QUORATE_SENTINEL_OUTPUT_EXIT = 10,
     /// `as.trace`: why something happened, or did not.
     QUORATE_SENTINEL_OUTPUT_TRACE = 11,
+    /// `as.close_client`: close this client's connection after the replies before this: CLIENT KILL, a deleted user, or maxclients.
+    QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT = 12,
 }
 
 use quorate_sentinel_output_kind::*;
@@ -194,6 +196,8 @@ pub union quorate_sentinel_output_as {
     pub exit_code: u8,
     /// QUORATE_SENTINEL_OUTPUT_TRACE
     pub trace: quorate_sentinel_trace,
+    /// QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT: which client
+    pub close_client: u64,
 }
 
 /// What the caller must do, or may want to know. Its views are valid until the next poll of the sentinel, or until it is freed.
@@ -304,6 +308,10 @@ impl Polled {
                 };
                 (QUORATE_SENTINEL_OUTPUT_REPLY, quorate_sentinel_output_as { reply })
             }
+            Output::CloseClient { client } => (
+                QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT,
+                quorate_sentinel_output_as { close_client: client },
+            ),
             Output::Event(event) => {
                 let event = quorate_sentinel_event {
                     channel: views.texts.keep(event.kind.name()),

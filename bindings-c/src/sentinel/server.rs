@@ -77,15 +77,15 @@ pub enum quorate_sentinel_script_exit {
     QUORATE_SENTINEL_SCRIPT_CODE = 0,
     /// By a signal. It is tried again.
     QUORATE_SENTINEL_SCRIPT_SIGNAL = 1,
-    /// It could not be started.
+    /// It could not be started. It is not tried again.
     QUORATE_SENTINEL_SCRIPT_NOT_STARTED = 2,
 }
 
 // ---- a sentinel's life
 
 /// Makes a sentinel that monitors what the settings name and what `count` lines say: those of a configuration file, or those
-/// that were persisted last. Where both know a master, what the lines say holds. Lines that do not begin with `sentinel` are
-/// passed over. Everything is copied. Free it with quorate_sentinel_free.
+/// that were persisted last. Where both know a master, what the lines say holds. It applies `sentinel`, `requirepass`, `user` and
+/// `maxclients`; see quorate_sentinel_driver_directives for the others. Everything is copied. Free it with quorate_sentinel_free.
 ///
 /// QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range, QUORATE_ERR_INVALID_LINE for a line that cannot be read;
 /// the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for
@@ -270,6 +270,46 @@ pub unsafe extern "C" fn quorate_sentinel_message(
     })
 }
 
+/// Reports a new client and its `host:port`, for CLIENT LIST, CLIENT KILL and maxclients. Without this, a client is known from its
+/// first command.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sentinel_accepted(
+    sentinel: *mut quorate_sentinel,
+    client: u64,
+    address: *const c_char,
+    now: i64,
+) -> quorate_status {
+    // SAFETY: the handle is NULL or live, and texts end with NUL, as the header requires.
+    boundary::status(|| unsafe {
+        let address = read(address)?;
+        change(sentinel, |sentinel| sentinel.accepted(client, address, now))
+    })
+}
+
+/// Reports that one of the next command's quorate_sentinel_script_paths is no executable file. The command is then refused, as by Redis.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sentinel_script_missing(
+    sentinel: *mut quorate_sentinel,
+    path: *const c_char,
+) -> quorate_status {
+    // SAFETY: the handle is NULL or live, and texts end with NUL, as the header requires.
+    boundary::status(|| unsafe {
+        let path = read(path)?;
+        change(sentinel, |sentinel| sentinel.script_missing(path))
+    })
+}
+
+/// Reports the processor time that the process has used, in microseconds. INFO has the section `cpu` only after this.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sentinel_cpu_used(
+    sentinel: *mut quorate_sentinel,
+    user_us: u64,
+    system_us: u64,
+) -> quorate_status {
+    // SAFETY: the handle is NULL or live, as the header requires.
+    boundary::status(|| unsafe { change(sentinel, |sentinel| sentinel.cpu_used(user_us, system_us)) })
+}
+
 /// A client sent a command, be it another sentinel: `count` arguments at `args`, the first of which is its name, as
 /// quorate_resp_request_decoder_poll gives them. QUORATE_SENTINEL_OUTPUT_REPLY answers. Clients are called as the caller likes.
 #[unsafe(no_mangle)]
@@ -339,6 +379,17 @@ pub unsafe extern "C" fn quorate_sentinel_script_finished(
 pub unsafe extern "C" fn quorate_sentinel_persisted(sentinel: *mut quorate_sentinel, ticket: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe { tell(sentinel, |sentinel| sentinel.persisted(ticket)) })
+}
+
+/// Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
+/// error; votes keep waiting. QUORATE_ERR_UNKNOWN_TICKET.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_sentinel_persist_failed(
+    sentinel: *mut quorate_sentinel,
+    ticket: u64,
+) -> quorate_status {
+    // SAFETY: the handle is NULL or live, as the header requires.
+    boundary::status(|| unsafe { tell(sentinel, |sentinel| sentinel.persist_failed(ticket)) })
 }
 
 // ---- questions

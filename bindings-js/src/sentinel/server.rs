@@ -1,7 +1,7 @@
 //! The sentinel itself.
 #![allow(missing_docs, reason = "each does what the core's method of its name does")]
 
-use quorate::sentinel::{Config, Framed, MasterConfig, Output, ScriptExit, Sentinel};
+use quorate::sentinel::{self, Config, Framed, MasterConfig, Output, ScriptExit, Sentinel};
 use serde::Serialize;
 use serde_json::Value;
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -35,6 +35,33 @@ pub fn sentinel_of(len: usize, now: f64) -> Option<RawSentinel> {
 pub fn sentinel_from_state(len: usize) -> Option<RawSentinel> {
     let machine = saved::read(len)?;
     Some(RawSentinel { machine })
+}
+
+/// The inbox is the lines. Leaves the directives, unless a line is refused.
+#[wasm_bindgen]
+pub fn sentinel_driver_directives(len: usize) -> bool {
+    let directives = status(sentinel::driver_directives(&texts(len)));
+    directives.inspect(leave).is_some()
+}
+
+/// The inbox is `file_lines` lines of the file, and then the persisted ones. Leaves the new file's.
+#[wasm_bindgen]
+pub fn sentinel_rewrite_config(len: usize, file_lines: usize) {
+    let lines = texts(len);
+    let (file, persisted) = lines.split_at(file_lines.min(lines.len()));
+    leave(&sentinel::rewrite_config(file, persisted));
+}
+
+/// The inbox is the command and its arguments. Leaves the paths.
+#[wasm_bindgen]
+pub fn sentinel_script_paths(len: usize) {
+    leave(&Arguments::read(len, |arguments| {
+        sentinel::script_paths(&arguments.collect::<Vec<_>>())
+    }));
+}
+
+fn texts(len: usize) -> Vec<String> {
+    Arguments::read(len, |arguments| arguments.map(lossy).collect())
 }
 
 fn config(text: &str) -> Result<Config, serde_json::Error> {
@@ -105,6 +132,21 @@ impl RawSentinel {
         });
     }
 
+    /// The inbox is the address.
+    pub fn accepted(&mut self, client: f64, len: usize, now: f64) {
+        self.machine
+            .accepted(client as u64, &exchange::read(len, lossy), now as i64);
+    }
+
+    /// The inbox is the path.
+    pub fn script_missing(&mut self, len: usize) {
+        self.machine.script_missing(&exchange::read(len, lossy));
+    }
+
+    pub fn cpu_used(&mut self, user_us: f64, system_us: f64) {
+        self.machine.cpu_used(user_us as u64, system_us as u64);
+    }
+
     pub fn client_closed(&mut self, client: f64) {
         self.machine.client_closed(client as u64);
     }
@@ -130,6 +172,10 @@ impl RawSentinel {
 
     pub fn persisted(&mut self, ticket: f64) -> bool {
         status(self.machine.persisted(ticket as u64)).is_some()
+    }
+
+    pub fn persist_failed(&mut self, ticket: f64) -> bool {
+        status(self.machine.persist_failed(ticket as u64)).is_some()
     }
 
     // ---- questions
@@ -204,6 +250,12 @@ fn put(output: &Output, reply: &[u8], outputs: &mut Outputs) {
         Output::Send { link, argv } => outputs.begin("send").put("link", link).words("argv", argv),
         Output::Persist { ticket, lines } => outputs.begin("persist").put("ticket", ticket).put("lines", lines),
         Output::Reply { client, .. } => outputs.begin("reply").put("client", client).bytes("bytes", reply),
+        // A new kind would break programs whose `switch` covers all.
+        Output::CloseClient { client } => outputs
+            .begin("reply")
+            .put("client", client)
+            .bytes("bytes", &[])
+            .put("close", &true),
         Output::Event(event) => outputs
             .begin("event")
             .put("name", &event.kind.name())

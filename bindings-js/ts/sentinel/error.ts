@@ -16,7 +16,7 @@ export class SentinelError extends QuorateError {}
 export class LineError extends SentinelError {
   /** Which line, from 1 on. */
   declare readonly line: number;
-  /** The line as it stands. */
+  /** The line as it stands, without values that may be secret. */
   declare readonly text: string;
   /** What is wrong with it. */
   declare readonly reason: string;

@@ -3,6 +3,7 @@ export { Attributed, Pairs, Push, type Reply, ReplyError, Verbatim } from "../re
 export type { Data } from "./call.js";
 export { Discovery } from "./discovery.js";
 export { LineError, SentinelError } from "./error.js";
+export { driverDirectives, rewriteConfig, scriptPaths } from "./files.js";
 export type {
   ClientReply,
   Close,

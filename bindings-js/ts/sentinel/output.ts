@@ -33,12 +33,12 @@ export interface Send {
   readonly argv: readonly Word[];
 }
 
-/** Make these lines durable in place of all before, then call `persisted`. Until then nothing else is given out. */
+/** Make these lines durable in place of all before, then call `persisted` or `persistFailed`. Other outputs wait until then. */
 export interface Persist {
   readonly kind: "persist";
   /** What to answer with. */
   readonly ticket: number;
-  /** The `sentinel` lines of a configuration file, without line ends: what a new `Sentinel` takes. */
+  /** What a new `Sentinel` takes, without line ends. `rewriteConfig` puts them into a configuration file. */
   readonly lines: readonly string[];
 }
 
@@ -48,6 +48,8 @@ export interface ClientReply {
   readonly client: number;
   /** For its socket, in the protocol that it speaks. */
   readonly bytes: Uint8Array;
+  /** Close the connection after the replies so far: `CLIENT KILL`, a deleted user, or `maxclients`. `bytes` is empty then. */
+  readonly close?: true;
 }
 
 /** Something happened that a real sentinel publishes and logs. Clients that subscribed are told with `reply`. */

@@ -1,10 +1,10 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** A Redis Sentinel. */
-import { ArgumentError } from "../error.js";
 import { checkCount, checkData } from "../instance.js";
 import type { Reply } from "../resp/value.js";
 import { ALL, type Data, ask, call, checkObject, checkState, checkText, checkTime, made, outputs, packedArguments, shown } from "./call.js";
 import { sentinelError } from "./error.js";
+import { checkLines } from "./files.js";
 import type { Output } from "./output.js";
 import { count, flag, list, millis, object, optional, port, seed, size, text, texts, word } from "../settings.js";
 import { type Status, withoutNever } from "./status.js";
@@ -96,10 +96,7 @@ export class Sentinel {
     }
     checkTime(now, "now");
     const json = settings(config, "config");
-    if (typeof lines === "string") throw new ArgumentError("lines must be a list of strings, found a string");
-    const all = [...lines];
-    for (const [at, line] of all.entries()) checkText(line, `lines[${at}]`);
-    const inbox = packedArguments([json, ...all], "lines");
+    const inbox = packedArguments([json, ...checkLines(lines, "lines")], "lines");
     this.#handle = new Handle("Sentinel", () => made(raw.sentinel_of(toInbox(inbox), now), sentinelError));
   }
 
@@ -185,6 +182,30 @@ export class Sentinel {
     call(() => sentinel.message(link, toInbox(payload), now), sentinelError);
   }
 
+  /** Reports a new client and its `host:port`, for `CLIENT LIST`, `CLIENT KILL` and `maxclients`. Without this, a client is known from its first command. */
+  accepted(client: number, address: string, now: number): void {
+    const sentinel = this.#handle.live;
+    checkCount(client, "client");
+    checkText(address, "address");
+    checkTime(now, "now");
+    ask(() => sentinel.accepted(client, toInbox(address), now));
+  }
+
+  /** Reports that one of the next command's `scriptPaths` is no executable file. The command is then refused, as by Redis. */
+  scriptMissing(path: string): void {
+    const sentinel = this.#handle.live;
+    checkText(path, "path");
+    ask(() => sentinel.script_missing(toInbox(path)));
+  }
+
+  /** Reports the processor time that the process has used, in microseconds. `INFO` has the section `cpu` only after this. */
+  cpuUsed(userUs: number, systemUs: number): void {
+    const sentinel = this.#handle.live;
+    checkCount(userUs, "userUs");
+    checkCount(systemUs, "systemUs");
+    ask(() => sentinel.cpu_used(userUs, systemUs));
+  }
+
   /** A client, or another sentinel, sent this command: its name and arguments. A `reply` answers. Clients are called what you like. */
   command(client: number, argv: Iterable<Data>, now: number): void {
     const sentinel = this.#handle.live;
@@ -239,6 +260,18 @@ export class Sentinel {
     const sentinel = this.#handle.live;
     checkCount(ticket, "ticket");
     call(() => sentinel.persisted(ticket), sentinelError);
+  }
+
+  /**
+   * Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
+   * error; votes keep waiting.
+   *
+   * @throws {SentinelError} `unknown_ticket`
+   */
+  persistFailed(ticket: number): void {
+    const sentinel = this.#handle.live;
+    checkCount(ticket, "ticket");
+    call(() => sentinel.persist_failed(ticket), sentinelError);
   }
 
   // ---- questions

@@ -197,15 +197,15 @@ class Send:
 
 @dataclass(frozen=True, slots=True)
 class Persist:
-    """Make these lines durable in place of all before, then call `Sentinel.persisted`. Until then nothing else comes out.
+    """Make these lines durable in place of all before, then call `Sentinel.persisted` or `Sentinel.persist_failed`.
 
-    A vote leaves only when it cannot be forgotten any more.
+    Other outputs wait until then: a vote leaves only when it cannot be forgotten any more.
     """
 
     ticket: int
     """What to answer with."""
     lines: Sequence[str]
-    """The ``sentinel`` lines of a configuration file, without line ends: what `Sentinel` starts from again."""
+    """What `Sentinel` starts from again, without line ends. `rewrite_config` puts them into a configuration file."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -230,6 +230,17 @@ class Reply:
         decoder = _quorate.Decoder()
         decoder.feed(self.data)
         return decoder.poll()
+
+
+@dataclass(frozen=True, slots=True)
+class CloseClient(Reply):
+    """Close a client's connection after the replies before this: ``CLIENT KILL``, a deleted user, or ``maxclients``.
+
+    It is a `Reply` without data, so match it first.
+    """
+
+    data: bytes = b""
+    """Always empty."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,6 +2,7 @@
 
 mod config;
 pub(crate) mod discovery;
+pub(crate) mod files;
 mod output;
 pub(crate) mod server;
 mod wires;

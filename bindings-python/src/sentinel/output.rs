@@ -64,6 +64,7 @@ made_in_python!(
             Output::Send { link, argv: command } => class("Send")?.call1((link, argv(py, &command)?)),
             Output::Persist { ticket, lines } => class("Persist")?.call1((ticket, lines)),
             Output::Reply { client, .. } => class("Reply")?.call1((client, PyBytes::new(py, &reply))),
+            Output::CloseClient { client } => class("CloseClient")?.call1((client,)),
             Output::Event(event) => {
                 let level = crate::object::object(py, &event.level, Style::JSON)?;
                 class("Event")?.call1((event.kind.name(), event.message, level, event.master))

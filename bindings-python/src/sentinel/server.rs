@@ -97,15 +97,29 @@ impl Sentinel {
         machine.reply(link, &value, now).map_err(error::sentinel)
     }
 
+    /// Reports a new client and its ``host:port``, for ``CLIENT LIST``, ``CLIENT KILL`` and ``maxclients``. Without this, a client is
+    /// known from its first command.
+    fn accepted(&self, py: Python<'_>, client: u64, address: &str, now: Millis) -> PyResult<()> {
+        self.0.lock(py)?.accepted(client, address, now);
+        Ok(())
+    }
+
+    /// Reports that one of the next command's `script_paths` is no executable file. The command is then refused, as by Redis.
+    fn script_missing(&self, py: Python<'_>, path: &str) -> PyResult<()> {
+        self.0.lock(py)?.script_missing(path);
+        Ok(())
+    }
+
+    /// Reports the processor time that the process has used, in microseconds. ``INFO`` has the section ``cpu`` only after this.
+    fn cpu_used(&self, py: Python<'_>, user_us: u64, system_us: u64) -> PyResult<()> {
+        self.0.lock(py)?.cpu_used(user_us, system_us);
+        Ok(())
+    }
+
     /// A client, or another sentinel, sent this command: its name and arguments, as `quorate.resp.RequestDecoder` gives them. A
     /// `Reply` answers. Clients are called what you like.
     fn command(&self, py: Python<'_>, client: u64, argv: Keys<'_>, now: Millis) -> PyResult<()> {
-        let tuple = argv.to_tuple()?;
-        let args = tuple.iter().map(|arg| {
-            let data: Data<'_> = arg.extract()?;
-            Ok(data.as_slice().to_vec())
-        });
-        let args = args.collect::<PyResult<Vec<Vec<u8>>>>()?;
+        let args = wires::arguments(&argv)?;
         let argv: Vec<&[u8]> = args.iter().map(Vec::as_slice).collect();
         self.0.lock(py)?.command(client, &argv, now);
         Ok(())
@@ -139,6 +153,12 @@ impl Sentinel {
     /// The lines of that ticket are durable. Raises `SentinelError` (code ``unknown_ticket``).
     fn persisted(&self, py: Python<'_>, ticket: u64) -> PyResult<()> {
         self.0.lock(py)?.persisted(ticket).map_err(error::sentinel)
+    }
+
+    /// Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
+    /// error; votes keep waiting. Raises `SentinelError` (code ``unknown_ticket``).
+    fn persist_failed(&self, py: Python<'_>, ticket: u64) -> PyResult<()> {
+        self.0.lock(py)?.persist_failed(ticket).map_err(error::sentinel)
     }
 
     /// The run id: 40 hexadecimal digits.
@@ -175,7 +195,7 @@ impl Sentinel {
         object(py, &self.0.lock(py)?.status(), Style::JSON).map(Status)
     }
 
-    /// What would be persisted now: the ``sentinel`` lines of a configuration file.
+    /// What would be persisted now: lines of a configuration file.
     fn lines(&self, py: Python<'_>) -> PyResult<Vec<String>> {
         Ok(self.0.lock(py)?.lines())
     }

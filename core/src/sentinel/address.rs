@@ -3,9 +3,9 @@
 use alloc::borrow::ToOwned;
 use alloc::string::String;
 use core::fmt;
-use core::net::IpAddr;
 
 use crate::hash::pinned;
+use crate::host::{canonical_ip, same_host};
 
 /// Where an instance is (`sentinelAddr`).
 #[pinned]
@@ -23,22 +23,22 @@ pub struct Address {
 impl Address {
     /// An address whose host is an IP address, or a name that is not resolved yet.
     pub fn new(host: &str, port: u16) -> Self {
-        let ip = if is_ip(host) { host.to_owned() } else { String::new() };
         Self {
             host: host.to_owned(),
-            ip,
+            ip: canonical_ip(host).unwrap_or_default(),
             port,
         }
     }
 
     /// Whether both lead to the same place (`sentinelAddrOrHostnameEqual`): one port, and one address or one name.
     pub fn same(&self, other: &Self) -> bool {
-        self.port == other.port && ((self.ip == other.ip && !self.ip.is_empty()) || self.host == other.host)
+        self.port == other.port
+            && (same_host(&self.host, &other.host) || (!self.ip.is_empty() && same_host(&self.ip, &other.ip)))
     }
 
     /// Whether the host of this address is the one named `host`.
     pub fn is_host(&self, host: &str) -> bool {
-        self.host == host || (!self.ip.is_empty() && self.ip == host)
+        same_host(&self.host, host) || (!self.ip.is_empty() && same_host(&self.ip, host))
     }
 
     /// What a driver connects to: the IP address, or the name while there is none.
@@ -61,9 +61,4 @@ pub(super) fn write_host_port(out: &mut impl fmt::Write, host: &str, port: u16) 
     } else {
         write!(out, "{host}:{port}")
     }
-}
-
-/// Whether the text is an IP address, and not a name that must be resolved.
-pub(super) fn is_ip(host: &str) -> bool {
-    host.parse::<IpAddr>().is_ok()
 }

@@ -6,10 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::hello::HELLO_CHANNEL;
-use super::instance::Flags;
 use super::server::{ClientId, Millis, Output, Sentinel};
 use super::session::{Session, bulk};
-use super::syntax;
+use super::syntax::{self, Command};
 use crate::resp::{Bytes, Value};
 
 /// What a command is refused with, in the server's words.
@@ -21,51 +20,78 @@ impl Refusal {
     pub(super) fn new(text: &str) -> Self {
         Self(text.to_owned())
     }
+
+    pub(super) fn syntax() -> Self {
+        Self::new("ERR syntax error")
+    }
+
+    pub(super) fn not_an_integer() -> Self {
+        Self::new("ERR value is not an integer or out of range")
+    }
 }
 
 impl Sentinel {
-    pub(super) fn client_command(&mut self, client: ClientId, argv: &[&[u8]], now: Millis) {
+    /// Runs a client's command. If `may_wait`, one that has a host name waits until that is resolved.
+    pub(super) fn client_command(&mut self, client: ClientId, argv: &[&[u8]], may_wait: bool, now: Millis) {
         // An empty request is no command; the server passes over it, too.
-        let Some((name, args)) = argv.split_first() else { return };
-        let name = String::from_utf8_lossy(name).to_ascii_lowercase();
-        let locked = self.config.requirepass.is_some() && !self.clients.get(&client).is_some_and(|c| c.authenticated);
-        if locked && !matches!(name.as_str(), "auth" | "hello") {
-            let refusal = Refusal::new("NOAUTH Authentication required.");
-            return self.answer(client, Err(refusal));
+        if argv.is_empty() {
+            return;
         }
-        let subcommand = match self.admit(client, &name, argv) {
-            Ok(subcommand) => subcommand,
+        let command = match self.admit(client, argv, now) {
+            Ok(command) => command,
             Err(refusal) => return self.answer(client, Err(refusal)),
         };
-        let answer = match (name.as_str(), subcommand, args) {
-            ("subscribe" | "psubscribe", ..) => return self.subscribe(client, &name, args),
-            ("unsubscribe" | "punsubscribe", ..) => return self.unsubscribe(client, &name, args),
+        let args = &argv[if command.subcommand.is_some() { 2 } else { 1 }..];
+        if may_wait && let Some(host) = self.name_to_resolve(command, args) {
+            return self.defer_command(client, host, argv);
+        }
+        let changes = self.changes();
+        let answer = match (command.name, command.subcommand, args) {
+            ("subscribe" | "psubscribe", ..) => return self.subscribe(client, command.name, args),
+            ("unsubscribe" | "punsubscribe", ..) => return self.unsubscribe(client, command.name, args),
             ("ping", ..) => Ok(self.pong(client, args)),
-            ("sentinel", Some(subcommand), [_, args @ ..]) => self.sentinel_command(client, subcommand, args, now),
-            ("client", Some(subcommand), [_, args @ ..]) => self.client_subcommand(client, subcommand, args),
+            ("sentinel", Some(subcommand), _) => self.sentinel_command(client, subcommand, args, now),
+            ("client", Some(subcommand), _) => self.client_subcommand(client, subcommand, args, now),
+            ("acl", Some(subcommand), _) => self.acl_subcommand(client, subcommand, args, now),
+            ("command", subcommand, _) => self.command_subcommand(client, subcommand, args),
             ("publish", _, [channel, payload]) => self.publish_command(channel, payload, now),
             ("info", ..) => Ok(self.info_command(args, now)),
             ("role", ..) => Ok(self.role_command()),
-            ("auth", ..) => self.auth_command(client, args),
-            ("hello", ..) => self.hello_command(client, args),
-            ("command", ..) => Ok(Value::Array(Vec::new().into())),
-            ("shutdown", ..) => return self.push(Output::Exit { code: 0 }),
-            _ => Err(syntax::wrong_arity(&name)),
+            ("auth", ..) => self.auth_command(client, args, now),
+            ("hello", ..) => self.hello_command(client, args, now),
+            ("shutdown", ..) => match check_shutdown(args) {
+                Ok(()) => return self.push(Output::Exit { code: 0 }),
+                Err(refusal) => Err(refusal),
+            },
+            _ => Err(syntax::wrong_arity(command.name)),
         };
+        self.missing_scripts.clear();
+        if self.changes() != changes && answer.as_ref().is_ok_and(|value| *value == ok()) {
+            self.confirm_when_saved(client);
+        }
         self.answer(client, answer);
     }
 
-    /// Checks that a command is well formed and that this connection may run it. Returns its subcommand.
-    fn admit(&self, client: ClientId, name: &str, argv: &[&[u8]]) -> Result<Option<&'static str>, Refusal> {
-        let subcommand = syntax::check(name, argv)?;
-        if self.is_resp2_subscriber(client) && name != "ping" && !name.ends_with("subscribe") {
+    /// Checks that a command is well formed and that this connection may run it.
+    fn admit(&mut self, client: ClientId, argv: &[&[u8]], now: Millis) -> Result<Command, Refusal> {
+        self.connection(client, now).active_at = now;
+        if self.user_of(client).is_none() && !any_of(argv[0], &["auth", "hello"]) {
+            return Err(Refusal::new("NOAUTH Authentication required."));
+        }
+        let command = syntax::check(argv)?;
+        let last = &mut self.connection(client, now).last_command;
+        last.clear();
+        last.push_str(command.name);
+        last.extend(command.subcommand.into_iter().flat_map(|subcommand| ["|", subcommand]));
+        self.authorize(client, command, &argv[1..], now)?;
+        if self.is_resp2_subscriber(client) && command.name != "ping" && !command.name.ends_with("subscribe") {
             return Err(Refusal(format!(
                 "ERR Can't execute '{}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this \
                  context",
-                syntax::full_name(name, subcommand)
+                command.full_name()
             )));
         }
-        Ok(subcommand)
+        Ok(command)
     }
 
     /// In RESP2, a subscriber could not tell a reply from a message.
@@ -79,7 +105,15 @@ impl Sentinel {
             // An error is one line.
             Value::SimpleError(text.replace(['\r', '\n'], " ").into())
         });
-        self.push_reply(client, value);
+        let connection = self.connections.open.get_mut(&client);
+        let is_killed = connection.as_ref().is_some_and(|connection| connection.is_killed);
+        match connection.filter(|connection| connection.skipped_replies > 0) {
+            Some(connection) => connection.skipped_replies -= 1,
+            None => self.push_reply(client, value),
+        }
+        if is_killed {
+            self.close_client(client);
+        }
     }
 
     pub(super) fn speaks_resp3(&self, client: ClientId) -> bool {
@@ -93,6 +127,14 @@ impl Sentinel {
         }
         let flat: Vec<Value> = pairs.into_iter().flat_map(|(name, value)| [name, value]).collect();
         Value::Array(flat.into())
+    }
+
+    /// As [`pairs`](Self::pairs), for fixed names.
+    pub(super) fn fields(&self, client: ClientId, fields: impl IntoIterator<Item = (&'static str, Value)>) -> Value {
+        self.pairs(
+            client,
+            fields.into_iter().map(|(name, value)| (bulk(name), value)).collect(),
+        )
     }
 
     fn pong(&self, client: ClientId, args: &[&[u8]]) -> Value {
@@ -121,84 +163,7 @@ impl Sentinel {
         Value::Array(Vec::from([bulk("sentinel"), Value::Array(names.into())]).into())
     }
 
-    /// The sections `server` and `sentinel` (`sentinelInfoCommand`).
-    fn info_command(&self, args: &[&[u8]], now: Millis) -> Value {
-        let all = args.is_empty() || args.iter().any(|arg| any_of(arg, &["all", "default", "everything"]));
-        let wants = |section| all || args.iter().any(|arg| any_of(arg, &[section]));
-        let mut sections = Vec::new();
-        if wants("server") {
-            sections.push(format!(
-                "# Server\r\nredis_version:7.0.15\r\nredis_mode:sentinel\r\nrun_id:{}\r\ntcp_port:{}\r\n",
-                self.config.id, self.config.port
-            ));
-        }
-        if wants("sentinel") {
-            sections.push(self.info_sentinel(now));
-        }
-        bulk(&sections.join("\r\n"))
-    }
-
-    fn info_sentinel(&self, now: Millis) -> String {
-        let tilt_seconds = if self.tilt {
-            now.saturating_sub(self.tilt_start) / 1_000
-        } else {
-            -1
-        };
-        let simulated = u8::from(self.crash_after_election) | u8::from(self.crash_after_promotion) << 1;
-        let mut text = format!(
-            "# Sentinel\r\nsentinel_masters:{}\r\nsentinel_tilt:{}\r\nsentinel_tilt_since_seconds:{tilt_seconds}\r\n\
-             sentinel_running_scripts:{}\r\nsentinel_scripts_queue_length:{}\r\n\
-             sentinel_simulate_failure_flags:{simulated}\r\n",
-            self.masters.len(),
-            u8::from(self.tilt),
-            self.scripts.running(),
-            self.scripts.queue.len()
-        );
-        for (at, &group) in self.masters.iter().enumerate() {
-            let state = &self.groups[group];
-            let master = &self.instances[state.master];
-            let status = if master.is(Flags::O_DOWN) {
-                "odown"
-            } else if master.is(Flags::S_DOWN) {
-                "sdown"
-            } else {
-                "ok"
-            };
-            text.push_str(&format!(
-                "master{at}:name={},status={status},address={}:{},slaves={},sentinels={}\r\n",
-                state.config.name,
-                self.announced(&master.address),
-                master.address.port,
-                state.replicas.len(),
-                state.sentinels.len() + 1
-            ));
-        }
-        text
-    }
-
-    // ---- who the client is
-
-    fn auth_command(&mut self, client: ClientId, args: &[&[u8]]) -> Answer {
-        let (user, pass) = match args {
-            [pass] => (&b"default"[..], *pass),
-            [user, pass] => (*user, *pass),
-            _ => return Err(Refusal::new("ERR wrong number of arguments for 'auth' command")),
-        };
-        match &self.config.requirepass {
-            None if args.len() == 1 => Err(Refusal::new(
-                "ERR AUTH <password> called without any password configured for the default user. Are you sure your \
-                 configuration is correct?",
-            )),
-            Some(right) if user == b"default" && right.as_bytes() != pass => Err(wrong_pass()),
-            _ if user != b"default" => Err(wrong_pass()),
-            _ => {
-                self.clients.entry(client).or_default().authenticated = true;
-                Ok(ok())
-            }
-        }
-    }
-
-    fn hello_command(&mut self, client: ClientId, args: &[&[u8]]) -> Answer {
+    fn hello_command(&mut self, client: ClientId, args: &[&[u8]], now: Millis) -> Answer {
         let mut resp3 = self.speaks_resp3(client);
         let (mut args, mut new_name) = (args, None);
         if let [version, rest @ ..] = args {
@@ -215,7 +180,7 @@ impl Sentinel {
         while let [option, rest @ ..] = args {
             args = match rest {
                 [user, pass, rest @ ..] if any_of(option, &["auth"]) => {
-                    self.auth_command(client, &[user, pass])?;
+                    self.auth_command(client, &[user, pass], now)?;
                     rest
                 }
                 [name, rest @ ..] if any_of(option, &["setname"]) => {
@@ -228,15 +193,14 @@ impl Sentinel {
                 }
             };
         }
-        if self.config.requirepass.is_some() && !self.clients.get(&client).is_some_and(|session| session.authenticated)
-        {
+        if self.user_of(client).is_none() {
             return Err(Refusal::new(
                 "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> \
                  <pass> option can be used to authenticate the client and select the RESP protocol version at the same time",
             ));
         }
         if let Some(name) = new_name {
-            self.set_client_name(client, name)?;
+            self.set_client_name(client, name, now)?;
         }
         self.clients.entry(client).or_default().resp3 = resp3;
         let pairs = Vec::from([
@@ -320,6 +284,15 @@ pub(super) fn any_of(word: &[u8], words: &[&str]) -> bool {
     words.iter().any(|known| word.eq_ignore_ascii_case(known.as_bytes()))
 }
 
-fn wrong_pass() -> Refusal {
-    Refusal::new("WRONGPASS invalid username-password pair or user is disabled.")
+/// Checks the options of `SHUTDOWN`. A sentinel has no data and waits for no replica, so only `ABORT` makes a difference.
+fn check_shutdown(options: &[&[u8]]) -> Result<(), Refusal> {
+    let has = |name| options.iter().any(|option| any_of(option, &[name]));
+    let are_known = options
+        .iter()
+        .all(|option| any_of(option, &["nosave", "save", "now", "force"]));
+    match options {
+        [_] if has("abort") => Err(Refusal::new("ERR No shutdown in progress.")),
+        _ if are_known && !(has("save") && has("nosave")) => Ok(()),
+        _ => Err(Refusal::syntax()),
+    }
 }

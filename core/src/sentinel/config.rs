@@ -8,10 +8,11 @@ use alloc::vec::Vec;
 use super::Millis;
 use super::error::Error;
 use crate::hash::pinned;
+use crate::secrets::debug_without_secrets;
 
 /// Settings of a [`Sentinel`](super::Sentinel).
 #[pinned]
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {
     /// The sentinel's run id: 40 lower-case hexadecimal digits, its own for good (`sentinel myid`). A line that was persisted
@@ -26,6 +27,7 @@ pub struct Config {
     /// Which rules of epochs hold. Default [`Profile::Compat`].
     pub profile: Profile,
     /// The masters that are monitored from the start. More come with `SENTINEL MONITOR` or with the lines of the configuration.
+    /// One that `SENTINEL REMOVE` has removed stays so: the persisted lines say it.
     pub masters: Vec<MasterConfig>,
     /// `sentinel announce-ip`: the host that hellos name instead of [`ip`](Self::ip).
     pub announce_ip: Option<String>,
@@ -51,6 +53,11 @@ pub struct Config {
     pub max_instances: usize,
 }
 
+debug_without_secrets!(Config {
+    id, seed, ip, port, profile, masters, announce_ip, announce_port, resolve_hostnames, announce_hostnames, sentinel_user,
+    deny_scripts_reconfig, timing, trace, max_instances; requirepass, sentinel_pass
+});
+
 impl Config {
     /// The settings of a sentinel with this run id and seed, which monitors nothing yet.
     pub fn new(id: &str, seed: u64) -> Self {
@@ -72,6 +79,27 @@ impl Config {
             timing: Timing::default(),
             trace: false,
             max_instances: 100_000,
+        }
+    }
+
+    /// Treats empty texts as not set, as Redis does.
+    pub(super) fn unset_empty_values(&mut self) {
+        let own = [
+            &mut self.announce_ip,
+            &mut self.requirepass,
+            &mut self.sentinel_user,
+            &mut self.sentinel_pass,
+        ];
+        let of_masters = self.masters.iter_mut().flat_map(|master| {
+            [
+                &mut master.auth_user,
+                &mut master.auth_pass,
+                &mut master.notification_script,
+                &mut master.client_reconfig_script,
+            ]
+        });
+        for value in own.into_iter().chain(of_masters) {
+            value.take_if(|text| text.is_empty());
         }
     }
 
@@ -117,7 +145,7 @@ pub enum Profile {
 
 /// Settings of one master.
 #[pinned]
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MasterConfig {
     /// What the group is called, by all sentinels and clients alike. No spaces or commas.
@@ -149,6 +177,11 @@ pub struct MasterConfig {
     /// `rename-command`: the commands that are called otherwise at the master and its replicas, each with its other name.
     pub renamed_commands: Vec<(String, String)>,
 }
+
+debug_without_secrets!(MasterConfig {
+    name, host, port, quorum, down_after, failover_timeout, parallel_syncs, master_reboot_down_after, auth_user,
+    notification_script, client_reconfig_script, renamed_commands; auth_pass
+});
 
 impl MasterConfig {
     /// The settings of a master that differs from the defaults in nothing.

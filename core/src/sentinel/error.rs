@@ -17,7 +17,7 @@ pub enum Error {
     Line {
         /// Which line, from 1.
         line: usize,
-        /// The line as it stands.
+        /// The line as it stands, without values that may be secret.
         text: String,
         /// What is wrong with it.
         reason: String,

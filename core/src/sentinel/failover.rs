@@ -189,6 +189,13 @@ impl Sentinel {
                 .filter(|&&index| sentinel.instances[index].is(under_way))
                 .count()
         };
+        // The promoted replica may be known under a second address, and must not be told to follow itself.
+        for at in 0..self.groups[group].replicas.len() {
+            let index = self.groups[group].replicas[at];
+            if index != promoted && self.is_same_server(index, promoted) {
+                self.instances[index].flags |= Flags::RECONF_DONE;
+            }
+        }
         let mut in_progress = count(self);
         for at in 0..self.groups[group].replicas.len() {
             if in_progress >= parallel {

@@ -5,13 +5,12 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::address::{Address, is_ip, write_host_port};
+use super::address::{Address, write_host_port};
 use super::config::MasterConfig;
 use super::events::EventKind;
-use super::heard::Heard;
 use super::instance::{FailoverState, Flags, Group, Instance, InstanceKind, PeerState, ReplicaState, Role};
 use super::link::Link;
-use super::server::{Millis, NEVER, Output, Sentinel};
+use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
 
 /// Why an instance was not made.
@@ -58,10 +57,10 @@ impl Sentinel {
         places.binary_search_by(|&index| self.instances[index].name.as_str().cmp(name))
     }
 
-    /// Whether the host is at that address, as far as names are resolved (`sentinelAddrEqualsHostname`).
-    pub(super) fn same_host(&self, address: &Address, host: &str) -> bool {
-        address.is_host(host)
-            || (!address.ip.is_empty() && self.names.get(host).and_then(Option::as_deref) == Some(&*address.ip))
+    /// Returns whether two instances are one process. A server can have several addresses, but has one run id.
+    pub(super) fn is_same_server(&self, one: usize, other: usize) -> bool {
+        let (one, other) = (&self.instances[one], &self.instances[other]);
+        one.address.same(&other.address) || (!one.run_id.is_empty() && one.run_id == other.run_id)
     }
 
     /// Where the master is: where the promoted replica is as soon as it serves (`sentinelGetCurrentMasterAddress`).
@@ -99,63 +98,6 @@ impl Sentinel {
             self.announced(master),
             master.port
         )
-    }
-
-    // ---- names
-
-    /// An address, if the host is one or names are resolved. The name may not be resolved yet.
-    pub(super) fn make_address(&mut self, host: &str, port: i64) -> Result<Address, NotMade> {
-        let port = u16::try_from(port).map_err(|_| NotMade::BadPort)?;
-        let mut address = Address::new(host, port);
-        if is_ip(host) {
-            return Ok(address);
-        }
-        if !self.config.resolve_hostnames || host.is_empty() {
-            return Err(NotMade::BadHost);
-        }
-        match self.names.get(host) {
-            Some(known) => address.ip = known.clone().unwrap_or_default(),
-            None => self.ask_name(host),
-        }
-        Ok(address)
-    }
-
-    pub(super) fn ask_name(&mut self, host: &str) {
-        if !self.names.contains_key(host) {
-            self.names.insert(host.to_owned(), None);
-        }
-        self.push(Output::Resolve { host: host.to_owned() });
-    }
-
-    pub(super) fn name_resolved(&mut self, host: &str, ip: Option<&str>, now: Millis) {
-        // What nobody asked for is not kept.
-        let Some(known) = self.names.get_mut(host) else { return };
-        let ip = ip.filter(|ip| is_ip(ip));
-        self.heard = Heard::default();
-        if let Some(ip) = ip {
-            *known = Some(ip.to_owned());
-        }
-        for index in 0..self.instances.len() {
-            let instance = &mut self.instances[index];
-            if !instance.live || instance.address.host != host {
-                continue;
-            }
-            let link = instance.link;
-            let waits = self.links[link].resolving;
-            if let Some(ip) = ip
-                && (waits || instance.address.ip.is_empty())
-            {
-                instance.address.ip = ip.to_owned();
-            }
-            self.due[index] = NEVER;
-            if waits {
-                self.links[link].resolving = false;
-                // An address that was good before may be good still.
-                if !self.instances[index].address.ip.is_empty() {
-                    self.connect(index, now);
-                }
-            }
-        }
     }
 
     // ---- coming
@@ -198,16 +140,49 @@ impl Sentinel {
 
     pub(super) fn add_replica(&mut self, group: usize, host: &str, port: i64, now: Millis) -> Result<usize, NotMade> {
         let address = self.make_address(host, port)?;
-        let mut name = String::new();
-        // Writing to a string does not fail.
-        let _ = write_host_port(&mut name, self.announced(&address), address.port);
-        let Err(at) = self.find_in(&self.groups[group].replicas, &name) else {
+        let (state, name) = (&self.groups[group], self.replica_name(&address));
+        let Err(at) = self.find_in(&state.replicas, &name) else {
             return Err(NotMade::Exists);
         };
+        let is_there = |index: &usize| self.instances[*index].address.same(&address);
+        if is_there(&state.master) || state.replicas.iter().any(is_there) {
+            return Err(NotMade::Exists);
+        }
         let down_after = self.groups[group].config.down_after;
         let index = self.add_instance(InstanceKind::Replica, group, name, address, down_after, now)?;
         self.groups[group].replicas.insert(at, index);
         Ok(index)
+    }
+
+    fn replica_name(&self, address: &Address) -> String {
+        let mut name = String::new();
+        // Writing to a string does not fail.
+        let _ = write_host_port(&mut name, self.announced(address), address.port);
+        name
+    }
+
+    /// Gives a replica the name of its new address.
+    pub(super) fn rename_replica(&mut self, index: usize) {
+        self.instances[index].name = self.replica_name(&self.instances[index].address);
+        let replicas = &mut self.groups[self.instances[index].group].replicas;
+        replicas.sort_by_key(|index| &self.instances[*index].name);
+        self.order_stale = true;
+    }
+
+    /// Forgets each replica that has the address of the master or of another replica. A promoted one stays.
+    pub(super) fn drop_duplicate_replicas(&mut self, group: usize) {
+        let (master, promoted) = (self.groups[group].master, self.groups[group].promoted);
+        let mut kept: Vec<usize> = [master].into_iter().chain(promoted).collect();
+        for index in self.groups[group].replicas.clone() {
+            let address = &self.instances[index].address;
+            if Some(index) != promoted && kept.iter().any(|other| self.instances[*other].address.same(address)) {
+                self.groups[group].replicas.retain(|other| *other != index);
+                self.release_instance(index);
+                self.flush();
+            } else {
+                kept.push(index);
+            }
+        }
     }
 
     pub(super) fn add_sentinel(
@@ -433,11 +408,18 @@ impl Sentinel {
             return false;
         };
         let master = self.groups[group].master;
-        let places = self.groups[group]
-            .replicas
+        let mut others = self.groups[group].replicas.clone();
+        if let Some(new) = others
             .iter()
-            .map(|&index| &self.instances[index].address);
-        let mut replicas: Vec<Address> = places.filter(|place| !place.same(&address)).cloned().collect();
+            .copied()
+            .find(|index| self.instances[*index].address.same(&address))
+        {
+            others.retain(|index| !self.is_same_server(*index, new));
+        }
+        let mut replicas: Vec<Address> = others
+            .iter()
+            .map(|index| self.instances[*index].address.clone())
+            .collect();
         if !self.instances[master].address.same(&address) {
             replicas.push(self.instances[master].address.clone());
         }

@@ -114,6 +114,10 @@ impl Sentinel {
         if hello.run_id == self.config.id {
             return self.refuse_hello(&text, HelloRefusal::Own);
         }
+        if self.hello_awaits_lookup(group, &hello) {
+            // Its sender repeats it.
+            return;
+        }
         let master = self.groups[group].master;
         let sender = self.meet(group, &hello, now);
         // This holds even if the sender cannot be known: epochs only rise.
@@ -141,6 +145,14 @@ impl Sentinel {
             return self.refuse_hello(&text, HelloRefusal::BadAddress);
         }
         self.take_over(group, sender, &hello, now);
+    }
+
+    /// Returns whether a hello has an unresolved name that may stand for a known address.
+    fn hello_awaits_lookup(&mut self, group: usize, hello: &Hello<'_>) -> bool {
+        let sender = self.find_sentinel(group, hello.run_id);
+        let has_moved = sender.is_some_and(|sender| !self.same_host(&self.instances[sender].address, hello.host));
+        let is_newer = hello.config_epoch > self.groups[group].config_epoch;
+        (has_moved && self.awaits_lookup(hello.host)) | (is_newer && self.awaits_lookup(hello.master_host))
     }
 
     /// Somebody knows a newer configuration than this sentinel.

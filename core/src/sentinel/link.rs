@@ -5,13 +5,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::address::is_ip;
 use super::error::Error;
 use super::hello::HELLO_CHANNEL;
 use super::instance::{Flags, InstanceKind};
 use super::server::{LinkId, Millis, NEVER, Output, Sentinel};
 use super::trace::Trace;
 use crate::hash::pinned;
+use crate::host::is_ip;
 use crate::resp::{Bytes, Value};
 
 /// What a link is for.
@@ -145,7 +145,7 @@ impl Sentinel {
             // Where a name leads to may have changed.
             link.resolving = true;
             let host = instance.address.host.clone();
-            self.ask_name(&host);
+            self.look_up(&host);
             return;
         }
         self.connect(index, now);
@@ -397,6 +397,10 @@ impl Sentinel {
             // Replies to what was said before the subscription.
             let link = &mut self.links[place];
             link.pubsub_pending = link.pubsub_pending.saturating_sub(1);
+            // Without a login, no hello will ever come. As in Redis, the instance is then `disconnected` until a login succeeds.
+            if matches!(reply, Value::SimpleError(text) if text.starts_with(b"NOAUTH")) {
+                self.close_connection(place, LinkKind::PubSub);
+            }
             return;
         };
         match &items[..] {

@@ -41,12 +41,16 @@
 //! It does not panic, and it trusts no number that it is sent. Instances and scripts are bounded by the settings and by the
 //! limits that the server has.
 
+mod acl;
+mod acl_command;
 mod address;
 mod client_command;
 mod command;
 mod config;
+mod config_file;
 mod coordinated;
 pub mod discovery;
+mod disk;
 mod down;
 mod error;
 mod events;
@@ -57,7 +61,9 @@ mod heard;
 mod hello;
 mod info;
 mod instance;
+mod introspection;
 mod link;
+mod names;
 mod periodic;
 mod persist;
 mod repair;
@@ -75,11 +81,13 @@ mod vote;
 
 pub use address::Address;
 pub use config::{Config, MasterConfig, Profile, Timing};
+pub use config_file::{driver_directives, rewrite_config};
 pub use error::Error;
 pub use events::{Event, EventKind, Level};
 pub use framed::Framed;
 pub use instance::{FailoverState, Flags, InstanceKind, Role};
 pub use link::LinkKind;
+pub use scripts::script_paths;
 pub use server::{ClientId, LinkId, Millis, Output, ScriptExit, ScriptId, Sentinel, Ticket};
 pub use status::{InstanceStatus, MasterStatus, ReplicaStatus, SentinelStatus, Status};
 pub use trace::{DownReason, HelloRefusal, RepairDelay, ReplicaRefusal, Trace};

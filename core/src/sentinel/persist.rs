@@ -1,31 +1,25 @@
 //! The lines of the configuration: what is persisted, and what is read back.
 
 use alloc::borrow::ToOwned;
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::config::{MasterConfig, is_run_id};
+use super::config_file::{self, Directive, REMOVED_MASTER, format_line};
 use super::error::Error;
 use super::events::EventKind;
 use super::groups::NotMade;
 use super::sentinel_command::in_old_words;
 use super::server::{Millis, Sentinel};
-use crate::resp::split_inline;
 
 impl Sentinel {
-    /// What must survive a restart, as the `sentinel` lines of a configuration file (`rewriteConfigSentinelOption`). Of a vote
+    /// What must survive a restart, as lines of a configuration file (`rewriteConfigSentinelOption`). Of a vote
     /// the epoch is kept, and not whom it went to: there is no second vote, and no memory of the first.
     pub fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
-        let mut line = |words: &[&str]| {
-            let mut text = "sentinel".to_owned();
-            for word in words {
-                text.push(' ');
-                quote(word, &mut text);
-            }
-            lines.push(text);
-        };
+        let mut line = |words: &[&str]| lines.push(format_line(["sentinel"].iter().chain(words).copied()));
         let yes_no = |on: bool| if on { "yes" } else { "no" };
         let config = &self.config;
         line(&["myid", &config.id]);
@@ -105,60 +99,63 @@ impl Sentinel {
                 line(&[option, value]);
             }
         }
+        let requirepass = config.requirepass.as_deref().filter(|_| self.acl.persists_requirepass);
+        lines.extend(requirepass.map(|password| format_line(["requirepass", password])));
+        lines.extend(self.acl.users.iter().map(|(name, user)| user.line(name)));
+        let removed = self
+            .configured_masters
+            .iter()
+            .filter(|name| self.find_master(name).is_none());
+        lines.extend(removed.map(|name| format!("{REMOVED_MASTER}{name}")));
         lines
     }
 
     /// Takes in the settings and the lines.
     pub(super) fn load(&mut self, lines: &[String], now: Millis) -> Result<(), Error> {
-        let mut parsed = Vec::new();
-        for (at, text) in lines.iter().enumerate() {
-            let Some(line) = crate::text::content(text) else {
-                continue;
-            };
-            let wrong = |reason: &str| Error::Line {
-                line: at + 1,
-                text: text.clone(),
-                reason: reason.to_owned(),
-            };
-            if line.contains('\0') {
-                return Err(wrong("it has NUL bytes: a file in UTF-16 was read as UTF-8"));
-            }
-            let words = split_inline(line.as_bytes()).map_err(|_| wrong("the quotes do not match"))?;
-            let words: Vec<String> = words
-                .iter()
-                .map(|word| String::from_utf8_lossy(word).into_owned())
-                .collect();
-            if words.first().is_some_and(|word| word.eq_ignore_ascii_case("sentinel")) {
-                parsed.push((at, text, words));
-            }
-        }
-        let is = |words: &[String], option: &str| words.get(1).is_some_and(|word| word.eq_ignore_ascii_case(option));
-        // Options before masters, and masters before what is said of them, in whatever order they stand.
-        let rank = |words: &[String]| match words.len() {
-            _ if is(words, "monitor") => 1,
+        let mut directives = config_file::parse(lines)?;
+        // Options before masters and users, and masters before their settings, in whatever order they stand.
+        directives.sort_by_key(|line| match line.words.len() {
+            _ if line.is("monitor") || line.name() == "user" => 1,
             0..=3 => 0,
             _ => 2,
-        };
-        if !parsed.iter().any(|(_, _, words)| is(words, "myid")) {
-            for config in core::mem::take(&mut self.config.masters) {
-                let named = |words: &[String]| is(words, "monitor") && words.get(2) == Some(&config.name);
-                if parsed.iter().any(|(_, _, words)| named(words)) {
-                    continue;
-                }
-                let (name, host) = (config.name.clone(), config.host.clone());
+        });
+        self.config.unset_empty_values();
+        let monitored = directives.iter().filter(|line| line.is("monitor"));
+        let monitored = monitored.filter_map(|line| line.words.get(2).map(String::as_str));
+        let removed = lines
+            .iter()
+            .filter_map(|line| line.trim_end().strip_prefix(REMOVED_MASTER));
+        let decided: BTreeSet<&str> = monitored.chain(removed).collect();
+        for config in core::mem::take(&mut self.config.masters) {
+            let (name, host) = (config.name.clone(), config.host.clone());
+            if !decided.contains(name.as_str()) {
                 self.add_master(config, now)
                     .map_err(|error| Error::Config(format!("master `{name}` at `{host}`: {}", error.text())))?;
             }
+            self.configured_masters.insert(name);
         }
-        self.config.masters = Vec::new();
-        parsed.sort_by_key(|(_, _, words)| rank(words));
-        for (at, text, words) in parsed {
-            let words: Vec<&str> = words.iter().skip(1).map(String::as_str).collect();
-            self.load_line(&words, now).map_err(|reason| Error::Line {
-                line: at + 1,
-                text: text.clone(),
-                reason: reason.to_owned(),
-            })?;
+        for line in &directives {
+            self.load_directive(line, now).map_err(|reason| line.error(&reason))?;
+        }
+        Ok(())
+    }
+
+    fn load_directive(&mut self, line: &Directive<'_>, now: Millis) -> Result<(), String> {
+        match (line.name(), line.words.get(1..).unwrap_or_default()) {
+            ("sentinel", words) => self.load_line(&words.iter().map(String::as_str).collect::<Vec<_>>(), now)?,
+            // An empty line does not cancel the password of the settings.
+            ("requirepass", [password]) if password.is_empty() => {}
+            ("requirepass", [password]) => {
+                self.config.requirepass = Some(password.clone());
+                self.acl.persists_requirepass = true;
+            }
+            ("user", [name, rules @ ..]) => self.load_user(name, rules)?,
+            ("maxclients", [count]) => {
+                let count = count.parse().ok().filter(|count| *count > 0);
+                self.connections.max_clients = Some(count.ok_or("a number of at least 1 is expected")?);
+            }
+            ("requirepass" | "user" | "maxclients", _) => return Err("wrong number of arguments".into()),
+            _ => {}
         }
         Ok(())
     }
@@ -186,13 +183,13 @@ impl Sentinel {
                 self.current_epoch = self.current_epoch.max(number(epoch)?);
                 Ok(())
             }
-            ("announce-ip", [host]) => set(&mut self.config.announce_ip, Some((*host).to_owned())),
+            ("announce-ip", [host]) => set(&mut self.config.announce_ip, unless_empty(host)),
             ("announce-port", [port]) => set(
                 &mut self.config.announce_port,
                 Some(port.parse().map_err(|_| NotMade::BadPort.text())?),
             ),
-            ("sentinel-user", [user]) => set(&mut self.config.sentinel_user, Some((*user).to_owned())),
-            ("sentinel-pass", [pass]) => set(&mut self.config.sentinel_pass, Some((*pass).to_owned())),
+            ("sentinel-user", [user]) => set(&mut self.config.sentinel_user, unless_empty(user)),
+            ("sentinel-pass", [pass]) => set(&mut self.config.sentinel_pass, unless_empty(pass)),
             ("deny-scripts-reconfig", [on]) => set(&mut self.config.deny_scripts_reconfig, yes_no(on)?),
             ("resolve-hostnames", [on]) => set(&mut self.config.resolve_hostnames, yes_no(on)?),
             ("announce-hostnames", [on]) => set(&mut self.config.announce_hostnames, yes_no(on)?),
@@ -235,10 +232,10 @@ impl Sentinel {
                     value.ok_or("a number is expected")?,
                 )
             }
-            ("notification-script", [path]) => set(&mut config.notification_script, Some((*path).to_owned())),
-            ("client-reconfig-script", [path]) => set(&mut config.client_reconfig_script, Some((*path).to_owned())),
-            ("auth-pass", [pass]) => set(&mut config.auth_pass, Some((*pass).to_owned())),
-            ("auth-user", [user]) => set(&mut config.auth_user, Some((*user).to_owned())),
+            ("notification-script", [path]) => set(&mut config.notification_script, unless_empty(path)),
+            ("client-reconfig-script", [path]) => set(&mut config.client_reconfig_script, unless_empty(path)),
+            ("auth-pass", [pass]) => set(&mut config.auth_pass, unless_empty(pass)),
+            ("auth-user", [user]) => set(&mut config.auth_user, unless_empty(user)),
             ("rename-command", [from, to]) => {
                 config
                     .renamed_commands
@@ -322,6 +319,10 @@ fn known(made: Result<usize, NotMade>) -> Result<Option<usize>, &'static str> {
     }
 }
 
+fn unless_empty(text: &str) -> Option<String> {
+    (!text.is_empty()).then(|| text.to_owned())
+}
+
 fn set<T>(setting: &mut T, value: T) -> Result<(), &'static str> {
     *setting = value;
     Ok(())
@@ -342,27 +343,4 @@ fn yes_no(text: &str) -> Result<bool, &'static str> {
         "no" => Ok(false),
         _ => Err("yes or no is expected"),
     }
-}
-
-/// Writes a word so that it is read back as it is, in quotes where it must be.
-fn quote(word: &str, out: &mut String) {
-    let plain = |byte: u8| byte.is_ascii_graphic() && !matches!(byte, b'"' | b'\'' | b'\\');
-    if !word.is_empty() && word.bytes().all(plain) {
-        out.push_str(word);
-        return;
-    }
-    out.push('"');
-    for byte in word.bytes() {
-        match byte {
-            b'"' | b'\\' => {
-                out.push('\\');
-                out.push(char::from(byte));
-            }
-            b'\n' => out.push_str("\\n"),
-            b'\r' => out.push_str("\\r"),
-            b' '..=b'~' => out.push(char::from(byte)),
-            _ => out.push_str(&format!("\\x{byte:02x}")),
-        }
-    }
-    out.push('"');
 }

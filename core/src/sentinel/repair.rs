@@ -59,14 +59,34 @@ impl Sentinel {
     }
 
     fn note_replicas(&mut self, index: usize, info: &Info<'_>, now: Millis) {
-        let group = self.instances[index].group;
         for &(host, port) in &info.replicas {
-            // Replicas never go by not being named, and are found by their name.
-            if let Ok(replica) = self.add_replica(group, host, port, now) {
-                let about = self.describe(replica);
-                self.event(EventKind::Slave, Some(replica), about);
-                self.flush();
+            self.note_replica(self.instances[index].group, host, port, now);
+        }
+    }
+
+    /// Adds the replicas with a newly resolved name that the master's last INFO has listed.
+    pub(super) fn add_listed_replicas(&mut self, group: usize, name: &str, now: Millis) {
+        let master = &self.instances[self.groups[group].master];
+        // A reset clears the run id. The INFO is then that of an earlier master.
+        let is_current = |info: &_| !master.run_id.is_empty() && memchr::memmem::find(info, name.as_bytes()).is_some();
+        let Some(info) = master.info.clone().filter(|info| is_current(info)) else {
+            return;
+        };
+        for &(host, port) in &Info::parse(&String::from_utf8_lossy(&info)).replicas {
+            if host == name {
+                self.note_replica(group, host, port, now);
             }
+        }
+    }
+
+    /// Adds a replica unless it is known. As in Redis, one whose name does not resolve is not added, and none is ever removed.
+    fn note_replica(&mut self, group: usize, host: &str, port: i64, now: Millis) {
+        if self.is_name(host) && self.ip_of(host).is_none() {
+            self.awaits_lookup(host);
+        } else if let Ok(replica) = self.add_replica(group, host, port, now) {
+            let about = self.describe(replica);
+            self.event(EventKind::Slave, Some(replica), about);
+            self.flush();
         }
     }
 
@@ -151,7 +171,10 @@ impl Sentinel {
             && (port != master.port || !self.same_host(master, host))
         {
             let (wait, since) = (state.config.failover_timeout, instance.replica.conf_change_time);
-            self.repair(index, EventKind::FixSlaveConfig, wait, since, now);
+            let host = host.to_owned();
+            if !self.awaits_lookup(&host) {
+                self.repair(index, EventKind::FixSlaveConfig, wait, since, now);
+            }
         }
         self.note_reconf(index);
     }
@@ -186,6 +209,9 @@ impl Sentinel {
     /// Makes it a replica of the master, if both have been what they are for long enough.
     fn repair(&mut self, index: usize, kind: EventKind, wait: Millis, since: Millis, now: Millis) {
         let instance = &self.instances[index];
+        if self.is_same_server(index, self.groups[instance.group].master) {
+            return;
+        }
         let master = &self.instances[self.groups[instance.group].master];
         let delay = if !self.looks_sane(self.groups[instance.group].master, now) {
             RepairDelay::MasterNotSane

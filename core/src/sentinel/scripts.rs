@@ -7,9 +7,11 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::address::Address;
+use super::command::any_of;
 use super::error::Error;
 use super::events::{Event, EventKind, Level};
 use super::server::{Millis, NEVER, Output, ScriptExit, ScriptId, Sentinel};
+use super::session::text;
 use crate::hash::pinned;
 
 /// How many scripts wait or run at once; then the oldest that waits is dropped.
@@ -47,7 +49,25 @@ pub(super) struct Script {
     killed: bool,
 }
 
+/// Returns the paths that a command would set as scripts. A driver can check them, and report each [missing](Sentinel::script_missing)
+/// one before it passes the command on.
+pub fn script_paths(argv: &[&[u8]]) -> Vec<String> {
+    match argv {
+        [command, action, _, options @ ..] if any_of(command, &["sentinel"]) && any_of(action, &["set"]) => {
+            let is_script = |pair: &&[&[u8]]| any_of(pair[0], &["notification-script", "client-reconfig-script"]);
+            let paths = options.windows(2).filter(is_script).map(|pair| text(pair[1]));
+            paths.filter(|path| !path.is_empty()).collect()
+        }
+        _ => Vec::new(),
+    }
+}
+
 impl Sentinel {
+    /// Reports that one of the next command's [`script_paths`] is no executable file. The command is then refused, as by Redis.
+    pub fn script_missing(&mut self, path: &str) {
+        self.missing_scripts.push(path.to_owned());
+    }
+
     fn schedule(&mut self, argv: Vec<String>) {
         self.scripts.queue.push_back(Script {
             argv,
@@ -143,12 +163,8 @@ impl Sentinel {
         let (code, signal) = match exit {
             ScriptExit::Code(code) => (code, 0),
             ScriptExit::Signal(signal) => (0, signal),
-            ScriptExit::NotStarted => {
-                // It stays in the queue and is tried in the next tick.
-                script.run = None;
-                self.event(EventKind::ScriptError, None, format!("{path} 99 0"));
-                return Ok(());
-            }
+            // The code with which the child of Redis exits when `execve` fails.
+            ScriptExit::NotStarted => (2, 0),
         };
         let again = (signal != 0 || code == 1) && script.tries < MAX_TRIES;
         if again {

@@ -10,8 +10,8 @@ use super::events::EventKind;
 use super::groups::{Keep, NotMade};
 use super::instance::{FailoverState, Flags, InstanceKind, Role};
 use super::server::{ClientId, Millis, NEVER, Sentinel};
-use super::session::bulk;
-use super::syntax;
+use super::session::{bulk, text};
+use super::syntax::{self, Command};
 use crate::resp::{Bytes, Value};
 use crate::text::glob;
 
@@ -65,9 +65,23 @@ impl Sentinel {
             }
             ("pending-scripts", []) => Ok(self.pending_scripts(client, now)),
             ("info-cache", names) => Ok(self.info_cache(names, now)),
-            ("help", []) => Ok(syntax::help("SENTINEL", syntax::SENTINEL)),
-            _ => Err(syntax::wrong_arity(&syntax::full_name("sentinel", Some(subcommand)))),
+            ("help", []) => Ok(syntax::help("sentinel")),
+            _ => Err(syntax::wrong_arity(&format!("sentinel|{subcommand}"))),
         }
+    }
+
+    /// Returns the host name that must be resolved before a command can be answered.
+    pub(super) fn name_to_resolve(&self, command: Command, args: &[&[u8]]) -> Option<String> {
+        let host = match (command.subcommand?, args) {
+            _ if !self.config.resolve_hostnames => return None,
+            ("monitor", [_, host, ..]) => text(host),
+            ("is-master-down-by-addr", [host, port, ..]) => {
+                let port = u16::try_from(integer(port)?).ok()?;
+                Some(text(host)).filter(|host| self.find_master_at(host, port).is_none())?
+            }
+            _ => return None,
+        };
+        self.is_name(&host).then_some(host)
     }
 
     pub(super) fn known_master(&self, name: &[u8]) -> Result<usize, Refusal> {
@@ -92,7 +106,11 @@ impl Sentinel {
         let mut config = MasterConfig::new(name, &host, port, quorum);
         config.down_after = self.config.timing.default_down_after;
         config.failover_timeout = self.config.timing.default_failover_timeout;
-        let group = self.add_master(config, now).map_err(|error| match error {
+        let added = match self.is_name(&host) && self.ip_of(&host).is_none() {
+            true => Err(NotMade::BadHost),
+            false => self.add_master(config, now),
+        };
+        let group = added.map_err(|error| match error {
             NotMade::Exists => Refusal::new("ERR Duplicate master name."),
             NotMade::BadHost => Refusal::new("ERR Invalid IP address or hostname specified"),
             NotMade::BadPort => Refusal::new("ERR Invalid port number"),
@@ -185,12 +203,11 @@ impl Sentinel {
 
     /// The question of another sentinel, and perhaps its candidacy.
     fn is_master_down(&mut self, host: &[u8], port: &[u8], epoch: &[u8], run_id: &[u8], now: Millis) -> Answer {
-        let number = || Refusal::new("ERR value is not an integer or out of range");
-        let port = integer(port).ok_or_else(number)?;
+        let port = integer(port).ok_or_else(Refusal::not_an_integer)?;
         // The server takes a negative epoch for a giant one, after which no epoch is left.
         let epoch = integer(epoch)
             .and_then(|epoch| u64::try_from(epoch).ok())
-            .ok_or_else(number)?;
+            .ok_or_else(Refusal::not_an_integer)?;
         let host = String::from_utf8_lossy(host);
         let group = u16::try_from(port)
             .ok()

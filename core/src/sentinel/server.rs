@@ -1,21 +1,24 @@
 //! The sentinel, as one value: inputs are methods, outputs are drained with [`Sentinel::poll`].
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::acl::Acl;
 use super::address::Address;
-use super::client_command::ClientNames;
+use super::client_command::Connections;
 use super::config::Config;
+use super::disk::Disk;
 use super::error::Error;
 use super::events::Event;
 use super::heard::Heard;
 use super::instance::{Group, Instance, InstanceKind};
 use super::link::{Link, LinkKind};
+use super::names::Lookups;
 use super::scripts::Scripts;
 use super::session::Session;
 use super::trace::Trace;
-use crate::added::Added;
+use crate::added::{Added, Unhashed};
 use crate::hash::{self, Pinned, Text, pinned, serde_names};
 use crate::random::Random;
 use crate::resp::{Bytes, Encoder, Protocol, Value};
@@ -68,8 +71,9 @@ pub enum Output {
         /// The command and its arguments.
         argv: Vec<Bytes>,
     },
-    /// Make these lines durable in place of all that were persisted before, then call [`Sentinel::persisted`]. Until then nothing
-    /// else is given out. They are the `sentinel` lines of a configuration file, and what [`Sentinel::new`] takes.
+    /// Make these lines durable in place of all that were persisted before, then call [`Sentinel::persisted`] or
+    /// [`Sentinel::persist_failed`]. Other outputs wait until then. They are what [`Sentinel::new`] takes;
+    /// [`rewrite_config`](super::rewrite_config) puts them into a configuration file.
     Persist {
         /// What to answer with.
         ticket: Ticket,
@@ -113,6 +117,12 @@ pub enum Output {
     },
     /// Why something happened, or did not. Only with [`Config::trace`].
     Trace(Trace),
+    /// Close a client's connection after the replies before this: `CLIENT KILL`, a deleted user, or `maxclients`. The sentinel has
+    /// forgotten the client.
+    CloseClient {
+        /// Which client.
+        client: ClientId,
+    },
 }
 
 /// How a script ended.
@@ -124,7 +134,7 @@ pub enum ScriptExit {
     Code(u8),
     /// By this signal. It is tried again.
     Signal(u8),
-    /// It could not be started.
+    /// It could not be started. It is not tried again.
     NotStarted,
 }
 
@@ -132,7 +142,8 @@ pub enum ScriptExit {
 #[pinned(
     "Sentinel config current_epoch groups masters free_groups instances due order order_stale free_instances links
      free_links open next_link next_serial tilt tilt_start previous_time random tick_period crash_after_election
-     crash_after_promotion scripts clients names heard outputs changes durable writing client_names"
+     crash_after_promotion scripts clients names heard outputs changes durable writing connections acl
+     lookups disk configured_masters missing_scripts cpu_us"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -172,22 +183,37 @@ pub struct Sentinel {
     pub(super) names: BTreeMap<String, Option<String>>,
     #[cfg_attr(feature = "serde", serde(skip))]
     pub(super) heard: Heard,
-    outputs: VecDeque<Item>,
+    pub(super) outputs: VecDeque<Item>,
     /// How often something changed that must be durable.
     changes: u64,
     /// How many of these changes are.
-    durable: u64,
+    pub(super) durable: u64,
     /// Up to which of them a write is under way.
-    writing: Option<u64>,
+    pub(super) writing: Option<u64>,
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) client_names: Added<ClientNames, 4>,
+    pub(super) connections: Added<Unhashed<Connections>, 4>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) acl: Added<Acl, 4>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) lookups: Added<Unhashed<Lookups>, 4>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) disk: Added<Unhashed<Disk>, 4>,
+    /// The names of [`Config::masters`].
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) configured_masters: Added<Unhashed<BTreeSet<String>>, 4>,
+    /// The scripts that the next command must not set.
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) missing_scripts: Added<Vec<String>, 4>,
+    /// User and system time, if the driver reports them.
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) cpu_us: Added<Unhashed<Option<(u64, u64)>>, 4>,
 }
 
 /// What waits to be given out.
 #[serde_names("Output, Barrier, Reply client value resp3")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-enum Item {
+pub(super) enum Item {
     Output(Output),
     /// What follows must wait until this change is durable.
     Barrier(u64),
@@ -215,8 +241,10 @@ impl Pinned for Item {
 
 impl Sentinel {
     /// Makes a sentinel that monitors what the settings name and what the lines say: those of a configuration file, or those that
-    /// were persisted last. Where both know a master, what the lines say holds. Lines that do not begin with `sentinel` are
-    /// passed over.
+    /// were persisted last. Where both know a master, what the lines say holds.
+    ///
+    /// It applies the directives `sentinel`, `requirepass`, `user` and `maxclients`, and refuses `aclfile`, `include` and
+    /// `rename-command`. [`driver_directives`](super::driver_directives) returns the others.
     ///
     /// # Errors
     /// [`Error::Config`], [`Error::Line`].
@@ -248,7 +276,13 @@ impl Sentinel {
             crash_after_promotion: false,
             scripts: Scripts::default(),
             clients: BTreeMap::new(),
-            client_names: Added::default(),
+            connections: Added::default(),
+            acl: Added::default(),
+            lookups: Added::default(),
+            disk: Added::default(),
+            configured_masters: Added::default(),
+            missing_scripts: Added::default(),
+            cpu_us: Added::default(),
             names: BTreeMap::new(),
             heard: Heard::default(),
             outputs: VecDeque::new(),
@@ -315,9 +349,12 @@ impl Sentinel {
     /// The clock reads `now`. To be called about every [`tick_period`](Self::tick_period). Cost: linear in the instances, and low
     /// for those for which nothing is due.
     pub fn tick(&mut self, now: Millis) {
+        self.wait_for_disk(now.saturating_sub(self.previous_time), now);
         self.check_tilt(now);
+        self.expire_lookups(now);
         self.handle_groups(now);
         self.run_scripts(now);
+        self.note_outstanding_write();
         // Sentinels that tick together ask for votes together, and nobody wins (`sentinelTimer`).
         let hz = 10 + i64::try_from(self.random.below(10)).unwrap_or(0);
         self.tick_period = 1_000 / hz;
@@ -368,13 +405,17 @@ impl Sentinel {
 
     /// A client sent a command. It is answered with [`Output::Reply`], in order.
     pub fn command(&mut self, client: ClientId, argv: &[&[u8]], now: Millis) {
-        self.client_command(client, argv, now);
+        if !self.queue_behind_deferred(client, argv, now) {
+            self.client_command(client, argv, true, now);
+        }
     }
 
     /// A client is gone.
     pub fn client_closed(&mut self, client: ClientId) {
         self.clients.remove(&client);
-        self.client_names.remove(client);
+        self.connections.open.remove(&client);
+        self.lookups.waiting.remove(&client);
+        self.disk.unsaved.remove(&client);
     }
 
     /// A name was looked up: an IP address, or `None` if there is none.
@@ -395,9 +436,8 @@ impl Sentinel {
     /// # Errors
     /// [`Error::UnknownTicket`].
     pub fn persisted(&mut self, ticket: Ticket) -> Result<(), Error> {
-        if self.writing != Some(ticket) {
-            return Err(Error::UnknownTicket(ticket));
-        }
+        self.check_ticket(ticket)?;
+        self.disk.unsaved.retain(|_, change| *change > ticket);
         self.writing = None;
         self.durable = ticket;
         Ok(())

@@ -1,6 +1,7 @@
 //! Clients: how they speak, what they may do, and what they have subscribed to.
 
 use alloc::collections::BTreeSet;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::events::{Event, Level};
@@ -68,4 +69,16 @@ impl Sentinel {
 
 pub(super) fn bulk(text: &str) -> Value {
     Value::BulkString(text.into())
+}
+
+pub(super) fn array(items: impl IntoIterator<Item = Value>) -> Value {
+    Value::Array(items.into_iter().collect())
+}
+
+pub(super) fn bulks(texts: impl IntoIterator<Item: AsRef<str>>) -> Value {
+    array(texts.into_iter().map(|text| bulk(text.as_ref())))
+}
+
+pub(super) fn text(bytes: &[u8]) -> String {
+    String::from_utf8_lossy(bytes).into_owned()
 }

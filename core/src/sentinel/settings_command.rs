@@ -6,6 +6,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::command::{Answer, Refusal, any_of, ok};
+use super::config::Config;
+use super::config_file::HIDDEN;
 use super::events::EventKind;
 use super::sentinel_command::{in_old_words, integer};
 use super::server::{ClientId, Millis, NEVER, Sentinel};
@@ -49,7 +51,9 @@ impl Sentinel {
             changed = true;
             drop_links |= any_of(option.as_bytes(), &["auth-pass", "auth-user"]);
             let master = self.groups[group].master;
-            let message = format!("{} {option} {}", self.describe(master), texts.join(" "));
+            let is_secret = option.eq_ignore_ascii_case("auth-pass");
+            let shown = if is_secret { HIDDEN.to_owned() } else { texts.join(" ") };
+            let message = format!("{} {option} {shown}", self.describe(master));
             self.event(EventKind::Set, Some(master), message);
         }
         if changed {
@@ -69,6 +73,12 @@ impl Sentinel {
         let positive = || number.filter(|number| *number > 0).ok_or_else(bad);
         let count = || positive().and_then(|number| u32::try_from(number).map_err(|_| bad()));
         let denied = self.config.deny_scripts_reconfig;
+        let is_missing = self.missing_scripts.iter().any(|path| path == value);
+        let missing = |script| {
+            Err(Refusal(format!(
+                "ERR {script} script seems non existing or non executable"
+            )))
+        };
         let config = &mut self.groups[group].config;
         match in_old_words(&option.to_ascii_lowercase()) {
             "down-after-milliseconds" => {
@@ -82,6 +92,8 @@ impl Sentinel {
                 config.master_reboot_down_after = number.filter(|number| *number >= 0).ok_or_else(bad)?;
             }
             "notification-script" | "client-reconfig-script" if denied => return Err(Refusal::new(SCRIPTS_DENIED)),
+            "notification-script" if is_missing => return missing("Notification"),
+            "client-reconfig-script" if is_missing => return missing("Client reconfiguration"),
             "notification-script" => config.notification_script = text(),
             "client-reconfig-script" => config.client_reconfig_script = text(),
             "auth-pass" => config.auth_pass = text(),
@@ -132,19 +144,15 @@ impl Sentinel {
 
     pub(super) fn config_command(&mut self, client: ClientId, action: &[u8], options: &[&[u8]]) -> Answer {
         match options {
-            [pattern] if any_of(action, &["get"]) => Ok(self.config_get(client, pattern)),
-            [option, value] if any_of(action, &["set"]) => {
-                self.config_set(option, &String::from_utf8_lossy(value))?;
-                self.flush();
-                Ok(ok())
-            }
+            patterns if any_of(action, &["get"]) => Ok(self.config_get(client, patterns)),
+            [_, _, ..] if any_of(action, &["set"]) => self.config_set(options),
             _ => Err(Refusal::new(
                 "ERR Only SENTINEL CONFIG GET <param> / SET <param> <value> are supported.",
             )),
         }
     }
 
-    fn config_get(&self, client: ClientId, pattern: &[u8]) -> Value {
+    fn config_get(&self, client: ClientId, patterns: &[&[u8]]) -> Value {
         let config = &self.config;
         let yes_no = |on: bool| if on { "yes" } else { "no" }.to_owned();
         let text = |text: &Option<String>| text.clone().unwrap_or_default();
@@ -156,40 +164,37 @@ impl Sentinel {
             ("sentinel-user", text(&config.sentinel_user)),
             ("sentinel-pass", text(&config.sentinel_pass)),
         ];
-        let pattern = pattern.to_ascii_lowercase();
-        let found = options.iter().filter(|(name, _)| glob(&pattern, name.as_bytes()));
+        let matches = |name: &str| {
+            patterns
+                .iter()
+                .any(|pattern| glob(&pattern.to_ascii_lowercase(), name.as_bytes()))
+        };
+        let found = options.iter().filter(|(name, _)| matches(name));
         self.pairs(client, found.map(|(name, value)| (bulk(name), bulk(value))).collect())
     }
 
-    fn config_set(&mut self, option: &[u8], value: &str) -> Result<(), Refusal> {
-        let name = String::from_utf8_lossy(option).to_ascii_lowercase();
-        let bad = || Refusal(format!("ERR Invalid value '{value}' to SENTINEL CONFIG SET '{name}'"));
-        let yes_no = || match value.to_ascii_lowercase().as_str() {
-            "yes" => Ok(true),
-            "no" => Ok(false),
-            _ => Err(bad()),
-        };
-        let text = || (!value.is_empty()).then(|| value.to_owned());
-        let config = &mut self.config;
-        match name.as_str() {
-            "resolve-hostnames" => config.resolve_hostnames = yes_no()?,
-            "announce-hostnames" => config.announce_hostnames = yes_no()?,
-            "announce-ip" => config.announce_ip = text(),
-            "announce-port" => {
-                let port: u16 = value.parse().map_err(|_| bad())?;
-                config.announce_port = Some(port).filter(|port| *port != 0);
+    /// Sets all options or none, as Redis does since 7.2.
+    fn config_set(&mut self, options: &[&[u8]]) -> Answer {
+        let (mut config, mut names) = (self.config.clone(), Vec::new());
+        for pair in options.chunks(2) {
+            let name = String::from_utf8_lossy(pair[0]).to_ascii_lowercase();
+            if names.contains(&name) {
+                return Err(Refusal(format!(
+                    "ERR Duplicate argument '{name}' to SENTINEL CONFIG SET"
+                )));
             }
-            "sentinel-user" => {
-                config.sentinel_user = text();
-                self.drop_sentinel_links();
-            }
-            "sentinel-pass" => {
-                config.sentinel_pass = text();
-                self.drop_sentinel_links();
-            }
-            _ => return Err(Refusal(format!("ERR Invalid argument '{name}' to SENTINEL CONFIG SET"))),
+            let value = pair
+                .get(1)
+                .ok_or_else(|| Refusal(format!("ERR Missing argument '{name}' value")))?;
+            set_global_option(&mut config, &name, &String::from_utf8_lossy(value))?;
+            names.push(name);
         }
-        Ok(())
+        self.config = config;
+        if names.iter().any(|name| name.starts_with("sentinel-")) {
+            self.drop_sentinel_links();
+        }
+        self.flush();
+        Ok(ok())
     }
 
     // ---- SENTINEL DEBUG
@@ -220,4 +225,24 @@ impl Sentinel {
         self.due.fill(NEVER);
         Ok(ok())
     }
+}
+
+fn set_global_option(config: &mut Config, name: &str, value: &str) -> Result<(), Refusal> {
+    let bad = || Refusal(format!("ERR Invalid value '{value}' to SENTINEL CONFIG SET '{name}'"));
+    let yes_no = || match value.to_ascii_lowercase().as_str() {
+        "yes" => Ok(true),
+        "no" => Ok(false),
+        _ => Err(bad()),
+    };
+    let text = (!value.is_empty()).then(|| value.to_owned());
+    match name {
+        "resolve-hostnames" => config.resolve_hostnames = yes_no()?,
+        "announce-hostnames" => config.announce_hostnames = yes_no()?,
+        "announce-ip" => config.announce_ip = text,
+        "announce-port" => config.announce_port = Some(value.parse().map_err(|_| bad())?).filter(|port| *port != 0),
+        "sentinel-user" => config.sentinel_user = text,
+        "sentinel-pass" => config.sentinel_pass = text,
+        _ => return Err(Refusal(format!("ERR Invalid argument '{name}' to SENTINEL CONFIG SET"))),
+    }
+    Ok(())
 }

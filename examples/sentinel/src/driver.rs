@@ -5,13 +5,18 @@
 
 use std::collections::BTreeMap;
 use std::error::Error;
+use std::fs;
+use std::io::Write;
+use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::ExitStatusExt;
 use std::process::{Child, Command, ExitCode, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use quorate::resp::encode_command;
-use quorate::sentinel::{ClientId, Error as SentinelError, LinkId, Millis, Output, ScriptExit, ScriptId, Sentinel};
+use quorate::sentinel::{
+    ClientId, Error as SentinelError, LinkId, Millis, Output, ScriptExit, ScriptId, Sentinel, script_paths,
+};
 
 use crate::file::ConfigFile;
 use crate::network::{self, Connection, Event};
@@ -19,6 +24,8 @@ use crate::network::{self, Connection, Event};
 pub(crate) struct Driver {
     sentinel: Sentinel,
     file: ConfigFile,
+    /// A full disk must not stop the sentinel, so errors in writing this are ignored.
+    log: Box<dyn Write>,
     links: BTreeMap<LinkId, Connection>,
     clients: BTreeMap<ClientId, Connection>,
     scripts: BTreeMap<ScriptId, Child>,
@@ -30,12 +37,14 @@ impl Driver {
     /// 1. Makes the sentinel, of what was persisted.
     pub(crate) fn new(
         file: ConfigFile,
+        log: Box<dyn Write>,
         events: SyncSender<Event>,
         may_run_scripts: bool,
     ) -> Result<Self, Box<dyn Error>> {
         Ok(Self {
-            sentinel: Sentinel::new(file.config()?, file.lines(), now())?,
+            sentinel: Sentinel::new(file.config(), &file.lines, now())?,
             file,
+            log,
             links: BTreeMap::new(),
             clients: BTreeMap::new(),
             scripts: BTreeMap::new(),
@@ -44,7 +53,7 @@ impl Driver {
         })
     }
 
-    /// Runs until someone says `SHUTDOWN`, or the disk fails: who cannot keep a vote must not give one.
+    /// Runs until someone says `SHUTDOWN`.
     pub(crate) fn run(&mut self, events: &Receiver<Event>) -> Result<ExitCode, Box<dyn Error>> {
         let mut next_tick = Instant::now();
         loop {
@@ -55,6 +64,9 @@ impl Driver {
             }
             if Instant::now() >= next_tick {
                 self.collect_scripts()?;
+                if let Some((user_us, system_us)) = cpu_time() {
+                    self.sentinel.cpu_used(user_us, system_us);
+                }
                 self.sentinel.tick(now());
                 let period = u64::try_from(self.sentinel.tick_period())?;
                 next_tick = Instant::now() + Duration::from_millis(period);
@@ -69,13 +81,17 @@ impl Driver {
     fn tell(&mut self, event: Event) -> Result<(), SentinelError> {
         let now = now();
         match event {
-            Event::Accepted(client, connection) => {
+            Event::Accepted(client, address, connection) => {
                 self.clients.insert(client, connection);
+                self.sentinel.accepted(client, &address.to_string(), now);
             }
             // What came before it was hung up on.
             Event::Command(client, _) if !self.clients.contains_key(&client) => {}
             Event::Command(client, argv) => {
                 let argv: Vec<&[u8]> = argv.iter().map(Vec::as_slice).collect();
+                for path in script_paths(&argv).iter().filter(|path| !is_executable(path)) {
+                    self.sentinel.script_missing(path);
+                }
                 self.sentinel.command(client, &argv, now);
             }
             Event::ClientClosed(client) => {
@@ -113,9 +129,15 @@ impl Driver {
                     }
                 }
                 // Whatever comes next may tell others of what these lines say: a vote, above all.
-                Output::Persist { ticket, lines } => {
-                    self.file.persist(lines)?;
-                    self.sentinel.persisted(ticket)?;
+                Output::Persist { ticket, lines } => match self.file.persist(&lines) {
+                    Ok(()) => self.sentinel.persisted(ticket)?,
+                    Err(error) => {
+                        _ = writeln!(self.log, "{} cannot write the configuration file: {error}", now());
+                        self.sentinel.persist_failed(ticket)?;
+                    }
+                },
+                Output::CloseClient { client } => {
+                    self.clients.remove(&client);
                 }
                 Output::Reply { client, .. } => {
                     let connection = self.clients.get(&client);
@@ -124,7 +146,7 @@ impl Driver {
                         self.sentinel.client_closed(client);
                     }
                 }
-                Output::Event(event) => eprintln!("{} {} {}", now(), event.kind.name(), event.message),
+                Output::Event(event) => _ = writeln!(self.log, "{} {} {}", now(), event.kind.name(), event.message),
                 Output::RunScript { script, path, args } => {
                     let mut command = Command::new(path);
                     command.args(args).stdin(Stdio::null());
@@ -175,6 +197,18 @@ fn unless_late(outcome: Result<(), SentinelError>) -> Result<(), SentinelError> 
         Err(SentinelError::UnknownLink(_)) => Ok(()),
         outcome => outcome,
     }
+}
+
+fn is_executable(path: &str) -> bool {
+    fs::metadata(path).is_ok_and(|file| file.is_file() && file.permissions().mode() & 0o111 != 0)
+}
+
+/// Returns the process's user and system time in microseconds, on Linux, which counts them in hundredths of a second.
+fn cpu_time() -> Option<(u64, u64)> {
+    let stat = fs::read_to_string("/proc/self/stat").ok()?;
+    let mut fields = stat.rsplit_once(") ")?.1.split(' ').skip(11);
+    let mut next = || Some(fields.next()?.parse::<u64>().ok()? * 10_000);
+    Some((next()?, next()?))
 }
 
 /// The wall clock, as real sentinels have it. When it jumps, the sentinel goes into TILT.

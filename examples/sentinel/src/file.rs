@@ -1,88 +1,96 @@
 //! The configuration file: the settings, and all that must survive.
 
 use std::error::Error;
-use std::fs::{self, File};
+use std::fs::{self, File, OpenOptions};
 use std::hash::{BuildHasher, Hasher, RandomState};
 use std::io::{self, Write};
+use std::net::IpAddr;
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use quorate::sentinel::Config;
+use quorate::sentinel::{Config, driver_directives, rewrite_config};
 
 pub(crate) struct ConfigFile {
     path: PathBuf,
-    /// What others wrote there, and stays.
-    kept: Vec<String>,
-    sentinel: Vec<String>,
+    /// The file's permissions. It holds passwords, so a rewrite must not widen them.
+    mode: u32,
+    pub(crate) lines: Vec<String>,
+    pub(crate) bind: IpAddr,
+    pub(crate) port: u16,
+    /// The working directory, for scripts with relative paths.
+    pub(crate) dir: PathBuf,
+    /// Empty for the standard error output.
+    pub(crate) logfile: String,
+    /// The names of the directives that have no effect.
+    pub(crate) ignored: Vec<String>,
 }
 
 impl ConfigFile {
-    pub(crate) fn open(path: &str) -> io::Result<Self> {
-        let text = fs::read_to_string(path)?;
-        let (sentinel, kept) = text
-            .lines()
-            .map(str::to_owned)
-            .partition(|line| words(line).next() == Some("sentinel"));
-        Ok(Self {
-            path: Path::new(path).to_owned(),
-            kept,
-            sentinel,
-        })
+    pub(crate) fn open(path: &Path) -> Result<Self, Box<dyn Error>> {
+        let mut file = Self {
+            path: fs::canonicalize(path)?,
+            mode: fs::metadata(path)?.permissions().mode(),
+            lines: read_lines(path)?,
+            bind: [127, 0, 0, 1].into(),
+            port: 26379,
+            dir: ".".into(),
+            logfile: String::new(),
+            ignored: Vec::new(),
+        };
+        let mut is_protected = false;
+        for words in driver_directives(&file.lines)? {
+            match &words.iter().map(String::as_str).collect::<Vec<_>>()[..] {
+                ["port", port] if *port != "0" => file.port = port.parse().map_err(|_| "`port` needs a number")?,
+                ["bind", address] => file.bind = address.parse().map_err(|_| "`bind` needs an IP address")?,
+                ["dir", dir] => file.dir = dir.into(),
+                ["logfile", name] => file.logfile = (*name).into(),
+                ["protected-mode", on] => is_protected = !on.eq_ignore_ascii_case("no"),
+                [name, ..] if matches!(*name, "port" | "bind") || name.starts_with("tls-") => {
+                    return Err(format!("cannot apply `{name}`: only plain TCP on one address is supported").into());
+                }
+                _ => file.ignored.extend(words.first().cloned()),
+            }
+        }
+        if is_protected && !file.bind.is_loopback() {
+            return Err("`protected-mode` is supported only with a loopback address in `bind`".into());
+        }
+        Ok(file)
     }
 
-    /// The `sentinel` lines.
-    pub(crate) fn lines(&self) -> &[String] {
-        &self.sentinel
-    }
-
-    pub(crate) fn bind(&self) -> &str {
-        self.setting("bind").unwrap_or("127.0.0.1")
-    }
-
-    pub(crate) fn port(&self) -> Result<u16, Box<dyn Error>> {
-        Ok(self.setting("port").unwrap_or("26379").parse()?)
-    }
-
-    /// The settings that are no `sentinel` lines.
-    pub(crate) fn config(&self) -> Result<Config, Box<dyn Error>> {
+    /// The settings that the sentinel does not read from the lines.
+    pub(crate) fn config(&self) -> Config {
         // A run id for good, if no line names one yet; and no two starts should draw the same numbers.
         let id = format!("{:016x}{:016x}{:08x}", random(), random(), random() >> 32);
         let mut config = Config::new(&id, random());
-        config.ip = self.bind().to_owned();
-        config.port = self.port()?;
-        config.requirepass = self.setting("requirepass").map(str::to_owned);
-        Ok(config)
+        config.ip = self.bind.to_string();
+        config.port = self.port;
+        config
     }
 
-    fn setting(&self, name: &str) -> Option<&str> {
-        self.kept.iter().find_map(|line| {
-            let mut words = words(line);
-            (words.next() == Some(name)).then(|| words.next())?
-        })
-    }
-
-    /// Puts these lines in the place of the `sentinel` lines. When it returns they are on the disk: there is the old file or the
-    /// new one at any time, and from then on the new one for good.
-    pub(crate) fn persist(&mut self, lines: Vec<String>) -> io::Result<()> {
-        self.sentinel = lines;
+    /// Writes these lines into the file. When it returns they are on the disk: there is the old file or the new one at any time, and
+    /// from then on the new one for good.
+    pub(crate) fn persist(&mut self, persisted: &[String]) -> io::Result<()> {
+        // Someone may have edited the file since, or removed it.
+        let old = read_lines(&self.path);
+        self.lines = rewrite_config(old.as_ref().unwrap_or(&self.lines), persisted);
         let aside = self.path.with_extension("new");
-        let mut file = File::create(&aside)?;
-        let text: String = self
-            .kept
-            .iter()
-            .chain(&self.sentinel)
-            .map(|line| line.clone() + "\n")
-            .collect();
-        file.write_all(text.as_bytes())?;
+        let mut options = OpenOptions::new();
+        let mut file = options
+            .write(true)
+            .create(true)
+            .truncate(true)
+            .mode(self.mode)
+            .open(&aside)?;
+        file.write_all((self.lines.join("\n") + "\n").as_bytes())?;
         file.sync_all()?;
         fs::rename(&aside, &self.path)?;
         // That the file has its name now is kept in its folder.
-        let folder = self.path.parent().filter(|folder| !folder.as_os_str().is_empty());
-        File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
+        File::open(self.path.parent().unwrap_or(Path::new("/")))?.sync_all()
     }
 }
 
-fn words(line: &str) -> impl Iterator<Item = &str> {
-    line.split_ascii_whitespace().map(|word| word.trim_matches('"'))
+fn read_lines(path: &Path) -> io::Result<Vec<String>> {
+    Ok(fs::read_to_string(path)?.lines().map(str::to_owned).collect())
 }
 
 /// A number that nobody can foresee: what the standard library keys its maps with.
@@ -94,26 +102,43 @@ fn random() -> u64 {
 mod tests {
     use super::*;
 
-    #[test]
-    fn what_is_persisted_is_found_again_beside_what_others_wrote() {
-        let folder = std::env::temp_dir().join(format!("quorate-sentinel-file-{}", std::process::id()));
+    fn with_file<T>(name: &str, text: &str, run: impl FnOnce(&Path) -> T) -> T {
+        let folder = std::env::temp_dir().join(format!("quorate-sentinel-{name}-{}", std::process::id()));
         fs::create_dir_all(&folder).expect("a folder");
         let path = folder.join("sentinel.conf");
-        let given = "# ours\nport 7000\nsentinel monitor mymaster 127.0.0.1 6379 2\nrequirepass \"secret\"\n";
-        fs::write(&path, given).expect("a file");
-        let path = path.to_str().expect("a name");
-        let mut file = ConfigFile::open(path).expect("it is there");
-        assert_eq!(file.lines(), ["sentinel monitor mymaster 127.0.0.1 6379 2"]);
-        for epoch in [1, 2] {
-            let lines = vec![format!("sentinel current-epoch {epoch}")];
-            file.persist(lines.clone()).expect("it is written");
-            file = ConfigFile::open(path).expect("it is there");
-            assert_eq!(file.lines(), lines);
-        }
-        let config = file.config().expect("it is valid");
-        assert_eq!((config.port, config.requirepass.as_deref()), (7000, Some("secret")));
-        let text = fs::read_to_string(path).expect("a file");
-        assert!(text.starts_with("# ours\nport 7000\nrequirepass"), "{text}");
+        fs::write(&path, text).expect("a file");
+        let result = run(&path);
         fs::remove_dir_all(folder).expect("it is ours");
+        result
+    }
+
+    #[test]
+    fn a_rewrite_keeps_other_lines_and_the_permissions() {
+        let given = "# ours\nPORT 7000\nSENTINEL current-epoch 0\nloglevel notice\n";
+        with_file("rewrite", given, |path| {
+            fs::set_permissions(path, fs::Permissions::from_mode(0o600)).expect("it is ours");
+            for epoch in [1, 2] {
+                let line = format!("sentinel current-epoch {epoch}");
+                let mut file = ConfigFile::open(path).expect("it is there");
+                file.persist(std::slice::from_ref(&line)).expect("it is written");
+                let file = ConfigFile::open(path).expect("it is there");
+                assert_eq!(file.lines, ["# ours", "PORT 7000", &line, "loglevel notice"]);
+                assert_eq!((file.config().port, file.mode & 0o777), (7000, 0o600));
+                assert_eq!(file.ignored, ["loglevel"]);
+            }
+        });
+    }
+
+    #[test]
+    fn a_restriction_that_cannot_be_applied_is_refused() {
+        for (text, name) in [
+            ("tls-port 26380", "`tls-port`"),
+            ("port 0", "`port`"),
+            ("bind 0.0.0.0\nprotected-mode yes", "`protected-mode`"),
+            ("aclfile users.acl", "ACL file"),
+        ] {
+            let error = with_file("refused", text, ConfigFile::open).err().expect(text);
+            assert!(error.to_string().contains(name), "{error}");
+        }
     }
 }

@@ -12,15 +12,17 @@
 //! `file.rs` the configuration file, in which everything is kept that must survive: whatever moment the process is killed at, it
 //! starts again from there, and never votes twice.
 //!
-//! The file is that of a real sentinel. Of what is no `sentinel` line, `port`, `bind` (one address, which is also where the others
-//! are told to reach it) and `requirepass` are heeded, and the rest is left as it is. Events go to the standard error output, line
-//! by line. Scripts are run if the second argument is `--scripts`, and otherwise fail as if they could not be started.
+//! The file is that of a real sentinel. Beside what the core applies, it heeds `port`, `dir`, `logfile` and `bind`: one address, which is
+//! also where the others are told to reach it. TLS is refused, and other directives are logged as ignored. Events go to the log.
+//! Scripts are run if the second argument is `--scripts`, and otherwise fail as if they could not be started.
 
 mod driver;
 mod file;
 mod network;
 
 use std::error::Error;
+use std::fs::File;
+use std::io::{self, Write};
 use std::net::TcpListener;
 use std::process::ExitCode;
 use std::sync::mpsc::sync_channel;
@@ -45,10 +47,18 @@ fn run() -> Result<ExitCode, Box<dyn Error>> {
         [path, "--scripts"] => (path, true),
         _ => return Err("usage: sentinel-node CONFIG [--scripts]".into()),
     };
-    let file = ConfigFile::open(path)?;
-    let listener = TcpListener::bind((file.bind(), file.port()?))?;
+    let file = ConfigFile::open(path.as_ref())?;
+    std::env::set_current_dir(&file.dir).map_err(|error| format!("cannot apply `dir`: {error}"))?;
+    let mut log: Box<dyn Write> = match file.logfile.as_str() {
+        "" => Box::new(io::stderr()),
+        name => Box::new(File::options().create(true).append(true).open(name)?),
+    };
+    for name in &file.ignored {
+        writeln!(log, "`{name}` is ignored")?;
+    }
+    let listener = TcpListener::bind((file.bind, file.port))?;
     let (sender, events) = sync_channel(EVENTS);
-    let mut driver = Driver::new(file, sender.clone(), scripts)?;
+    let mut driver = Driver::new(file, log, sender.clone(), scripts)?;
     network::listen(listener, sender);
     driver.run(&events)
 }

@@ -19,7 +19,7 @@ const PATIENCE: Duration = Duration::from_secs(5);
 
 /// What came in.
 pub(crate) enum Event {
-    Accepted(ClientId, Connection),
+    Accepted(ClientId, SocketAddr, Connection),
     Command(ClientId, Vec<Vec<u8>>),
     ClientClosed(ClientId),
     Connected(LinkId),
@@ -88,10 +88,15 @@ pub(crate) fn listen(listener: TcpListener, events: SyncSender<Event>) {
     thread::spawn(move || {
         for (client, socket) in (1..).zip(listener.incoming()) {
             let (queue, messages) = sync_channel(QUEUE);
-            let Ok(reader) = socket.and_then(|socket| with_writer(socket, messages)) else {
+            let Ok((address, reader)) =
+                socket.and_then(|socket| Ok((socket.peer_addr()?, with_writer(socket, messages)?)))
+            else {
                 continue;
             };
-            if events.send(Event::Accepted(client, Connection(queue))).is_err() {
+            if events
+                .send(Event::Accepted(client, address, Connection(queue)))
+                .is_err()
+            {
                 return;
             }
             let events = events.clone();

@@ -20,6 +20,19 @@ CONVERSATION = [
     ("HELLO", "3", "SETNAME", "two words"),
     ("SENTINEL", "HELP", "x"),
     ("SENTINEL", "DEBUG"),
+    ("SHUTDOWN", "ABORT"),
+    ("CLIENT", "KILL", "ID", "0"),
+    ("CLIENT", "LIST", "TYPE", "nope"),
+    ("ACL", "SETUSER", "app", "on", ">pw", "-@all", "+ping", "+auth"),
+    ("ACL", "SETUSER", "app", "+nope"),
+    ("ACL", "USERS"),
+    ("AUTH", "app", "wrong"),
+    ("AUTH", "app", "pw"),
+    ("SENTINEL", "MASTERS"),
+    ("AUTH", "default", "any"),
+    ("ACL", "WHOAMI"),
+    ("ACL", "DELUSER", "app", "nope"),
+    ("ACL", "DELUSER", "default"),
     ("SUBSCRIBE", "a"),
     ("PING",),
     ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "nope"),
@@ -67,10 +80,12 @@ def test_hello_names_the_connection_and_gives_its_id(real_and_ours):
             assert (client.call("CLIENT", "ID"), client.call("CLIENT", "GETNAME")) == (hello[b"id"], b"worker")
 
 
-@pytest.mark.parametrize("command", ["SENTINEL", "CLIENT"])
+@pytest.mark.parametrize("command", ["SENTINEL", "CLIENT", "ACL", "COMMAND"])
 def test_help_lists_subcommands_that_exist(real_and_ours, command):
     real, ours = real_and_ours
-    names = [line.split()[1] for line in ours.call(command, "HELP")]
+    first, *lines = ours.call(command, "HELP")
+    assert first.split()[:2] == real.call(command, "HELP")[0].split()[:2]
+    names = [line.split()[1] for line in lines]
     assert b"HELP" in names
     for name in names:
         assert "unknown subcommand" not in str([real.call(command, name), ours.call(command, name)])

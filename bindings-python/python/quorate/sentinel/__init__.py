@@ -14,11 +14,12 @@ cannot leave too early. The same inputs give the same outputs everywhere. ``exam
 """
 
 from .._errors import SentinelError, SettingError, UnknownLink
-from .._quorate import Sentinel
+from .._quorate import Sentinel, driver_directives, rewrite_config, script_paths
 from .._sentinel import (
     Address,
     AddressStatus,
     Close,
+    CloseClient,
     Config,
     Connect,
     Event,
@@ -45,6 +46,7 @@ __all__ = [
     "Address",
     "AddressStatus",
     "Close",
+    "CloseClient",
     "Config",
     "Connect",
     "Event",
@@ -70,6 +72,9 @@ __all__ = [
     "Trace",
     "UnknownLink",
     "discovery",
+    "driver_directives",
+    "rewrite_config",
+    "script_paths",
 ]
 
 # They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.

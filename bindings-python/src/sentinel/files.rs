@@ -1,0 +1,43 @@
+//! Functions for a sentinel's configuration file and scripts.
+
+use pyo3::prelude::*;
+use quorate::sentinel;
+
+use super::wires;
+use crate::data::Keys;
+use crate::error;
+
+/// Returns the directives of a configuration file that a `Sentinel` does not apply, each as its words with the name in lower case.
+///
+/// Apply them, or tell the user that you do not. Refuse to start if you ignore one that restricts access. Raises `SettingError`.
+///
+/// >>> from quorate.sentinel import driver_directives
+/// >>> driver_directives(["PORT 26380", "requirepass secret", 'dir "/my data"'])
+/// [['port', '26380'], ['dir', '/my data']]
+#[pyfunction]
+pub(crate) fn driver_directives(lines: Vec<String>) -> PyResult<Vec<Vec<String>>> {
+    sentinel::driver_directives(&lines).map_err(error::sentinel)
+}
+
+/// Returns a configuration file with the lines of a `Persist` in it. Comments and other directives stay.
+///
+/// >>> from quorate.sentinel import rewrite_config
+/// >>> rewrite_config(["SENTINEL current-epoch 1", "port 26380"], ["sentinel current-epoch 2"])
+/// ['sentinel current-epoch 2', 'port 26380']
+#[pyfunction]
+pub(crate) fn rewrite_config(file: Vec<String>, persisted: Vec<String>) -> Vec<String> {
+    sentinel::rewrite_config(&file, &persisted)
+}
+
+/// Returns the paths that a command would set as scripts. Report each missing one with `Sentinel.script_missing` first.
+///
+/// >>> from quorate.sentinel import script_paths
+/// >>> script_paths(["SENTINEL", "SET", "mymaster", "notification-script", "/etc/notify.sh"])
+/// ['/etc/notify.sh']
+#[pyfunction]
+pub(crate) fn script_paths(argv: Keys<'_>) -> PyResult<Vec<String>> {
+    let args = wires::arguments(&argv)?;
+    Ok(sentinel::script_paths(
+        &args.iter().map(Vec::as_slice).collect::<Vec<_>>(),
+    ))
+}
