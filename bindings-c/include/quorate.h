@@ -4642,8 +4642,8 @@ typedef enum quorate_sentinel_output_kind {
      */
     QUORATE_SENTINEL_OUTPUT_SEND = 3,
     /**
-     * `as.persist`: make these lines durable in place of all that were persisted before, then call quorate_sentinel_persisted.
-     * Until then nothing else is given out.
+     * `as.persist`: make these lines durable in place of all that were persisted before, then call quorate_sentinel_persisted
+     * or quorate_sentinel_persist_failed. Other outputs wait until then.
      */
     QUORATE_SENTINEL_OUTPUT_PERSIST = 4,
     /**
@@ -4675,6 +4675,10 @@ typedef enum quorate_sentinel_output_kind {
      * `as.trace`: why something happened, or did not.
      */
     QUORATE_SENTINEL_OUTPUT_TRACE = 11,
+    /**
+     * `as.close_client`: close this client's connection after the replies before this: CLIENT KILL, a deleted user, or maxclients.
+     */
+    QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT = 12,
 } quorate_sentinel_output_kind;
 
 /**
@@ -4761,7 +4765,7 @@ typedef enum quorate_sentinel_script_exit {
      */
     QUORATE_SENTINEL_SCRIPT_SIGNAL = 1,
     /**
-     * It could not be started.
+     * It could not be started. It is not tried again.
      */
     QUORATE_SENTINEL_SCRIPT_NOT_STARTED = 2,
 } quorate_sentinel_script_exit;
@@ -5565,6 +5569,10 @@ typedef union quorate_sentinel_output_as {
      * QUORATE_SENTINEL_OUTPUT_TRACE
      */
     struct quorate_sentinel_trace trace;
+    /**
+     * QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT: which client
+     */
+    uint64_t close_client;
 } quorate_sentinel_output_as;
 
 /**
@@ -5807,12 +5815,46 @@ enum quorate_status quorate_sentinel_discovery_config_init(struct quorate_sentin
                                                            const struct quorate_sentinel_address *sentinels,
                                                            size_t count);
 
+/* ---- Functions for a sentinel's configuration file and scripts. ---- */
+
+/**
+ * Appends to `buffer` the directives among `count` lines that a sentinel does not apply, such as `port` and `bind`. Each is encoded as a
+ * command, with its name in lower case, for a quorate_resp_request_decoder to read.
+ *
+ * Apply them, or tell the user that you do not. Refuse to start if you ignore one that restricts access.
+ *
+ * QUORATE_ERR_INVALID_LINE; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+ */
+enum quorate_status quorate_sentinel_driver_directives(const char *const *lines,
+                                                       size_t count,
+                                                       struct quorate_buffer *buffer,
+                                                       char *error,
+                                                       size_t cap);
+
+/**
+ * Appends to `buffer` the text of a configuration file: its old lines, with those of a QUORATE_SENTINEL_OUTPUT_PERSIST in them.
+ * Comments and other directives stay.
+ */
+enum quorate_status quorate_sentinel_rewrite_config(const char *const *file,
+                                                    size_t file_count,
+                                                    const char *const *persisted,
+                                                    size_t persisted_count,
+                                                    struct quorate_buffer *buffer);
+
+/**
+ * Appends to `buffer` the paths that a command would set as scripts, each ended by NUL. Report each missing one with
+ * quorate_sentinel_script_missing before you pass the command on.
+ */
+enum quorate_status quorate_sentinel_script_paths(const struct quorate_bytes *args,
+                                                  size_t count,
+                                                  struct quorate_buffer *buffer);
+
 /* ---- The sentinel. ---- */
 
 /**
  * Makes a sentinel that monitors what the settings name and what `count` lines say: those of a configuration file, or those
- * that were persisted last. Where both know a master, what the lines say holds. Lines that do not begin with `sentinel` are
- * passed over. Everything is copied. Free it with quorate_sentinel_free.
+ * that were persisted last. Where both know a master, what the lines say holds. It applies `sentinel`, `requirepass`, `user` and
+ * `maxclients`; see quorate_sentinel_driver_directives for the others. Everything is copied. Free it with quorate_sentinel_free.
  *
  * QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range, QUORATE_ERR_INVALID_LINE for a line that cannot be read;
  * the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for
@@ -5926,6 +5968,28 @@ enum quorate_status quorate_sentinel_message(struct quorate_sentinel *sentinel,
                                              int64_t now);
 
 /**
+ * Reports a new client and its `host:port`, for CLIENT LIST, CLIENT KILL and maxclients. Without this, a client is known from its
+ * first command.
+ */
+enum quorate_status quorate_sentinel_accepted(struct quorate_sentinel *sentinel,
+                                              uint64_t client,
+                                              const char *address,
+                                              int64_t now);
+
+/**
+ * Reports that one of the next command's quorate_sentinel_script_paths is no executable file. The command is then refused, as by Redis.
+ */
+enum quorate_status quorate_sentinel_script_missing(struct quorate_sentinel *sentinel,
+                                                    const char *path);
+
+/**
+ * Reports the processor time that the process has used, in microseconds. INFO has the section `cpu` only after this.
+ */
+enum quorate_status quorate_sentinel_cpu_used(struct quorate_sentinel *sentinel,
+                                              uint64_t user_us,
+                                              uint64_t system_us);
+
+/**
  * A client sent a command, be it another sentinel: `count` arguments at `args`, the first of which is its name, as
  * quorate_resp_request_decoder_poll gives them. QUORATE_SENTINEL_OUTPUT_REPLY answers. Clients are called as the caller likes.
  */
@@ -5962,6 +6026,13 @@ enum quorate_status quorate_sentinel_script_finished(struct quorate_sentinel *se
  * The lines of that ticket are durable. QUORATE_ERR_UNKNOWN_TICKET if it was not given out, or was answered already.
  */
 enum quorate_status quorate_sentinel_persisted(struct quorate_sentinel *sentinel, uint64_t ticket);
+
+/**
+ * Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
+ * error; votes keep waiting. QUORATE_ERR_UNKNOWN_TICKET.
+ */
+enum quorate_status quorate_sentinel_persist_failed(struct quorate_sentinel *sentinel,
+                                                    uint64_t ticket);
 
 /**
  * The run id, ended by NUL. NULL on misuse.
@@ -7255,6 +7326,12 @@ bool quorate_replication_server_is_primary(const struct quorate_replication_serv
 bool quorate_replication_server_is_failing_over(const struct quorate_replication_server *server);
 
 /**
+ * Returns the database that the stream has selected, or 0 on misuse. Store it in each snapshot, as repl-stream-db: a replica passes the
+ * stream on unchanged, so its own replicas get no SELECT.
+ */
+uint32_t quorate_replication_server_stream_database(const struct quorate_replication_server *server);
+
+/**
  * Whether the stream comes in (master_link_status:up). False on misuse.
  */
 bool quorate_replication_server_link_is_up(const struct quorate_replication_server *server);
@@ -7441,6 +7518,8 @@ enum quorate_status quorate_replication_server_accept(struct quorate_replication
  * A command came on a replica's connection: `count` arguments at `args`, as quorate_resp_request_decoder_poll gives them. PING,
  * REPLCONF, PSYNC and SYNC are answered here; who may use them, and every other command, is the server's matter.
  *
+ * Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+ *
  * QUORATE_ERR_UNKNOWN_REPLICA, QUORATE_ERR_NOT_REPLICATION.
  */
 enum quorate_status quorate_replication_server_request(struct quorate_replication_server *server,
@@ -7585,6 +7664,13 @@ enum quorate_status quorate_replication_server_propagate(struct quorate_replicat
                                                          size_t count,
                                                          uint64_t now,
                                                          uint64_t *offset);
+
+/**
+ * Sets the database in which the primary's stream goes on, from a snapshot's repl-stream-db. Call it before
+ * quorate_replication_server_snapshot_loaded, or after quorate_replication_server_restore.
+ */
+enum quorate_status quorate_replication_server_set_stream_database(struct quorate_replication_server *server,
+                                                                   uint32_t database);
 
 #ifdef __cplusplus
 }

@@ -75,6 +75,8 @@ mod replication_failover;
 mod replication_recordings;
 #[path = "replication_rules.rs"]
 mod replication_rules;
+#[path = "replication_stream.rs"]
+mod replication_stream;
 #[path = "revision_clients.rs"]
 mod revision_clients;
 #[path = "revision_gateway.rs"]
@@ -96,14 +98,24 @@ mod revision_versions;
 #[path = "saved.rs"]
 mod saved;
 mod saved_across_languages;
+#[path = "sentinel_access.rs"]
+mod sentinel_access;
+#[path = "sentinel_bare.rs"]
+mod sentinel_bare;
 #[path = "sentinel_commands.rs"]
 mod sentinel_commands;
 #[path = "sentinel_convergence.rs"]
 mod sentinel_convergence;
+#[path = "sentinel_disk.rs"]
+mod sentinel_disk;
 #[path = "sentinel_failover.rs"]
 mod sentinel_failover;
+#[path = "sentinel_files.rs"]
+mod sentinel_files;
 #[path = "sentinel_monitor.rs"]
 mod sentinel_monitor;
+#[path = "sentinel_names.rs"]
+mod sentinel_names;
 #[path = "sentinel_votes.rs"]
 mod sentinel_votes;
 #[path = "slots.rs"]

@@ -35,6 +35,7 @@
  * What can be asked of a server.
  *     quorate_replication_server_is_primary - Whether the server is a primary.
  *     quorate_replication_server_is_failing_over - Whether a FAILOVER is under way.
+ *     quorate_replication_server_stream_database - Returns the database that the stream has selected, or 0 on misuse.
  *     quorate_replication_server_link_is_up - Whether the stream comes in (master_link_status:up).
  *     quorate_replication_server_next_tick - When quorate_replication_server_tick has something to do next, in
  *         milliseconds.
@@ -107,6 +108,8 @@
  *         database: sends it to the replicas.
  *     quorate_replication_server_propagate - Sends a command to the replicas that is no write, so that no rule
  *         refuses it: PUBLISH, or what expires.
+ *     quorate_replication_server_set_stream_database - Sets the database in which the primary's stream goes on, from
+ *         a snapshot's repl-stream-db.
  */
 
 #ifndef QUORATE_REPLICATION_H
@@ -902,6 +905,12 @@ bool quorate_replication_server_is_primary(const struct quorate_replication_serv
 bool quorate_replication_server_is_failing_over(const struct quorate_replication_server *server);
 
 /**
+ * Returns the database that the stream has selected, or 0 on misuse. Store it in each snapshot, as repl-stream-db: a replica passes the
+ * stream on unchanged, so its own replicas get no SELECT.
+ */
+uint32_t quorate_replication_server_stream_database(const struct quorate_replication_server *server);
+
+/**
  * Whether the stream comes in (master_link_status:up). False on misuse.
  */
 bool quorate_replication_server_link_is_up(const struct quorate_replication_server *server);
@@ -1088,6 +1097,8 @@ enum quorate_status quorate_replication_server_accept(struct quorate_replication
  * A command came on a replica's connection: `count` arguments at `args`, as quorate_resp_request_decoder_poll gives them. PING,
  * REPLCONF, PSYNC and SYNC are answered here; who may use them, and every other command, is the server's matter.
  *
+ * Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+ *
  * QUORATE_ERR_UNKNOWN_REPLICA, QUORATE_ERR_NOT_REPLICATION.
  */
 enum quorate_status quorate_replication_server_request(struct quorate_replication_server *server,
@@ -1232,6 +1243,13 @@ enum quorate_status quorate_replication_server_propagate(struct quorate_replicat
                                                          size_t count,
                                                          uint64_t now,
                                                          uint64_t *offset);
+
+/**
+ * Sets the database in which the primary's stream goes on, from a snapshot's repl-stream-db. Call it before
+ * quorate_replication_server_snapshot_loaded, or after quorate_replication_server_restore.
+ */
+enum quorate_status quorate_replication_server_set_stream_database(struct quorate_replication_server *server,
+                                                                   uint32_t database);
 
 #ifdef __cplusplus
 }

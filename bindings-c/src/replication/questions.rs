@@ -58,6 +58,14 @@ pub unsafe extern "C" fn quorate_replication_server_is_failing_over(server: *con
     boundary::guard(|| unsafe { ask(server, |server| server.is_failing_over()) })
 }
 
+/// Returns the database that the stream has selected, or 0 on misuse. Store it in each snapshot, as repl-stream-db: a replica passes the
+/// stream on unchanged, so its own replicas get no SELECT.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_replication_server_stream_database(server: *const quorate_replication_server) -> u32 {
+    // SAFETY: the handle is NULL or live, as the header requires.
+    boundary::guard(|| unsafe { ask(server, |server| server.stream_database()) })
+}
+
 /// Whether the stream comes in (master_link_status:up). False on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_is_up(server: *const quorate_replication_server) -> bool {

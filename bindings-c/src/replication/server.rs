@@ -232,6 +232,8 @@ pub unsafe extern "C" fn quorate_replication_server_accept(
 /// A command came on a replica's connection: `count` arguments at `args`, as quorate_resp_request_decoder_poll gives them. PING,
 /// REPLCONF, PSYNC and SYNC are answered here; who may use them, and every other command, is the server's matter.
 ///
+/// Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+///
 /// QUORATE_ERR_UNKNOWN_REPLICA, QUORATE_ERR_NOT_REPLICATION.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_request(
@@ -486,4 +488,15 @@ pub unsafe extern "C" fn quorate_replication_server_propagate(
         }
         Ok(QUORATE_OK)
     })
+}
+
+/// Sets the database in which the primary's stream goes on, from a snapshot's repl-stream-db. Call it before
+/// quorate_replication_server_snapshot_loaded, or after quorate_replication_server_restore.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_replication_server_set_stream_database(
+    server: *mut quorate_replication_server,
+    database: u32,
+) -> quorate_status {
+    // SAFETY: the handle is NULL or live, as the header requires.
+    boundary::status(|| unsafe { change(server, |server| server.set_stream_database(database)) })
 }

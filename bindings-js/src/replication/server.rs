@@ -179,6 +179,10 @@ impl RawServer {
         .is_some()
     }
 
+    pub fn set_stream_database(&mut self, database: u32) {
+        self.server.set_stream_database(database);
+    }
+
     pub fn snapshot_loaded(&mut self, ok: bool, now: f64) -> bool {
         status(self.server.snapshot_loaded(ok, now as u64)).is_some()
     }
@@ -194,6 +198,10 @@ impl RawServer {
 
     pub fn is_primary(&self) -> bool {
         self.server.is_primary()
+    }
+
+    pub fn stream_database(&self) -> u32 {
+        self.server.stream_database()
     }
 
     pub fn link_is_up(&self) -> bool {

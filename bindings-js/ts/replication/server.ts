@@ -154,6 +154,8 @@ export class Server {
    * A command came on a replica's connection. `PING`, `REPLCONF`, `PSYNC` and `SYNC` are answered here; every other command is the
    * server's matter.
    *
+   * Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+   *
    * @throws {ReplicationError} `unknown_replica`, `not_replication`
    */
   request(replica: number, argv: Iterable<Data>, now: number): void {
@@ -331,6 +333,13 @@ export class Server {
     call(() => server.received(attempt, toInbox(bytes), now), replicationError);
   }
 
+  /** Sets the database in which the primary's stream goes on, from a snapshot's `repl-stream-db`. Call it before {@link snapshotLoaded}, or after `restore`. */
+  setStreamDatabase(database: number): void {
+    const server = this.#handle.live;
+    checkCount(database, "database", 0xffff_ffff);
+    server.set_stream_database(database);
+  }
+
   /**
    * The snapshot is loaded as `load_snapshot` asked, or could not be: then there is no data, and everything begins again.
    *
@@ -360,6 +369,11 @@ export class Server {
   /** Whether it is a primary. */
   get isPrimary(): boolean {
     return this.#handle.live.is_primary();
+  }
+
+  /** The database that the stream has selected. Store it in each snapshot, as `repl-stream-db`: a replica's own replicas get no `SELECT`. */
+  get streamDatabase(): number {
+    return this.#handle.live.stream_database();
   }
 
   /** Whether the stream of the primary comes in. */

@@ -73,6 +73,8 @@ impl Server {
 
     /// A command came over that connection: ``PING``, ``REPLCONF``, ``PSYNC`` or ``SYNC``, with its arguments. Raises
     /// `ReplicationError`: ``not_replication`` for any other, which the server itself answers.
+    ///
+    /// Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
     fn request(&self, py: Python<'_>, replica: u64, args: Keys<'_>, now_ms: u64) -> PyResult<()> {
         let args = owned(&args)?;
         let mut server = self.0.lock(py)?;
@@ -205,6 +207,13 @@ impl Server {
         server.snapshot_loaded(ok, now_ms).map_err(error::replication)
     }
 
+    /// Sets the database in which the primary's stream goes on, from a snapshot's ``repl-stream-db``. Call it before `snapshot_loaded`,
+    /// or after `restore`.
+    fn set_stream_database(&self, py: Python<'_>, database: u32) -> PyResult<()> {
+        self.0.lock(py)?.set_stream_database(database);
+        Ok(())
+    }
+
     /// ``CONFIG SET``: replaces the settings. Raises `ReplicationError` (code ``invalid_config``).
     fn configure(&self, py: Python<'_>, config: Config, now_ms: u64) -> PyResult<()> {
         let mut server = self.0.lock(py)?;
@@ -267,6 +276,13 @@ impl Server {
     #[getter]
     fn link_state(&self, py: Python<'_>) -> PyResult<String> {
         Ok(snake_case(&format!("{:?}", self.0.lock(py)?.link_state())))
+    }
+
+    /// The database that the stream has selected. Store it in each snapshot, as ``repl-stream-db``: a replica passes the stream on
+    /// unchanged, so its own replicas get no ``SELECT``.
+    #[getter]
+    fn stream_database(&self, py: Python<'_>) -> PyResult<u32> {
+        Ok(self.0.lock(py)?.stream_database())
     }
 
     /// Whether the stream comes in from the primary.

@@ -4,10 +4,11 @@ use alloc::string::String;
 
 use super::error::ConfigError;
 use crate::hash::pinned;
+use crate::secrets::debug_without_secrets;
 
-/// Settings of a [`Server`](super::Server). Names and defaults are those of `redis.conf` of version 7.0.
+/// Settings of a [`Server`](super::Server). Names and defaults are those of `redis.conf` of version 7.0. An empty text is the same as none.
 #[pinned]
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Config {
     /// Where the server listens, as it tells its primary. Default 6379.
@@ -58,6 +59,12 @@ pub struct Config {
     pub trace: bool,
 }
 
+debug_without_secrets!(Config {
+    port, announce_ip, announce_port, primary_user, backlog_size, backlog_ttl_s, timeout_s, ping_period_s, min_replicas_to_write,
+    min_replicas_max_lag_s, diskless, diskless_delay_s, diskless_max_replicas, held_limit, priority, announced, read_only, serve_stale,
+    max_replicas, seed, trace; primary_password
+});
+
 impl Default for Config {
     fn default() -> Self {
         Self {
@@ -88,7 +95,16 @@ impl Default for Config {
 }
 
 impl Config {
-    pub(super) fn check(&self) -> Result<(), ConfigError> {
+    /// Validates the settings, and unsets the empty ones.
+    pub(super) fn checked(mut self) -> Result<Self, ConfigError> {
+        for text in [
+            &mut self.announce_ip,
+            &mut self.primary_user,
+            &mut self.primary_password,
+        ] {
+            text.take_if(|text| text.is_empty());
+        }
+        self.announce_port.take_if(|port| *port == 0);
         if self.backlog_size < 16 << 10 {
             Err(ConfigError::BacklogSize(self.backlog_size))
         } else if self.ping_period_s == 0 {
@@ -96,7 +112,7 @@ impl Config {
         } else if self.timeout_s == 0 {
             Err(ConfigError::Timeout)
         } else {
-            Ok(())
+            Ok(self)
         }
     }
 

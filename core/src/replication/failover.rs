@@ -8,6 +8,7 @@ use super::primary::{Replica, integer};
 use super::replica::PrimaryAddress;
 use super::server::Server;
 use crate::hash::pinned;
+use crate::host::same_host;
 
 /// A failover that is under way.
 #[pinned("Failover to until_ms force")]
@@ -113,7 +114,7 @@ fn address_of(replica: &Replica) -> Option<PrimaryAddress> {
 }
 
 fn is_at(replica: &Replica, address: &PrimaryAddress) -> bool {
-    replica.ip.eq_ignore_ascii_case(&address.host) && replica.port == i64::from(address.port)
+    same_host(&replica.ip, &address.host) && replica.port == i64::from(address.port)
 }
 
 fn parse(mut options: &[&[u8]], now_ms: u64) -> Result<Failover, &'static str> {

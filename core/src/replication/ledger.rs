@@ -336,9 +336,18 @@ impl Ledger {
     /// Behind which offset of `id` some server is in a history that left it.
     fn fork_limit(&self, id: ReplicationId) -> u64 {
         let left = self.servers.values().filter(|position| position.id != id);
-        left.filter_map(|&position| self.project(position, id))
-            .min()
-            .unwrap_or(u64::MAX)
+        // Only the fork counts: a replica that lags in the new history will still get what came before it.
+        left.filter_map(|&position| {
+            self.project(
+                Position {
+                    offset: u64::MAX,
+                    ..position
+                },
+                id,
+            )
+        })
+        .min()
+        .unwrap_or(u64::MAX)
     }
 
     fn judge(&self, id: ReplicationId, entry: &Entry, fork_limit: u64) -> WriteStatus {

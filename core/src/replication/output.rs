@@ -31,7 +31,8 @@ pub enum Output {
     /// Freeze the data as it is now, then call [`Server::snapshot_taken`](super::Server::snapshot_taken).
     TakeSnapshot {
         /// How many bytes of the stream are behind this data. They and [`Server::history`](super::Server::history)'s id belong into
-        /// the snapshot, so that whoever starts from it can go on from there.
+        /// the snapshot, so that whoever starts from it can go on from there. So does
+        /// [`Server::stream_database`](super::Server::stream_database).
         offset: u64,
     },
     /// Send the frozen data on the replica's connection, framed so, then call

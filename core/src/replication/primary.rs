@@ -10,6 +10,7 @@ use super::psync::{self, PsyncRequest, Resync};
 use super::replica::LinkState;
 use super::server::Server;
 use super::trace::Trace;
+use crate::added::Added;
 use crate::hash::pinned;
 use crate::resp::encode_command;
 
@@ -43,7 +44,7 @@ impl ReplicaState {
 }
 
 /// A replica, as the server that it is attached to knows it.
-#[pinned("Replica id ip port eof psync2 state ack_offset ack_s held snapshot_offset starts_on_ack heard_s")]
+#[pinned("Replica id ip port eof psync2 state ack_offset ack_s held snapshot_offset starts_on_ack heard_s used_sync")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Replica {
@@ -71,6 +72,9 @@ pub struct Replica {
     starts_on_ack: bool,
     /// When it last sent a command, in seconds.
     heard_s: i64,
+    /// It sent `SYNC`, so it knows neither `+FULLRESYNC` nor acknowledgements (`CLIENT_PRE_PSYNC`).
+    #[cfg_attr(feature = "serde", serde(default))]
+    used_sync: Added<bool, 4>,
 }
 
 impl Replica {
@@ -166,6 +170,7 @@ impl Server {
             snapshot_offset: 0,
             starts_on_ack: false,
             heard_s: self.now_s(),
+            used_sync: Added(false),
         });
         Ok(())
     }
@@ -173,11 +178,19 @@ impl Server {
     /// A command came on a replica's connection. `PING`, `REPLCONF`, `PSYNC` and `SYNC` are answered here; who may use them, and
     /// every other command, is the server's matter.
     ///
+    /// Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+    ///
     /// # Errors
     /// [`Error::UnknownReplica`], [`Error::NotReplication`].
     pub fn request(&mut self, replica: ReplicaId, args: &[&[u8]], now_ms: u64) -> Result<(), Error> {
         let at = self.replicas.position(replica)?;
-        let name = args.first().copied().unwrap_or_default();
+        let Some(&name) = args.first() else {
+            self.now_ms = now_ms;
+            if self.replicas.list[at].is_attached() {
+                self.replicas.list[at].ack_s = self.now_s();
+            }
+            return Ok(());
+        };
         let is = |command: &[u8]| name.eq_ignore_ascii_case(command);
         if !(is(b"PING") || is(b"REPLCONF") || is(b"PSYNC") || is(b"SYNC")) {
             return Err(Error::NotReplication(String::from_utf8_lossy(name).into_owned()));
@@ -398,9 +411,10 @@ impl Server {
             self.out.send(id, alloc::format!("-{reason}\r\n"));
             return;
         }
+        let is_sync = args[0].eq_ignore_ascii_case(b"SYNC");
         let request = match args {
-            [_] => PsyncRequest::ANEW,
-            [_, name, offset] => match integer(offset) {
+            [_] if is_sync => PsyncRequest::ANEW,
+            [_, name, offset] if !is_sync => match integer(offset) {
                 Some(offset) => PsyncRequest {
                     id: super::ReplicationId::parse(name),
                     offset,
@@ -411,8 +425,11 @@ impl Server {
                 }
             },
             _ => {
-                self.out
-                    .send(id, *b"-ERR wrong number of arguments for 'psync' command\r\n");
+                let name = if is_sync { "sync" } else { "psync" };
+                self.out.send(
+                    id,
+                    alloc::format!("-ERR wrong number of arguments for '{name}' command\r\n"),
+                );
                 return;
             }
         };
@@ -423,7 +440,8 @@ impl Server {
             resync,
         });
         // Attached from now on, behind all others.
-        let replica = self.replicas.list.remove(at);
+        let mut replica = self.replicas.list.remove(at);
+        *replica.used_sync = is_sync;
         self.replicas.list.push(replica);
         let at = self.replicas.list.len() - 1;
         match resync {
@@ -515,8 +533,10 @@ impl Server {
         replica.state = ReplicaState::WaitSnapshotEnd;
         // The new replica does not know which database the stream is in.
         self.replicas.selected = None;
-        let answer = alloc::format!("+FULLRESYNC {} {offset}\r\n", self.history.id);
-        self.out.send(replica.id, answer);
+        if !*replica.used_sync {
+            let answer = alloc::format!("+FULLRESYNC {} {offset}\r\n", self.history.id);
+            self.out.send(replica.id, answer);
+        }
     }
 
     /// Another can be taken once nobody is waiting for this one.
@@ -682,7 +702,7 @@ impl Server {
         let silence = |replica: &Replica| (replica.id, now_s - replica.ack_s);
         let silent: Vec<(ReplicaId, i64)> = self
             .replicas()
-            .filter(|replica| replica.is_online())
+            .filter(|replica| replica.is_online() && !*replica.used_sync)
             .map(silence)
             .filter(|&(_, silent_s)| u64::try_from(silent_s).is_ok_and(|silent_s| silent_s > self.config.timeout_s))
             .collect();

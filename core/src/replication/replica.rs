@@ -10,6 +10,7 @@ use super::psync::{History, PsyncRequest};
 use super::server::Server;
 use super::stream::{Stream, Transfer};
 use super::trace::Trace;
+use crate::added::{Added, Unhashed};
 use crate::hash::pinned;
 use crate::resp::encode_command;
 
@@ -76,7 +77,7 @@ impl LinkState {
 }
 
 /// The way to the primary.
-#[pinned("Link primary state attempt line transfer_s heard_s transfer stream cached down_since_s closed")]
+#[pinned("Link primary state attempt line transfer_s heard_s transfer stream cached down_since_s closed database")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
@@ -98,6 +99,9 @@ pub(super) struct Link {
     pub(super) down_since_s: Option<i64>,
     /// The connection closed while its snapshot was being loaded, which was not looked at.
     closed: bool,
+    /// The database that the primary's stream has selected.
+    #[cfg_attr(feature = "serde", serde(default))]
+    database: Added<Unhashed<u32>, 4>,
 }
 
 impl Link {
@@ -184,7 +188,22 @@ impl Server {
         Ok(())
     }
 
+    /// Sets the database in which the primary's stream goes on, from a snapshot's `repl-stream-db`. Call it before
+    /// [`snapshot_loaded`](Self::snapshot_loaded), or after [`restore`](Self::restore).
+    pub fn set_stream_database(&mut self, database: u32) {
+        **self.link.database = database;
+    }
+
     // ---- questions
+
+    /// Returns the database that the stream has selected. Store it in each snapshot, as `repl-stream-db`: a replica passes the stream on
+    /// unchanged, so its own replicas get no `SELECT`.
+    pub fn stream_database(&self) -> u32 {
+        match self.is_primary() {
+            true => self.replicas.selected.unwrap_or(0),
+            false => **self.link.database,
+        }
+    }
 
     /// Where the primary is, if the server is a replica.
     pub fn primary(&self) -> Option<&PrimaryAddress> {
@@ -522,6 +541,7 @@ impl Server {
             self.link.cached = false;
             self.disconnect_replicas();
             self.backlog = None;
+            self.set_stream_database(0);
             self.out.push(Output::LoadSnapshot);
         }
         rest
@@ -568,6 +588,10 @@ impl Server {
                         continue;
                     }
                     self.feed(&command.raw);
+                    if is(0, b"SELECT") {
+                        let database = command.args.get(1).and_then(|text| super::primary::integer(text));
+                        self.set_stream_database(database.and_then(|number| number.try_into().ok()).unwrap_or(0));
+                    }
                     if !is(0, b"PING") {
                         let offset = self.history.offset;
                         self.out.push(Output::Apply {
@@ -616,8 +640,14 @@ impl Server {
         let now_s = self.now_s();
         let is_over = |since_s: i64| u64::try_from(now_s - since_s).is_ok_and(|silent_s| silent_s > limit_s);
         match self.link.state {
-            // While the data is being loaded the server looks at nothing.
-            LinkState::Transfer if self.link.transfer.is_loading() => return,
+            // An empty line keeps the primary from timing out (`replicationSendNewlineToMaster`).
+            LinkState::Transfer if self.link.transfer.is_loading() => {
+                if !self.link.closed {
+                    let (attempt, bytes) = (self.link.attempt, Vec::from(*b"\n"));
+                    self.out.push(Output::SendToPrimary { attempt, bytes });
+                }
+                return;
+            }
             LinkState::Transfer if is_over(self.link.transfer_s) => {
                 self.cancel_attempt("timeout receiving the snapshot");
                 self.connect();

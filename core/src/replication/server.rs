@@ -16,6 +16,7 @@ use super::trace::Trace;
 use super::wait::Waits;
 use crate::added::Added;
 use crate::hash::{self, pinned};
+use crate::host::same_host;
 use crate::random::Random;
 
 /// How often the server looks after its replication (`replicationCron`), in milliseconds.
@@ -67,7 +68,7 @@ impl Server {
     /// # Errors
     /// [`Error::Config`].
     pub fn new(config: Config, now_ms: u64) -> Result<Self, Error> {
-        config.check().map_err(Error::Config)?;
+        let config = config.checked().map_err(Error::Config)?;
         let mut random = Random::new(config.seed);
         let history = History {
             id: id::draw(&mut random),
@@ -167,7 +168,7 @@ impl Server {
             host: host.into(),
             port,
         };
-        let same = |old: &PrimaryAddress| old.host.eq_ignore_ascii_case(host) && old.port == port;
+        let same = |old: &PrimaryAddress| same_host(&old.host, host) && old.port == port;
         if self.link.primary.as_ref().is_some_and(same) {
             return false;
         }
@@ -219,7 +220,7 @@ impl Server {
     /// # Errors
     /// [`Error::Config`].
     pub fn configure(&mut self, config: Config, now_ms: u64) -> Result<(), Error> {
-        config.check().map_err(Error::Config)?;
+        let config = config.checked().map_err(Error::Config)?;
         self.now_ms = now_ms;
         self.out.trace = config.trace;
         self.config = config;

@@ -1,5 +1,6 @@
 //! What a primary sends once it agreed: a snapshot, then the stream of commands.
 
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
@@ -122,14 +123,37 @@ pub(super) struct Command {
     pub(super) raw: Vec<u8>,
 }
 
-/// Cuts the stream into commands.
-#[derive(Clone, Default)]
+/// Cuts the stream into commands. It holds those of a transaction back until `EXEC`, so that no offset falls inside one.
+#[derive(Clone)]
 pub(super) struct Stream {
     decoder: RequestDecoder,
     /// What the decoder was fed and did not give out.
     pending: Vec<u8>,
     /// How many bytes at the start of `pending` were given out since.
     given: usize,
+    /// The commands that are decoded and not given out, each with its length in bytes.
+    decoded: VecDeque<(Vec<Vec<u8>>, usize)>,
+    /// The sum of their lengths.
+    decoded_bytes: usize,
+    in_transaction: bool,
+}
+
+impl Default for Stream {
+    fn default() -> Self {
+        // What the primary has accepted, the replica must accept.
+        let limits = RequestLimits {
+            max_bulk: None,
+            ..RequestLimits::default()
+        };
+        Self {
+            decoder: RequestDecoder::new(limits),
+            pending: Vec::new(),
+            given: 0,
+            decoded: VecDeque::new(),
+            decoded_bytes: 0,
+            in_transaction: false,
+        }
+    }
 }
 
 impl Stream {
@@ -142,19 +166,35 @@ impl Stream {
 
     /// The next command, if it is whole.
     pub(super) fn next(&mut self) -> Result<Option<Command>, String> {
+        while self.decoded.is_empty() || self.in_transaction {
+            if !self.decode()? {
+                return Ok(None);
+            }
+        }
+        Ok(self.decoded.pop_front().map(|(args, length)| {
+            let raw = self.rest()[..length].to_vec();
+            self.given += length;
+            self.decoded_bytes -= length;
+            Command { args, raw }
+        }))
+    }
+
+    /// Decodes one command, and returns whether there was one.
+    fn decode(&mut self) -> Result<bool, String> {
         let request = self.decoder.poll().map_err(|error| alloc::format!("{error}"))?;
-        let Some(args) = request.map(|request| request.args().map(<[u8]>::to_vec).collect()) else {
-            return Ok(None);
+        let Some(args) = request.map(|request| request.args().map(<[u8]>::to_vec).collect::<Vec<_>>()) else {
+            return Ok(false);
         };
-        // What is not given out is at the end of both.
-        let end = self
-            .pending
+        let is = |name: &[u8]| args.first().is_some_and(|first| first.eq_ignore_ascii_case(name));
+        self.in_transaction = is(b"MULTI") || (self.in_transaction && !is(b"EXEC") && !is(b"DISCARD"));
+        // What is not decoded is at the end of both buffers.
+        let length = self
+            .rest()
             .len()
-            .saturating_sub(self.decoder.buffered())
-            .max(self.given);
-        let raw = self.pending[self.given..end].to_vec();
-        self.given = end;
-        Ok(Some(Command { args, raw }))
+            .saturating_sub(self.decoded_bytes + self.decoder.buffered());
+        self.decoded_bytes += length;
+        self.decoded.push_back((args, length));
+        Ok(true)
     }
 
     /// How many bytes were fed and not given out.
@@ -168,10 +208,7 @@ impl Stream {
 
     #[cfg_attr(not(feature = "serde"), allow(dead_code, reason = "it is how a state is read"))]
     fn of(rest: &[u8]) -> Self {
-        let mut stream = Self {
-            decoder: RequestDecoder::new(RequestLimits::default()),
-            ..Self::default()
-        };
+        let mut stream = Self::default();
         stream.feed(rest);
         stream
     }

@@ -44,7 +44,7 @@ impl Waits {
 impl Server {
     /// `WAIT replicas timeout` of a client whose last write ended at `offset`, as [`write`](Self::write) said (0 if it wrote
     /// nothing). [`Output::Waited`] answers: at once if enough replicas have it, or when they do, or after `timeout_ms` (0 is
-    /// never). The replicas are asked how far they are, which is 37 bytes of the stream.
+    /// never). The replicas are asked how far they are, which is 37 bytes of the stream, except during a failover.
     ///
     /// A replica that has the write need not be the one that is promoted: the answer is no promise.
     ///
@@ -89,7 +89,10 @@ impl Server {
                 deadline_ms,
             },
         );
-        self.propagate_command(None, &[b"REPLCONF", b"GETACK", b"*"]);
+        // A failover waits for a replica to reach the offset, so the offset must not move.
+        if !self.is_failing_over() {
+            self.propagate_command(None, &[b"REPLCONF", b"GETACK", b"*"]);
+        }
         self.finish();
         Ok(())
     }
