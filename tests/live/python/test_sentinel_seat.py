@@ -141,7 +141,7 @@ def test_whoever_leads_all_follow(seats: Group) -> None:
     assert len(epochs) == 1
     # And once more, by hand, at ours.
     ours = sentinels[2]
-    eventually("the first one ended", lambda: leaders[0].said("+failover-end"))
+    eventually("the first one ended", lambda: leaders[0].said("+failover-end") and ours.said("+switch-master"))
     eventually("there is a replica to promote", lambda: has_a_good_replica(ours))
     assert ours.call("SENTINEL", "FAILOVER", NAME) == b"OK"
     eventually("all move on", lambda: moved(sentinels, new))
