@@ -1,6 +1,7 @@
 //! `cargo xtask test` and `interop`. Each step below tests a built artifact as its consumer would.
 
 use std::fs;
+use std::time::Duration;
 
 use super::consumer::{self, C_TOOLS};
 use super::packages::{
@@ -40,10 +41,26 @@ pub(crate) fn test(mut args: Args) -> Result<bool, String> {
     Ok(run(steps))
 }
 
-/// `cargo xtask interop`: the tests that would make `test` too long.
+/// `cargo xtask interop`: the tests that would make `test` too long, or an outside suite.
 pub(crate) fn interop(args: Args) -> Result<bool, String> {
-    args.end()?;
-    Ok(run(plan::select(steps(), |step| step.is_interop)))
+    match &args.rest()[..] {
+        [] => Ok(run(plan::select(steps(), |step| step.is_interop))),
+        [suite, source] if suite == "sentinel" => Ok(run(sentinel_suite(source))),
+        _ => Err("interop takes nothing, or `sentinel` and the source tree of Redis or Valkey".into()),
+    }
+}
+
+fn sentinel_suite(source: &str) -> Vec<Step> {
+    const EXAMPLE: &str = "sentinel example";
+    let program = format!("{}/sentinel-node", Purpose::Trial.built());
+    vec![
+        Step::build(Language::Rust, EXAMPLE).run(Purpose::Trial.cargo("build --bins -p quorate-sentinel-example")),
+        Step::new(Language::Rust, "sentinel suite", Count::Lines)
+            .after(&[EXAMPLE])
+            .needs(&[Tool::Python, Tool::Redis])
+            .within(Duration::from_secs(60 * 60))
+            .run(cmd("python3 tests/interop/sentinel_suite.py").arg(source).arg(program)),
+    ]
 }
 
 /// Returns whether no test failed.
@@ -190,10 +207,11 @@ fn rust() -> Vec<Step> {
         Step::new(Language::Rust, "rustfmt", Count::One)
             .needs(&[Tool::Rustfmt])
             .run(cmd("cargo fmt --all --check")),
+        // First, because it uses one core: at the end of a run, the other would be idle.
+        unit_tests(),
         Step::new(Language::Rust, "rust tests", Count::Cargo)
             .alone_in("target")
             .run(Purpose::Trial.cargo(&format!("test {PACKAGES}"))),
-        unit_tests(),
         Step::new(Language::Rust, "clippy", Count::One)
             .needs(&[Tool::Clippy])
             .alone_in("target/check")
