@@ -21,7 +21,7 @@ from quorate._values import Limits, Request as Request2, RequestLimits, Token
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "command_info", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "split_inline", "tag_for_slot", "to_json"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "command_info", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "script_paths", "split_inline", "tag_for_slot", "to_json"]
 
 SLOTS: Final[int]
 """
@@ -2301,6 +2301,11 @@ class Sentinel:
     def __new__(cls, /, config: Config6, lines: SupportsGetItem[int, str] = ..., now: SupportsIndex = 0) -> Sentinel: ...
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def __repr__(self, /) -> str: ...
+    def accepted(self, /, client: SupportsIndex, address: str, now: SupportsIndex) -> None:
+        """
+        Reports a new client and its ``host:port``, for ``CLIENT LIST``, ``CLIENT KILL`` and ``maxclients``. Without this, a client is
+        known from its first command.
+        """
     def client_closed(self, /, client: SupportsIndex) -> None:
         """
         A client is gone.
@@ -2313,6 +2318,10 @@ class Sentinel:
     def connected(self, /, link: SupportsIndex) -> None:
         """
         The connection stands. Raises `UnknownLink` for one that was closed meanwhile.
+        """
+    def cpu_used(self, /, user_us: SupportsIndex, system_us: SupportsIndex) -> None:
+        """
+        Reports the processor time that the process has used, in microseconds. ``INFO`` has the section ``cpu`` only after this.
         """
     @property
     def current_epoch(self, /) -> int:
@@ -2345,11 +2354,16 @@ class Sentinel:
         """
     def lines(self, /) -> list[str]:
         """
-        What would be persisted now: the ``sentinel`` lines of a configuration file.
+        What would be persisted now: lines of a configuration file.
         """
     def master_address(self, /, name: str) -> Address | None:
         """
         Where the master of that name is, or `None`. During a failover it is the promoted replica as soon as that serves.
+        """
+    def persist_failed(self, /, ticket: SupportsIndex) -> None:
+        """
+        Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
+        error; votes keep waiting. Raises `SentinelError` (code ``unknown_ticket``).
         """
     def persisted(self, /, ticket: SupportsIndex) -> None:
         """
@@ -2380,6 +2394,10 @@ class Sentinel:
         """
         A script ended, with what `subprocess` calls a return code: below zero it is a signal. `None` says that it could not be
         started. Raises `SentinelError` (code ``unknown_script``).
+        """
+    def script_missing(self, /, path: str) -> None:
+        """
+        Reports that one of the next command's `script_paths` is no executable file. The command is then refused, as by Redis.
         """
     def state(self, /) -> bytes:
         """
@@ -2560,6 +2578,8 @@ class Server:
         """
         A command came over that connection: ``PING``, ``REPLCONF``, ``PSYNC`` or ``SYNC``, with its arguments. Raises
         `ReplicationError`: ``not_replication`` for any other, which the server itself answers.
+
+        Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
         """
     @staticmethod
     def restore(config: Config4, stored: Stored2, now_ms: SupportsIndex, primary: tuple[str, SupportsIndex] | None = None) -> Server:
@@ -2572,6 +2592,11 @@ class Server:
     def role(self, /) -> bytes:
         """
         What ``ROLE`` answers, as bytes of RESP2 and RESP3 alike.
+        """
+    def set_stream_database(self, /, database: SupportsIndex) -> None:
+        """
+        Sets the database in which the primary's stream goes on, from a snapshot's ``repl-stream-db``. Call it before `snapshot_loaded`,
+        or after `restore`.
         """
     def snapshot_loaded(self, /, *, ok: bool, now_ms: SupportsIndex) -> None:
         """
@@ -2599,6 +2624,12 @@ class Server:
     def stored(self, /) -> Stored2:
         """
         What goes into a snapshot on the disk, so that `restore` can go on from it.
+        """
+    @property
+    def stream_database(self, /) -> int:
+        """
+        The database that the stream has selected. Store it in each snapshot, as ``repl-stream-db``: a replica passes the stream on
+        unchanged, so its own replicas get no ``SELECT``.
         """
     def tick(self, /, now_ms: SupportsIndex) -> None:
         """
@@ -3438,6 +3469,17 @@ def decode_snapshot(data: Buffer) -> Snapshot:
     What `Snapshot.decode` does.
     """
 
+def driver_directives(lines: SupportsGetItem[int, str]) -> list[list[str]]:
+    """
+    Returns the directives of a configuration file that a `Sentinel` does not apply, each as its words with the name in lower case.
+
+    Apply them, or tell the user that you do not. Refuse to start if you ignore one that restricts access. Raises `SettingError`.
+
+    >>> from quorate.sentinel import driver_directives
+    >>> driver_directives(["PORT 26380", "requirepass secret", 'dir "/my data"'])
+    [['port', '26380'], ['dir', '/my data']]
+    """
+
 def encode(value: Any, protocol: SupportsIndex = 3) -> bytes:
     """
     The bytes of one Python value: `None`, `bool`, `int` (a big number beyond 64 bits), `float`, bytes-like and `str` (bulk
@@ -3661,6 +3703,24 @@ def reshard(map: SlotMap, slots: SupportsIndex, to: str, from_: SupportsGetItem[
     lowest slots first. What rounding leaves over is not given, so that fewer may move than were asked for.
 
     Nodes go by name; without sources, all other primaries are meant. Raises `PlanningError`.
+    """
+
+def rewrite_config(file: SupportsGetItem[int, str], persisted: SupportsGetItem[int, str]) -> list[str]:
+    """
+    Returns a configuration file with the lines of a `Persist` in it. Comments and other directives stay.
+
+    >>> from quorate.sentinel import rewrite_config
+    >>> rewrite_config(["SENTINEL current-epoch 1", "port 26380"], ["sentinel current-epoch 2"])
+    ['sentinel current-epoch 2', 'port 26380']
+    """
+
+def script_paths(argv: Iterable[Buffer | str]) -> list[str]:
+    """
+    Returns the paths that a command would set as scripts. Report each missing one with `Sentinel.script_missing` first.
+
+    >>> from quorate.sentinel import script_paths
+    >>> script_paths(["SENTINEL", "SET", "mymaster", "notification-script", "/etc/notify.sh"])
+    ['/etc/notify.sh']
     """
 
 def split_inline(line: Buffer | str) -> list[bytes]:
