@@ -27,7 +27,7 @@ typedef struct {
     char log[SENTINELS][16384];
     bool hold[SENTINELS];        /* whether writes stay unanswered */
     uint64_t held[SENTINELS];
-    unsigned replies[SENTINELS];
+    unsigned replies[SENTINELS]; /* without those to PING and to hellos, which may pass a slow write */
     quorate_sentinel_discovery *discovery;
     char found[1024];            /* what the discovery told */
     uint64_t resolved;
@@ -235,7 +235,8 @@ static bool work_sentinel(world *w, int at) {
     case QUORATE_SENTINEL_OUTPUT_PERSIST: persist(w, at, &output.as.persist); break;
     case QUORATE_SENTINEL_OUTPUT_REPLY: {
         uint64_t client = output.as.reply.client;
-        w->replies[at]++;
+        const uint8_t *wire = output.as.reply.wire.data;
+        w->replies[at] += memcmp(wire, "+PON", 4) != 0 && memcmp(wire, ":1\r\n", 4) != 0;
         deliver(w, (int)(client / 1000000), client % 1000000, output.as.reply.wire.data, output.as.reply.wire.len);
         break;
     }

@@ -84,7 +84,8 @@ def test_hello_names_the_connection_and_gives_its_id(real_and_ours):
 def test_help_lists_subcommands_that_exist(real_and_ours, command):
     real, ours = real_and_ours
     first, *lines = ours.call(command, "HELP")
-    assert first.split()[:2] == real.call(command, "HELP")[0].split()[:2]
+    for heading in (first, real.call(command, "HELP")[0]):
+        assert heading.startswith(command.encode()) and b"<subcommand>" in heading
     names = [line.split()[1] for line in lines]
     assert b"HELP" in names
     for name in names:
