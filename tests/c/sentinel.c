@@ -27,7 +27,7 @@ typedef struct {
     char log[SENTINELS][16384];
     bool hold[SENTINELS];        /* whether writes stay unanswered */
     uint64_t held[SENTINELS];
-    unsigned replies[SENTINELS]; /* without those to PING and to hellos, which may pass a slow write */
+    unsigned messages[SENTINELS]; /* commands and replies, but not the replies to PING and hellos, which pass a slow write */
     quorate_sentinel_discovery *discovery;
     char found[1024];            /* what the discovery told */
     uint64_t resolved;
@@ -231,12 +231,15 @@ static bool work_sentinel(world *w, int at) {
     switch (output.kind) {
     case QUORATE_SENTINEL_OUTPUT_CONNECT: opened(w, at, output.as.connect.link, &output.as.connect.address); break;
     case QUORATE_SENTINEL_OUTPUT_CLOSE: closed(w, at, output.as.close); break;
-    case QUORATE_SENTINEL_OUTPUT_SEND: sent(w, at, &output.as.send); break;
+    case QUORATE_SENTINEL_OUTPUT_SEND:
+        w->messages[at]++;
+        sent(w, at, &output.as.send);
+        break;
     case QUORATE_SENTINEL_OUTPUT_PERSIST: persist(w, at, &output.as.persist); break;
     case QUORATE_SENTINEL_OUTPUT_REPLY: {
         uint64_t client = output.as.reply.client;
         const uint8_t *wire = output.as.reply.wire.data;
-        w->replies[at] += memcmp(wire, "+PON", 4) != 0 && memcmp(wire, ":1\r\n", 4) != 0;
+        w->messages[at] += memcmp(wire, "+PON", 4) != 0 && memcmp(wire, ":1\r\n", 4) != 0;
         deliver(w, (int)(client / 1000000), client % 1000000, output.as.reply.wire.data, output.as.reply.wire.len);
         break;
     }
@@ -451,17 +454,17 @@ static void failover(void) {
     run_for(w, 300);
     for (at = 1; at < SENTINELS; at++) {
         if (w->held[at] != 0) {
-            unsigned before = w->replies[at];
+            unsigned before = w->messages[at];
             CHECK(strstr(w->lines[at], "sentinel leader-epoch mymaster 1\n") != NULL ||
                   strstr(w->lines[at], "sentinel current-epoch 1\n") != NULL);
             run_for(w, 200);
-            CHECK_INT(w->replies[at], before);
+            CHECK_INT(w->messages[at], before);
             check_state(w->sentinels[at]);
             CHECK_STATUS(quorate_sentinel_persisted(w->sentinels[at], w->held[at] + 1), QUORATE_ERR_UNKNOWN_TICKET);
             w->hold[at] = false;
             CHECK_STATUS(quorate_sentinel_persisted(w->sentinels[at], w->held[at]), QUORATE_OK);
             work(w);
-            CHECK(w->replies[at] > before);
+            CHECK(w->messages[at] > before);
         }
         w->hold[at] = false;
     }

@@ -232,7 +232,7 @@ class Reply:
         return decoder.poll()
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class CloseClient(Reply):
     """Close a client's connection after the replies before this: ``CLIENT KILL``, a deleted user, or ``maxclients``.
 
