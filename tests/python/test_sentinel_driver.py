@@ -50,7 +50,7 @@ def test_files_are_split_and_rewritten():
 
 
 def test_a_replica_keeps_the_database_of_its_stream():
-    replica = replication.Server(replication.Config())
+    replica = replication.Server(replication.Config(), 0)
     replica.replicate_from("10.0.0.1", 6379, 0)
     replica.set_stream_database(5)
     assert replica.stream_database == 5
