@@ -85,7 +85,8 @@ def test_help_lists_subcommands_that_exist(real_and_ours, command):
     real, ours = real_and_ours
     first, *lines = ours.call(command, "HELP")
     for heading in (first, real.call(command, "HELP")[0]):
-        assert heading.startswith(command.encode()) and b"<subcommand>" in heading
+        assert heading.startswith(command.encode())
+        assert b"<subcommand>" in heading
     names = [line.split()[1] for line in lines]
     assert b"HELP" in names
     for name in names:
