@@ -176,6 +176,12 @@ impl<'py> Keys<'py> {
                 .map(|tuple| tuple.cast_into_unchecked())
         }
     }
+
+    /// Copies the bytes of each item.
+    pub(crate) fn to_vecs(&self) -> PyResult<Vec<Vec<u8>>> {
+        let copy = |item: Bound<'_, PyAny>| Ok(item.extract::<Data<'_>>()?.as_slice().to_vec());
+        self.to_tuple()?.iter().map(copy).collect()
+    }
 }
 
 /// For a wrapper of an object that goes out: it says in the stub what the object's Rust type cannot.

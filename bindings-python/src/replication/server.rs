@@ -76,7 +76,7 @@ impl Server {
     ///
     /// Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
     fn request(&self, py: Python<'_>, replica: u64, args: Keys<'_>, now_ms: u64) -> PyResult<()> {
-        let args = owned(&args)?;
+        let args = args.to_vecs()?;
         let mut server = self.0.lock(py)?;
         server
             .request(replica, &borrowed(&args), now_ms)
@@ -116,7 +116,7 @@ impl Server {
     /// A client's write is to be executed: sends it to the replicas. Answers with the offset behind it, which is what the client waits
     /// for, and what a `Ledger` is told. Raises `Refused`: it must not be executed then.
     fn write(&self, py: Python<'_>, database: u32, args: Keys<'_>, now_ms: u64) -> PyResult<u64> {
-        let args = owned(&args)?;
+        let args = args.to_vecs()?;
         let mut server = self.0.lock(py)?;
         server
             .write(database, &borrowed(&args), now_ms)
@@ -125,7 +125,7 @@ impl Server {
 
     /// Sends a command to the replicas that is no client's write, so that no rule refuses it: ``PUBLISH``, or what expires.
     fn propagate(&self, py: Python<'_>, database: u32, args: Keys<'_>, now_ms: u64) -> PyResult<u64> {
-        let args = owned(&args)?;
+        let args = args.to_vecs()?;
         Ok(self.0.lock(py)?.propagate(database, &borrowed(&args), now_ms))
     }
 
@@ -154,7 +154,7 @@ impl Server {
     /// ``FAILOVER [TO host port [FORCE]] [TIMEOUT ms]`` or ``FAILOVER ABORT``, its name included: the primary changes places with a replica
     /// that has everything. Hold writes back while `is_failing_over`. Raises `ReplicationError` (code ``failover_refused``).
     fn failover(&self, py: Python<'_>, args: Keys<'_>, now_ms: u64) -> PyResult<()> {
-        let args = owned(&args)?;
+        let args = args.to_vecs()?;
         self.0
             .lock(py)?
             .failover(&borrowed(&args), now_ms)
@@ -357,15 +357,6 @@ impl Server {
             history.offset,
         ))
     }
-}
-
-fn owned(args: &Keys<'_>) -> PyResult<Vec<Vec<u8>>> {
-    let tuple = args.to_tuple()?;
-    let args = tuple.iter().map(|arg| {
-        let data: Data<'_> = arg.extract()?;
-        Ok(data.as_slice().to_vec())
-    });
-    args.collect()
 }
 
 fn borrowed(args: &[Vec<u8>]) -> Vec<&[u8]> {

@@ -3,7 +3,6 @@
 use pyo3::prelude::*;
 use quorate::sentinel;
 
-use super::wires;
 use crate::data::Keys;
 use crate::error;
 
@@ -36,7 +35,7 @@ pub(crate) fn rewrite_config(file: Vec<String>, persisted: Vec<String>) -> Vec<S
 /// ['/etc/notify.sh']
 #[pyfunction]
 pub(crate) fn script_paths(argv: Keys<'_>) -> PyResult<Vec<String>> {
-    let args = wires::arguments(&argv)?;
+    let args = argv.to_vecs()?;
     Ok(sentinel::script_paths(
         &args.iter().map(Vec::as_slice).collect::<Vec<_>>(),
     ))

@@ -119,7 +119,7 @@ impl Sentinel {
     /// A client, or another sentinel, sent this command: its name and arguments, as `quorate.resp.RequestDecoder` gives them. A
     /// `Reply` answers. Clients are called what you like.
     fn command(&self, py: Python<'_>, client: u64, argv: Keys<'_>, now: Millis) -> PyResult<()> {
-        let args = wires::arguments(&argv)?;
+        let args = argv.to_vecs()?;
         let argv: Vec<&[u8]> = args.iter().map(Vec::as_slice).collect();
         self.0.lock(py)?.command(client, &argv, now);
         Ok(())

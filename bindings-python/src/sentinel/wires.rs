@@ -4,7 +4,6 @@ use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyList};
 use quorate::resp::{self, NotTaken, Value};
 
-use crate::data::{Data, Keys};
 use crate::error;
 use crate::resp::value::to_core;
 
@@ -29,11 +28,4 @@ pub(super) fn value(object: &Bound<'_, PyAny>) -> PyResult<Value> {
 /// A command and its arguments.
 pub(super) fn argv<'py>(py: Python<'py>, argv: &[resp::Bytes]) -> PyResult<Bound<'py, PyList>> {
     PyList::new(py, argv.iter().map(|arg| PyBytes::new(py, arg)))
-}
-
-/// Copies a command's name and arguments.
-pub(super) fn arguments(argv: &Keys<'_>) -> PyResult<Vec<Vec<u8>>> {
-    let tuple = argv.to_tuple()?;
-    let copy = |arg: Bound<'_, PyAny>| Ok(arg.extract::<Data<'_>>()?.as_slice().to_vec());
-    tuple.iter().map(copy).collect()
 }
