@@ -28,6 +28,7 @@ typedef struct {
     bool hold[SENTINELS];        /* whether writes stay unanswered */
     uint64_t held[SENTINELS];
     unsigned messages[SENTINELS]; /* commands and replies, but not the replies to PING and hellos, which pass a slow write */
+    unsigned answers[SENTINELS];  /* the replies among them */
     quorate_sentinel_discovery *discovery;
     char found[1024];            /* what the discovery told */
     uint64_t resolved;
@@ -239,7 +240,9 @@ static bool work_sentinel(world *w, int at) {
     case QUORATE_SENTINEL_OUTPUT_REPLY: {
         uint64_t client = output.as.reply.client;
         const uint8_t *wire = output.as.reply.wire.data;
-        w->messages[at] += memcmp(wire, "+PON", 4) != 0 && memcmp(wire, ":1\r\n", 4) != 0;
+        const bool must_wait = memcmp(wire, "+PON", 4) != 0 && memcmp(wire, ":1\r\n", 4) != 0;
+        w->messages[at] += must_wait;
+        w->answers[at] += must_wait;
         deliver(w, (int)(client / 1000000), client % 1000000, output.as.reply.wire.data, output.as.reply.wire.len);
         break;
     }
@@ -452,6 +455,7 @@ static void failover(void) {
     }
     CHECK(w->held[1] != 0 || w->held[2] != 0);
     run_for(w, 300);
+    w->answers[1] = w->answers[2] = 0;
     for (at = 1; at < SENTINELS; at++) {
         if (w->held[at] != 0) {
             unsigned before = w->messages[at];
@@ -468,6 +472,7 @@ static void failover(void) {
         }
         w->hold[at] = false;
     }
+    CHECK(w->answers[1] + w->answers[2] > 0); /* A candidate has no vote to release, but a voter has. */
     run_for(w, 15000);
     for (at = 0; at < SENTINELS; at++) {
         CHECK(strstr(w->log[at], "+sdown master mymaster 127.0.0.1 6379\n") != NULL);
