@@ -461,3 +461,26 @@ fn a_sentinel_that_comes_late_finds_no_replica_where_an_older_one_does() {
     assert_eq!(late(false), 0);
     assert_eq!(late(true), 1);
 }
+
+/// Redis keeps these reports for five seconds, and counts them against the new master.
+#[test]
+fn reports_about_the_old_master_do_not_count_against_the_new_one() {
+    let mut world = World::new(2, 3, 2);
+    world.run_for(15_000);
+    world.kill(MASTER);
+    while (0..3).all(|seat| world.told(seat, EventKind::SwitchMaster).is_empty()) {
+        world.run_for(10);
+    }
+    let seat = (0..3)
+        .find(|seat| !world.told(*seat, EventKind::SwitchMaster).is_empty())
+        .expect("a sentinel has switched");
+    // Only this sentinel loses the new master, and it cannot ask the others.
+    let (new, switched) = (world.master_of(seat), world.now);
+    let peers = (0..3).map(sentinel_port);
+    world.cut.extend(peers.chain([new]).map(|port| (seat, port)));
+    world.ask(seat, "SENTINEL SET mymaster down-after-milliseconds 200");
+    world.run_for(3_000);
+    let since = |kind| world.told(seat, kind).into_iter().filter(|(at, _)| *at > switched);
+    assert!(since(EventKind::Sdown).any(|(_, text)| text.starts_with("master ")));
+    assert_eq!(since(EventKind::Odown).collect::<Vec<_>>(), []);
+}

@@ -164,4 +164,8 @@ fn set_refuses_a_script_that_the_driver_reports_missing() {
         "-ERR Notification script seems non existing or non executable"
     );
     assert_eq!(bare.ask(command), "+OK");
+    // The report is about one command, even if that is refused before it runs.
+    bare.sentinel.script_missing("/notify");
+    assert!(bare.ask("SENTINEL SET").starts_with("-ERR"));
+    assert_eq!(bare.ask(command), "+OK");
 }

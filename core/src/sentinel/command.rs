@@ -39,7 +39,10 @@ impl Sentinel {
         }
         let command = match self.admit(client, argv, now) {
             Ok(command) => command,
-            Err(refusal) => return self.answer(client, Err(refusal)),
+            Err(refusal) => {
+                self.missing_scripts.clear();
+                return self.answer(client, Err(refusal));
+            }
         };
         let args = &argv[if command.subcommand.is_some() { 2 } else { 1 }..];
         if may_wait && let Some(host) = self.name_to_resolve(command, args) {

@@ -79,7 +79,7 @@ impl Sentinel {
         if self.instances[master].is(Flags::S_DOWN) {
             let others = self.groups[group].sentinels.iter();
             let down = others
-                .filter(|&&index| self.instances[index].is(Flags::MASTER_DOWN))
+                .filter(|&&index| self.instances[index].reports_master_down())
                 .count();
             agree = 1 + u32::try_from(down).unwrap_or(u32::MAX - 1);
         }

@@ -428,6 +428,11 @@ impl Sentinel {
         instance.address = address;
         instance.s_down_since = NEVER;
         instance.o_down_since = NEVER;
+        for &peer in &self.groups[group].sentinels {
+            if self.instances[peer].is(Flags::MASTER_DOWN) {
+                self.instances[peer].flags |= Flags::STALE_REPORT;
+            }
+        }
         for replica in replicas {
             if let Ok(index) = self.add_replica(group, &replica.host, i64::from(replica.port), now) {
                 let about = self.describe(index);

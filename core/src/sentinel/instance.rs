@@ -81,6 +81,8 @@ impl Flags {
     pub const COORDINATED_FAILOVER: Self = Self(1 << 11);
     /// Its INFO tells of a `FAILOVER` that is under way.
     pub(super) const HANDS_OVER: Self = Self(1 << 12);
+    /// This other sentinel's [`MASTER_DOWN`](Self::MASTER_DOWN) was about the master before the current one.
+    pub(super) const STALE_REPORT: Self = Self(1 << 13);
 
     /// Each flag of Redis with the word that `SENTINEL MASTER` has for it, in the order of that reply. Kind and `disconnected` stand
     /// between the second and the third.
@@ -254,6 +256,11 @@ pub(super) struct Instance {
 }
 
 impl Instance {
+    /// Returns whether this other sentinel reports the current master as down. Redis also counts reports about the master before it.
+    pub(super) fn reports_master_down(&self) -> bool {
+        self.is(Flags::MASTER_DOWN) && !self.is(Flags::STALE_REPORT)
+    }
+
     pub(super) fn is(&self, flags: Flags) -> bool {
         self.flags.any(flags)
     }

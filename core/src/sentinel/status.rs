@@ -154,7 +154,7 @@ impl Sentinel {
         let (replicas, sentinels) = (instances(&state.replicas), instances(&state.sentinels));
         let master = &self.instances[state.master];
         let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-        let agree = sentinels.iter().filter(|peer| peer.is(Flags::MASTER_DOWN)).count();
+        let agree = sentinels.iter().filter(|peer| peer.reports_master_down()).count();
         let again = state
             .failover_start
             .saturating_add(state.config.failover_timeout.saturating_mul(2));

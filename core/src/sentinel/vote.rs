@@ -37,7 +37,7 @@ impl Sentinel {
             let elapsed = now.saturating_sub(peer.peer.last_down_reply);
             if elapsed > ask_period.saturating_mul(5) {
                 // It is too old to count, and so is the vote.
-                peer.flags.clear(Flags::MASTER_DOWN);
+                peer.flags.clear(Flags::MASTER_DOWN | Flags::STALE_REPORT);
                 peer.peer.leader = None;
             }
             more |= peer.is(Flags::MASTER_DOWN) || peer.peer.leader.is_some();
@@ -82,12 +82,16 @@ impl Sentinel {
         let [Value::Integer(down), Value::BulkString(leader), Value::Integer(epoch)] = &items[..] else {
             return self.ignored(index, "SENTINEL is-master-down-by-addr");
         };
+        // If this master was never down, the question was about the master before it.
+        let was_down = self.instances[self.groups[self.instances[index].group].master].s_down_since != NEVER;
         let peer = &mut self.instances[index];
         peer.peer.last_down_reply = now;
+        peer.flags.clear(Flags::MASTER_DOWN | Flags::STALE_REPORT);
         if *down == 1 {
             peer.flags |= Flags::MASTER_DOWN;
-        } else {
-            peer.flags.clear(Flags::MASTER_DOWN);
+            if !was_down {
+                peer.flags |= Flags::STALE_REPORT;
+            }
         }
         if &leader[..] != b"*" {
             peer.peer.leader = Some(String::from_utf8_lossy(leader).into_owned());

@@ -140,7 +140,7 @@ class Sentinel(Process):
         *,
         ours: bool = False,
         quorum: int = 2,
-        down_after: int = 1_000,
+        down_after: int = 2_000,
         failover_timeout: int = 4_000,
     ) -> None:
         kind = "ours" if ours else "real"

@@ -83,7 +83,7 @@ class Counter:
 def test_sentinels_name_the_master_and_the_next(tmp_path: Path) -> None:
     with group(tmp_path) as seats:
         servers = seats.servers()
-        sentinels = seats.sentinels(real={"down_after": 1_000}, ours={"down_after": 1_000})
+        sentinels = seats.sentinels(real={"down_after": 2_000}, ours={"down_after": 2_000})
         some = ",".join(f"127.0.0.1:{one.port}" for one in sentinels)
 
         async def program(redis: aio.Redis) -> None:

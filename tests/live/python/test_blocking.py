@@ -159,7 +159,7 @@ def test_sentinels_and_clusters_are_gone_on_with(tmp_path: Path) -> None:
     (tmp_path / "b").mkdir()
     with group(tmp_path / "a") as seats:
         servers = seats.servers()
-        sentinels = seats.sentinels(real={"down_after": 1_000}, ours={"down_after": 1_000})
+        sentinels = seats.sentinels(real={"down_after": 2_000}, ours={"down_after": 2_000})
         some = ",".join(f"127.0.0.1:{one.port}" for one in sentinels)
         with blocking.connect(f"redis-sentinel://{some}/0?master={NAME}") as redis:
             redis.set("k", "before")

@@ -41,7 +41,7 @@ def addresses(sentinels: list[Sentinel]) -> list[tuple[str, int]]:
 
 def test_it_rides_through_a_failover(seats: Group) -> None:
     servers = seats.servers()
-    sentinels = seats.sentinels(real={"down_after": 1_000}, ours={"down_after": 1_000})
+    sentinels = seats.sentinels(real={"down_after": 2_000}, ours={"down_after": 2_000})
     old, replicas = servers[0], servers[1:]
     asyncio.run(ride(old, replicas, sentinels))
 

@@ -9,7 +9,8 @@ from pathlib import Path
 import pytest
 from sentinels import NAME, Group, Sentinel, Server, eventually, group
 
-SOON = 1_000
+SOON = 2_000
+"""In milliseconds. A sentinel may take a second to connect to a new master, and counts that as silence."""
 NEVER = 600_000
 """In milliseconds: a sentinel with this `down-after` notices nothing by itself."""
 
