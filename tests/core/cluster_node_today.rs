@@ -1,7 +1,7 @@
 //! What nodes of Redis 7.2 and Valkey 9.1 do and those of 7.0 do not: shard ids, names, ranks and delays.
 
 use quorate::cluster::bus::NodeFlags;
-use quorate::cluster::node::{Profile, Trace};
+use quorate::cluster::node::{Node, Profile, Trace};
 
 use crate::cluster_net::{Net, config, id};
 
@@ -96,4 +96,18 @@ fn a_shard_waits_for_one_of_a_lesser_id() {
         let asked = when(&net, |trace| matches!(trace, Trace::ElectionStarted { .. }));
         assert_eq!(asked > planned, waits);
     }
+}
+
+/// A server that only speaks TLS writes 0 as the plain port.
+#[test]
+fn a_tls_only_file_gives_the_tls_ports() {
+    let file = format!(
+        "{} 127.0.0.1:0@17000,,tls-port=7000 myself,master - 0 0 1 connected 0-99\n\
+         {} 127.0.0.1:0@17001,,tls-port=7001 master - 0 0 2 connected 100-16383\n\
+         vars currentEpoch 2 lastVoteEpoch 0\n",
+        id(0),
+        id(1)
+    );
+    let text = Node::restore(config(0), &file, 1_000).expect("a node").nodes_text();
+    assert!(text.contains("127.0.0.1:7001@17001"), "{text}");
 }

@@ -724,3 +724,53 @@ fn what_is_no_address_is_not_taken_for_one() {
         assert_eq!(Address::parse(text), Some(Address::new(host, 1)), "{text}");
     }
 }
+
+#[test]
+fn a_saved_refusal_is_reported_as_one() {
+    for text in [
+        "NOAUTH Authentication required.\n",
+        "(error) NOAUTH Authentication required.\r\n",
+        "\u{feff}-NOAUTH Authentication required.",
+    ] {
+        let error = SlotMap::from_nodes(text.as_bytes(), &asked()).expect_err(text);
+        assert_eq!(error.to_string(), "the server refused: NOAUTH Authentication required.");
+    }
+    let text = b"ERR This instance has cluster support disabled\n";
+    assert_eq!(
+        SlotMap::from_nodes(text, &asked()).expect_err("no cluster").code(),
+        "refused"
+    );
+}
+
+/// Valkey's `nodes.conf` has the bus address first. Its `CLUSTER NODES` shows the client address instead.
+#[test]
+fn a_nodes_file_gives_the_addresses_that_are_announced_to_clients() {
+    let text = "aa 10.0.0.1:7001@17001,,client-ipv4=192.0.2.1,client-ipv6=2001:db8::1,client-tcp-port=30001 master - 0 0 1 connected\n\
+                bb 10.0.0.2:0@17002,,tls-port=7002,client-tcp-port=0,client-tls-port=30002 master - 0 0 2 connected";
+    let addresses = |asked: &Address| -> Vec<String> {
+        let map = SlotMap::from_nodes(text.as_bytes(), asked).expect("a map");
+        map.nodes()
+            .iter()
+            .flat_map(|node| &node.address)
+            .map(ToString::to_string)
+            .collect()
+    };
+    assert_eq!(addresses(&asked()), ["192.0.2.1:30001", "10.0.0.2:30002"]);
+    assert_eq!(
+        addresses(&Address::new("::1", 1)),
+        ["[2001:db8::1]:30001", "10.0.0.2:30002"]
+    );
+}
+
+#[test]
+fn a_merged_map_has_the_open_slots_of_every_node() {
+    let view = |a: &str, b: &str| {
+        nodes_text(&[
+            &format!("aa a:1@2 master - 0 0 1 connected 0-9 {a}"),
+            &format!("bb b:1@2 master - 0 0 2 connected 10-16383 {b}"),
+        ])
+    };
+    let merged = SlotMap::merge(&[view("[5->-bb]", ""), view("", "[6-<-aa]"), view("[5->-bb]", "")]).map;
+    let open: Vec<_> = merged.open_slots().iter().map(|open| (open.slot, open.way)).collect();
+    assert_eq!(open, [(5, OpenWay::Migrating), (6, OpenWay::Importing)]);
+}

@@ -121,3 +121,33 @@ proptest! {
         prop_assert!(said.is_empty() || said.starts_with("HTTP/1.1 "));
     }
 }
+
+#[test]
+fn a_refusal_names_its_cause() {
+    let put = |headers: &str, body: &str| {
+        let request = format!(
+            "POST /v3/kv/txn HTTP/1.1\r\n{headers}Content-Length: {}\r\n\r\n{body}",
+            body.len()
+        );
+        answers(request.as_bytes(), 4_096)
+    };
+    for (answer, cause) in [
+        (
+            put(&format!("Cookie: {}\r\n", "x".repeat(20_000)), "{}"),
+            "longer than 16 KiB",
+        ),
+        (put(&"A: b\r\n".repeat(70), "{}"), "more than 64 header fields"),
+        (put("Transfer-Encoding: gzip\r\n", "{}"), "Transfer-Encoding"),
+        (put("Content-Length: many\r\n", "{}"), "Content-Length"),
+        (put("Bad Name: 1\r\n", "{}"), "invalid header"),
+        (
+            put(
+                "",
+                r#"{"success": [{"request_put": {"key": "Zm9v", "value": "not base64!"}}]}"#,
+            ),
+            "success[0].request_put.value: expected bytes in base64",
+        ),
+    ] {
+        assert!(answer.contains(cause) && !answer.contains("gRPC"), "{cause}: {answer}");
+    }
+}

@@ -61,7 +61,7 @@ impl SlotMap {
     /// claims it at the highest config epoch. Views are those of `CLUSTER NODES`, which tells epochs; without one, 0 is assumed.
     ///
     /// This is the only sound rule: how many nodes say something is of no account, for one that was cut off may have company. A view
-    /// in which a slot has nobody does not speak against one in which it has.
+    /// in which a slot has nobody does not speak against one in which it has. The result has the open slots of all views.
     pub fn merge(views: &[Self]) -> Merged {
         let mut merged = Merged::default();
         let mut nodes: BTreeMap<String, (u16, u64)> = BTreeMap::new();
@@ -90,6 +90,10 @@ impl SlotMap {
         for slot in 0..SLOTS {
             merge_slot(&mut merged, slot, views, &nodes, &shards);
         }
+        let mut open: Vec<_> = views.iter().flat_map(Self::open_slots).collect();
+        open.sort_by_key(|open| (open.slot, open.way as u8, &open.peer));
+        open.dedup();
+        open.into_iter().for_each(|open| merged.map.add_open(open.clone()));
         merged
     }
 

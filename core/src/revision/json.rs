@@ -133,7 +133,7 @@ impl Field for Vec<u8> {
         match deserializer.is_human_readable() {
             true => {
                 let text: Cow<'de, str> = Deserialize::deserialize(deserializer)?;
-                from_base64(&text).ok_or_else(|| D::Error::custom("expected bytes in base64"))
+                from_base64(&text).ok_or_else(|| D::Error::custom(not_base64(&text)))
             }
             false => deserializer.deserialize_byte_buf(Bytes),
         }
@@ -269,6 +269,13 @@ pub(super) fn word<'de, D: Deserializer<'de>, T: Copy>(deserializer: D, words: &
 }
 
 const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
+/// Describes a text that is not base64, by its beginning.
+pub(super) fn not_base64(text: &str) -> String {
+    let start: String = text.chars().take(16).collect();
+    let more = if start.len() < text.len() { "..." } else { "" };
+    alloc::format!("expected bytes in base64, found \"{start}{more}\"")
+}
 
 fn to_base64(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len().div_ceil(3) * 4);

@@ -22,7 +22,7 @@ pub(super) struct Labels {
 }
 
 impl Labels {
-    /// Takes a `name=value` of the file. Those about ports and clients' addresses are the driver's.
+    /// Takes a `name=value` of the file. Fields about the addresses of clients are left to the driver.
     pub(super) fn load(&mut self, field: &str) -> Result<(), String> {
         match field.split_once('=') {
             Some(("shard-id", id)) => {

@@ -112,7 +112,14 @@ impl Node {
         peer.port = port;
         peer.bus_port = bus_port;
         parts.next().unwrap_or("").clone_into(&mut peer.hostname);
-        parts.try_for_each(|field| peer.labels.load(field))
+        for field in parts {
+            match field.strip_prefix("tls-port=") {
+                // A server that only speaks TLS writes 0 as the plain port.
+                Some(tls_port) if port == 0 => peer.port = number(tls_port.as_bytes()).ok_or("expected a TLS port")?,
+                _ => peer.labels.load(field)?,
+            }
+        }
+        Ok(())
     }
 
     fn load_flags(&mut self, at: At, flags: &str, found: &mut Option<At>) -> Result<(), String> {

@@ -1,7 +1,6 @@
 //! Reading `CLUSTER NODES`, and the node's own file of the same form.
 
 use alloc::borrow::ToOwned;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::{Place, TopologyError};
@@ -42,11 +41,11 @@ impl SlotMap {
     /// # Ok::<(), quorate::cluster::TopologyError>(())
     /// ```
     pub fn from_nodes(text: &[u8], asked: &Address) -> Result<Self, TopologyError> {
-        if let Some(error) = text.strip_prefix(b"-") {
-            return Err(TopologyError::Refused(String::from_utf8_lossy(error).trim().to_owned()));
-        }
         let text = crate::text::decode(text)
             .map_err(|error| Place::Line(error.line).expected("a text in UTF-8 or UTF-16", "other bytes"))?;
+        if let Some(error) = refusal(&text) {
+            return Err(TopologyError::Refused(error.to_owned()));
+        }
         let mut lines = Vec::new();
         for (number, line) in crate::text::lines(&text) {
             let words: Vec<&str> = line.split_ascii_whitespace().collect();
@@ -56,6 +55,17 @@ impl SlotMap {
         }
         assemble(lines)
     }
+}
+
+/// Returns the error that was saved in place of the nodes: as on the wire, or as `redis-cli` prints it.
+fn refusal(text: &str) -> Option<&str> {
+    let text = text.trim_start_matches('\u{feff}').trim();
+    let has_code = |code: &&str| text.strip_prefix(*code).is_some_and(|rest| rest.starts_with(' '));
+    let is_bare = ["ERR", "NOAUTH", "NOPERM", "WRONGPASS", "LOADING", "BUSY", "DENIED"]
+        .iter()
+        .any(has_code);
+    let marked = text.strip_prefix('-').or_else(|| text.strip_prefix("(error) "));
+    marked.or(is_bare.then_some(text))
 }
 
 fn assemble(lines: Vec<Line<'_>>) -> Result<SlotMap, TopologyError> {
@@ -164,15 +174,29 @@ fn read_place(
     };
     let mut address = Address::parse(address).ok_or_else(wrong)?;
     node.bus_port = bus.filter(|port| *port != 0);
-    node.ip = (!address.host.is_empty()).then(|| address.host.clone());
     node.hostname = parts.next().filter(|name| !name.is_empty()).map(ToOwned::to_owned);
-    for extra in parts {
-        match extra.split_once('=') {
-            Some(("tls-port", port)) => node.tls_port = number(port.as_bytes()).filter(|port| *port != 0),
-            Some(("availability-zone", zone)) if !zone.is_empty() => node.zone = Some(zone.to_owned()),
+    // Valkey's file has what a node announces to clients in fields. Its `CLUSTER NODES` has it in the address.
+    let client_ip = if asked.host.contains(':') {
+        "client-ipv6"
+    } else {
+        "client-ipv4"
+    };
+    let (mut client_port, mut client_tls_port) = (None, None);
+    for (name, value) in parts.filter_map(|field| field.split_once('=')) {
+        let port = || number(value.as_bytes()).filter(|port| *port != 0);
+        match name {
+            _ if value.is_empty() => {}
+            "tls-port" => node.tls_port = port(),
+            "client-tcp-port" => client_port = port(),
+            "client-tls-port" => client_tls_port = port(),
+            "availability-zone" => node.zone = Some(value.to_owned()),
+            _ if name == client_ip => value.clone_into(&mut address.host),
             _ => {}
         }
     }
+    address.port = client_port.unwrap_or(address.port);
+    node.tls_port = client_tls_port.or(node.tls_port);
+    node.ip = (!address.host.is_empty()).then(|| address.host.clone());
     if address.port == 0 {
         // The node's own file has the port for TLS apart.
         address.port = match node.tls_port.take() {

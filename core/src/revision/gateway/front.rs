@@ -169,7 +169,7 @@ impl Front {
         let piece = self
             .reader
             .next()
-            .map_err(|_| Refusal::new(3, "expected HTTP/1.1: this is the JSON gateway, not gRPC"))?;
+            .map_err(|error| Refusal::new(3, alloc::format!("{error}")))?;
         match piece {
             None => return Ok(false),
             Some(Piece::Head(head)) => {

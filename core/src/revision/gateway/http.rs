@@ -10,9 +10,29 @@ use httparse::Status;
 const MAX_HEAD: usize = 16 << 10;
 const MAX_FIELDS: usize = 64;
 
-/// Bytes are no HTTP/1. gRPC is none.
-#[derive(Debug)]
-pub(super) struct Malformed;
+/// Why bytes are not HTTP/1 that the gateway reads.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Malformed {
+    #[error("expected HTTP/1.1: this is the JSON gateway, not gRPC")]
+    Version,
+    #[error("the HTTP head, or a line of a chunked body, is longer than 16 KiB")]
+    LongHead,
+    #[error("the HTTP head has more than 64 header fields")]
+    ManyFields,
+    #[error("malformed HTTP: {0}")]
+    Other(&'static str),
+}
+
+impl From<httparse::Error> for Malformed {
+    fn from(error: httparse::Error) -> Self {
+        match error {
+            httparse::Error::Version | httparse::Error::Token => Self::Version,
+            httparse::Error::TooManyHeaders => Self::ManyFields,
+            httparse::Error::HeaderName | httparse::Error::HeaderValue => Self::Other("invalid header field"),
+            httparse::Error::NewLine | httparse::Error::Status => Self::Other("invalid first line or line end"),
+        }
+    }
+}
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Head {
@@ -67,7 +87,7 @@ impl Reader {
         loop {
             let rest = &self.bytes[self.read..];
             let more = if rest.len() > MAX_HEAD {
-                Err(Malformed)
+                Err(Malformed::LongHead)
             } else {
                 Ok(None)
             };
@@ -107,7 +127,7 @@ fn after_line(expected: Expects, line: &[u8]) -> Result<Expects, Malformed> {
         (Expects::Trailer, b"\r\n", _) => Ok(Expects::Body(0)),
         (Expects::Trailer, ..) | (Expects::ChunkSize, _, Ok(Status::Complete((_, 0)))) => Ok(Expects::Trailer),
         (Expects::ChunkSize, _, Ok(Status::Complete((_, size)))) => Ok(Expects::Chunk(size)),
-        _ => Err(Malformed),
+        _ => Err(Malformed::Other("invalid chunk")),
     }
 }
 
@@ -125,7 +145,7 @@ fn head(bytes: &[u8]) -> Result<Option<(usize, Head, Expects)>, Malformed> {
         head.path = super::text::canonical(request.path.unwrap_or("")).into();
         parsed
     };
-    let Status::Complete(length) = parsed.map_err(|_| Malformed)? else {
+    let Status::Complete(length) = parsed? else {
         return Ok(None);
     };
     let field = |name: &str| {
@@ -140,8 +160,15 @@ fn head(bytes: &[u8]) -> Result<Option<(usize, Head, Expects)>, Malformed> {
     head.expects_continue = field("expect").is_some();
     let expects = match (field("transfer-encoding"), field("content-length")) {
         (Some(coding), None) if coding.eq_ignore_ascii_case("chunked") => Expects::ChunkSize,
-        (Some(_), _) => return Err(Malformed),
-        (None, length) => Expects::Body(length.map_or(Ok(0), |length| length.parse()).map_err(|_| Malformed)?),
+        (Some(_), _) => {
+            return Err(Malformed::Other(
+                "Transfer-Encoding must be chunked, without Content-Length",
+            ));
+        }
+        (None, length) => {
+            let length = length.map_or(Ok(0), |length| length.parse());
+            Expects::Body(length.map_err(|_| Malformed::Other("Content-Length is not a number"))?)
+        }
     };
     Ok(Some((length, head, expects)))
 }

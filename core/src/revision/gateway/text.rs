@@ -57,7 +57,29 @@ pub struct Served {
 
 pub(in crate::revision) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, InvalidMessage> {
     // By way of a value: one way to read each message is enough, and half the code.
-    self::value(parse(body)?)
+    self::value(parse(body)?).map_err(|error| name_field(error, body))
+}
+
+/// Adds the field's path to an error about base64. serde does not report it.
+fn name_field(error: InvalidMessage, body: &[u8]) -> InvalidMessage {
+    fn path_in(value: &Value, reason: &str) -> Option<String> {
+        match value {
+            Value::String(text) => (json::not_base64(text) == reason).then(String::new),
+            Value::Array(items) => (0..)
+                .zip(items)
+                .find_map(|(index, item)| Some(format!("[{index}]{}", path_in(item, reason)?))),
+            Value::Object(fields) => fields
+                .iter()
+                .find_map(|(name, field)| Some(format!(".{name}{}", path_in(field, reason)?))),
+            _ => None,
+        }
+    }
+    match parse(body).ok().and_then(|value| path_in(&value, &error.reason)) {
+        Some(path) => InvalidMessage {
+            reason: format!("{}: {}", path.trim_start_matches('.'), error.reason),
+        },
+        None => error,
+    }
 }
 
 fn parse(body: &[u8]) -> Result<Value, InvalidMessage> {

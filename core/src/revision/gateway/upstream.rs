@@ -123,7 +123,10 @@ impl Upstream {
         };
         link.reader.feed(bytes);
         while let Some(piece) = link.reader.next()? {
-            let (stream, ask) = link.carries.as_ref().ok_or(Malformed)?;
+            let (stream, ask) = link
+                .carries
+                .as_ref()
+                .ok_or(Malformed::Other("a response without a request"))?;
             match (
                 piece,
                 matches!(ask, Ask::Watch(_) | Ask::Call(Request::LeaseKeepAlive(_))),
