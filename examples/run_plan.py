@@ -1,15 +1,20 @@
 """Carries out the plans of `quorate.cluster.planning` on a real cluster.
 
-`run_plan.py SLOT FROM_HOST:PORT TO_HOST:PORT` moves one slot. Other programs import `Driver`.
+    run_plan.py SLOT FROM_HOST:PORT TO_HOST:PORT    moves one slot
+    run_plan.py fix HOST:PORT [--force]             repairs the cluster; --force gives up the keys of dead primaries
+
+Other programs import `Driver`, `create`, `fix` and `rebalance`.
 """
 
+import contextlib
 import socket
 import sys
 import time
+from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
-from quorate.cluster import Address, SlotMap, planning
+from quorate.cluster import SLOTS, Address, SlotMap, planning
 from quorate.resp import NEED_MORE, Decoder, ReplyError, encode_pipeline
 
 Command = Sequence[bytes | str | int]
@@ -95,11 +100,19 @@ class Driver:
         return all(other == first for other in others)
 
     def agree_on_epochs(self, nodes: Sequence[Address]) -> bool:
-        first, *others = ({one.id: one.config_epoch for one in self.view(node).nodes if one.address in nodes} for node in nodes)
+        ids = {self.id_of(node) for node in nodes}
+        first, *others = ({one.id: one.config_epoch for one in self.view(node).nodes if one.id in ids} for node in nodes)
         return len(set(first.values())) == len(nodes) and all(other == first for other in others)
 
     def view(self, node: Address) -> SlotMap:
         return SlotMap.from_nodes(self.call(node, ["CLUSTER", "NODES"]), node)
+
+    def id_of(self, node: Address) -> str:
+        return str(self.call(node, ["CLUSTER", "MYID"]).decode())
+
+    def databases(self, node: Address) -> int:
+        setting = self.call(node, ["CONFIG", "GET", "cluster-databases"])
+        return int(setting[1]) if setting else 1
 
     def call(self, node: Address, *commands: Command) -> Any:
         """Returns the reply to the last command. Raises the first error reply."""
@@ -139,13 +152,69 @@ def wait_until(condition: Callable[[], bool]) -> None:
         time.sleep(0.05)
 
 
+def create(driver: Driver, nodes: Sequence[Address], replicas: int = 0) -> None:
+    [first] = driver.view(nodes[0]).nodes
+    # The address that this connection reached is the resolved form of a host name.
+    ip = driver.connections[nodes[0]][0].getpeername()[0]
+    ids = [driver.id_of(node) for node in nodes]
+    driver.run(planning.create(nodes, replicas).steps(nodes, ids, ip=ip, bus_port=first.bus_port))
+
+
+def read_maps(driver: Driver, entry: Address) -> dict[Address, SlotMap]:
+    """Returns the map of each primary that answers. Only a node's own map shows its open slots."""
+    maps = {}
+    for node in driver.view(entry).nodes:
+        if node.role == "primary" and node.address:
+            with contextlib.suppress(OSError):
+                # Another server may have taken a dead node's address.
+                if driver.id_of(node.address) == node.id:
+                    maps[node.address] = driver.view(node.address)
+    return maps
+
+
+def read_map(driver: Driver, entry: Address) -> SlotMap:
+    """Returns one map with the open slots of all primaries."""
+    return SlotMap.merge(list(read_maps(driver, entry).values())).map
+
+
 def move_slot(driver: Driver, slot: int, source: Address, target: Address) -> None:
-    source_id, target_id = (driver.call(node, ["CLUSTER", "MYID"]).decode() for node in (source, target))
-    primaries = (node for node in driver.view(source).nodes if node.role == "primary")
-    others = [node.address for node in primaries if node.address and node.id not in (source_id, target_id)]
-    setting = driver.call(source, ["CONFIG", "GET", "cluster-databases"])
-    databases = int(setting[1]) if setting else 1
-    driver.run(planning.move_slot(slot, (source, source_id), (target, target_id), others, databases))
+    move = planning.SlotMove(slot, driver.id_of(source), driver.id_of(target))
+    driver.run(planning.move_slots(read_map(driver, source), [move], driver.databases(source)))
+
+
+def rebalance(driver: Driver, entry: Address, weights: dict[str, float], threshold: float = 2) -> None:
+    cluster = read_map(driver, entry)
+    moves = planning.rebalance(cluster, dict(weights), use_empty=True, threshold=threshold)
+    driver.run(planning.move_slots(cluster, moves, driver.databases(entry)))
+
+
+def survey(driver: Driver, maps: dict[Address, SlotMap], databases: int) -> list[planning.NodeSlots]:
+    """Returns what each primary says of itself, with its keys in the slots that are open or do not have exactly one owner."""
+    owned = {
+        node: [slot for one in view.ranges() if one.shard.primary and one.shard.primary.myself for slot in one.slots]
+        for node, view in maps.items()
+    }
+    owners = Counter(slot for slots in owned.values() for slot in slots)
+    opened = {one.slot for view in maps.values() for one in view.open_slots}
+    broken = [slot for slot in range(SLOTS) if slot in opened or owners[slot] != 1]
+    nodes = []
+    for node, view in maps.items():
+        keys: Counter[int] = Counter()
+        for database in range(databases if broken else 0):
+            driver.call(node, ["SELECT", database])
+            counts = driver.pipeline(node, [["CLUSTER", "COUNTKEYSINSLOT", slot] for slot in broken])
+            keys.update({slot: count for slot, count in zip(broken, counts, strict=True) if count})
+        migrating = [(one.slot, one.peer) for one in view.open_slots if one.way == "migrating"]
+        importing = [(one.slot, one.peer) for one in view.open_slots if one.way == "importing"]
+        name, counted = driver.id_of(node), list(keys.items())
+        nodes.append(planning.NodeSlots(node, name, owned[node], migrating=migrating, importing=importing, keys=counted))
+    return nodes
+
+
+def fix(driver: Driver, entry: Address, *, force: bool = False) -> None:
+    """Raises `PlanningError` if a primary is down and the repair could lose its keys."""
+    maps, databases = read_maps(driver, entry), driver.databases(entry)
+    driver.run(planning.fix(survey(driver, maps, databases), databases, maps=[driver.view(entry), *maps.values()], force=force))
 
 
 def parse_address(text: str) -> Address:
@@ -154,6 +223,13 @@ def parse_address(text: str) -> Address:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 4:
-        sys.exit(__doc__)
-    move_slot(Driver(), int(sys.argv[1]), parse_address(sys.argv[2]), parse_address(sys.argv[3]))
+    try:
+        match sys.argv[1:]:
+            case ["fix", entry, *flags] if flags in ([], ["--force"]):
+                fix(Driver(), parse_address(entry), force=bool(flags))
+            case [slot, source, target] if slot.isdigit():
+                move_slot(Driver(), int(slot), parse_address(source), parse_address(target))
+            case _:
+                sys.exit(__doc__)
+    except (planning.PlanningError, ReplyError, OSError) as error:
+        sys.exit(f"run_plan.py: {error}")

@@ -403,9 +403,25 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_CHANGES_CONNECTION = -435,
     /**
-     * Slots that were to move as a whole did not: they are where they were.
+     * An atomic migration failed, was cancelled, or is no longer listed.
      */
     QUORATE_ERR_MIGRATION_FAILED = -436,
+    /**
+     * A primary that a plan depends on is down, and the plan could lose its keys.
+     */
+    QUORATE_ERR_PRIMARY_UNREACHABLE = -437,
+    /**
+     * A slot is migrating or importing. Fix the cluster first.
+     */
+    QUORATE_ERR_SLOT_OPEN = -438,
+    /**
+     * A move names a source that does not own the slot.
+     */
+    QUORATE_ERR_NOT_OWNER = -439,
+    /**
+     * The nodes of a new cluster cannot be joined as they were given, for example by a host name.
+     */
+    QUORATE_ERR_INVALID_NODES = -440,
     /**
      * A setting is outside its range. Also of worlds.
      */
@@ -3921,7 +3937,7 @@ enum quorate_status quorate_cluster_plan_merge(struct quorate_cluster_plan *plan
                                                char *error,
                                                size_t cap);
 
-/* ---- What a cluster's administrator does, as steps: make a cluster, move slots, balance them, mend what is broken. ---- */
+/* ---- What a cluster's administrator does, as steps: create a cluster, move slots, balance them, and fix it. ---- */
 
 /**
  * Gives the next step. QUORATE_END, and `step` is left alone, behind the last.
@@ -3954,8 +3970,8 @@ void quorate_cluster_steps_free(struct quorate_cluster_steps *steps);
  * replicas go to other hosts than their primary's, as far as there are some. `ids` are the nodes' names, as CLUSTER MYID says them;
  * `seed` decides what is random. Free the steps with quorate_cluster_steps_free.
  *
- * QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE; the reason is written to the `cap` bytes at `error`, ended by NUL, unless
- * that is NULL.
+ * QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE, QUORATE_ERR_INVALID_NODES; the reason is written to the `cap` bytes at `error`,
+ * ended by NUL, unless that is NULL. If the first node has a host name or sets cluster-port, use quorate_cluster_create_meeting_at.
  */
 enum quorate_status quorate_cluster_create(const struct quorate_cluster_address *nodes,
                                            const char *const *ids,
@@ -3967,12 +3983,28 @@ enum quorate_status quorate_cluster_create(const struct quorate_cluster_address 
                                            size_t cap);
 
 /**
+ * As quorate_cluster_create. All nodes meet the first at `ip` and `bus_port`. `ip` is ended by NUL, and may be NULL if the first node's
+ * host is an IP address. `bus_port` may be 0 if the first node does not set cluster-port.
+ */
+enum quorate_status quorate_cluster_create_meeting_at(const struct quorate_cluster_address *nodes,
+                                                      const char *const *ids,
+                                                      size_t count,
+                                                      size_t replicas,
+                                                      uint64_t seed,
+                                                      const char *ip,
+                                                      uint16_t bus_port,
+                                                      struct quorate_cluster_steps **steps,
+                                                      char *error,
+                                                      size_t cap);
+
+/**
  * Plans how `slots` slots move to the primary of that id, while clients go on: each source gives in proportion to what it has, its
  * lowest slots first. The sources are the primaries of `count` ids at `from`; all others if `count` is 0. Free the steps with
  * quorate_cluster_steps_free.
  *
- * QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF, QUORATE_ERR_NO_SLOTS; the reason is written to the `cap` bytes at `error`, ended
- * by NUL, unless that is NULL.
+ * QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF, QUORATE_ERR_NO_SLOTS. A cluster that needs a repair first gives
+ * QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED. The reason is written to the `cap` bytes at
+ * `error`, ended by NUL, unless that is NULL.
  */
 enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *map,
                                             uint16_t slots,
@@ -3999,8 +4031,7 @@ enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *
  * Plans which slots move so that each primary has its share. Nothing moves if everybody is within `threshold` percent: redis-cli takes
  * 2. `use_empty` is 0 if primaries without slots get none. Free the steps with quorate_cluster_steps_free.
  *
- * QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_INVALID_WEIGHT, QUORATE_ERR_NO_SLOTS; the reason is written to the `cap` bytes at `error`,
- * ended by NUL, unless that is NULL.
+ * QUORATE_ERR_INVALID_WEIGHT, and as quorate_cluster_reshard.
  */
 enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *map,
                                               const struct quorate_cluster_weight *weights,
@@ -4014,10 +4045,10 @@ enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *
 /**
  * Plans how the slots from `first` to `last` move to the primary of that id as a whole, with all their keys in all databases: no client meets a
  * slot that is half here and half there. `servers` says whose commands do it: QUORATE_CLUSTER_VALKEY since version 9, QUORATE_CLUSTER_REDIS since
- * 8.4. Free the steps with quorate_cluster_steps_free.
+ * 8.4. The last steps send the new owner an EXISTS, which it answers with MOVED if the slots did not arrive. Free the steps with
+ * quorate_cluster_steps_free.
  *
- * QUORATE_ERR_SLOT_UNASSIGNED, QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_NO_SLOTS if they are all there; the reason is written to the `cap` bytes
- * at `error`, ended by NUL, unless that is NULL.
+ * QUORATE_ERR_NO_SLOTS if they are all there, and as quorate_cluster_reshard.
  */
 enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *map,
                                             uint16_t first,
@@ -4029,8 +4060,9 @@ enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *ma
                                             size_t cap);
 
 /**
- * Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over the wire: `over` becomes whether none of the node's moves is under
- * way any more. QUORATE_ERR_MIGRATION_FAILED if the latest of them came to nothing: the slots are where they were.
+ * Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over the wire: `over` becomes whether the node's latest migration has
+ * succeeded and none is in progress. Redis retries a failed import without limit, so that is not an end. QUORATE_ERR_MIGRATION_FAILED if the
+ * latest migration failed or was cancelled, or if the node lists none, as after a restart.
  */
 enum quorate_status quorate_cluster_migration_over(const uint8_t *reply,
                                                    size_t len,
@@ -4039,6 +4071,9 @@ enum quorate_status quorate_cluster_migration_over(const uint8_t *reply,
 /**
  * Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
  * from what each of `count` primaries says of itself. No step loses a key. Free the steps with quorate_cluster_steps_free.
+ *
+ * QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could lose its keys.
+ * QUORATE_ERR_NODE_TWICE.
  */
 enum quorate_status quorate_cluster_fix(const struct quorate_cluster_node_slots *nodes,
                                         size_t count,
@@ -4051,6 +4086,18 @@ enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_clus
                                                        size_t count,
                                                        uint32_t databases,
                                                        struct quorate_cluster_steps **steps);
+
+/**
+ * As quorate_cluster_fix_with_databases. With `force`, the keys of missing primaries are given up. The reason for a refusal is written to
+ * the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+ */
+enum quorate_status quorate_cluster_try_fix(const struct quorate_cluster_node_slots *nodes,
+                                            size_t count,
+                                            uint32_t databases,
+                                            uint8_t force,
+                                            struct quorate_cluster_steps **steps,
+                                            char *error,
+                                            size_t cap);
 
 /* ---- Sharded pub/sub across a cluster that changes. ---- */
 

@@ -181,8 +181,16 @@ pub enum quorate_status {
     QUORATE_ERR_BAD_EXTENSION = -434,
     /// A command changes the connection that it goes over, for all who share it. The error in words names what is right instead.
     QUORATE_ERR_CHANGES_CONNECTION = -435,
-    /// Slots that were to move as a whole did not: they are where they were.
+    /// An atomic migration failed, was cancelled, or is no longer listed.
     QUORATE_ERR_MIGRATION_FAILED = -436,
+    /// A primary that a plan depends on is down, and the plan could lose its keys.
+    QUORATE_ERR_PRIMARY_UNREACHABLE = -437,
+    /// A slot is migrating or importing. Fix the cluster first.
+    QUORATE_ERR_SLOT_OPEN = -438,
+    /// A move names a source that does not own the slot.
+    QUORATE_ERR_NOT_OWNER = -439,
+    /// The nodes of a new cluster cannot be joined as they were given, for example by a host name.
+    QUORATE_ERR_INVALID_NODES = -440,
     /// A setting is outside its range. Also of worlds.
     QUORATE_ERR_INVALID_CONFIG = -501,
     /// What was stored does not fit together.
@@ -526,6 +534,10 @@ impl quorate_status {
         (QUORATE_ERR_BAD_EXTENSION, c"bad_extension"),
         (QUORATE_ERR_CHANGES_CONNECTION, c"changes_connection"),
         (QUORATE_ERR_MIGRATION_FAILED, c"migration_failed"),
+        (QUORATE_ERR_PRIMARY_UNREACHABLE, c"primary_unreachable"),
+        (QUORATE_ERR_SLOT_OPEN, c"slot_open"),
+        (QUORATE_ERR_NOT_OWNER, c"not_owner"),
+        (QUORATE_ERR_INVALID_NODES, c"invalid_nodes"),
         (QUORATE_ERR_INVALID_CONFIG, c"invalid_config"),
         (QUORATE_ERR_INVALID_STORED, c"invalid_stored"),
         (QUORATE_ERR_PROPOSAL_DROPPED, c"proposal_dropped"),

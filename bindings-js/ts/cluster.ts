@@ -43,6 +43,7 @@ export const merge = /* @__PURE__ */ carried(client.merge);
 export const migrateSlots = /* @__PURE__ */ carried(client.migrateSlots);
 export const migrationOver = /* @__PURE__ */ carried(client.migrationOver);
 export const moveSlot = /* @__PURE__ */ carried(client.moveSlot);
+export const moveSlots = /* @__PURE__ */ carried(client.moveSlots);
 export const parseRedirect = /* @__PURE__ */ carried(client.parseRedirect);
 export const plan = /* @__PURE__ */ carried(client.plan);
 export const rebalance = /* @__PURE__ */ carried(client.rebalance);

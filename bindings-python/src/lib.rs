@@ -36,7 +36,7 @@ mod _quorate {
         map::SlotMap,
         node::Node as BusNode,
         plan::{Part, Plan, ReadRouter, merge, plan},
-        planning::{create, creation_steps, fix, migrate, migration_over, move_slot, rebalance, reshard},
+        planning::{create, creation_steps, fix, migrate, migration_over, move_slot, move_slots, rebalance, reshard},
         pubsub::ShardSubscriptions,
         router::Router,
         serve::decide,

@@ -22,3 +22,12 @@ pub(crate) fn same_host(one: &str, other: &str) -> bool {
     let parse = |host: &str| host.parse::<IpAddr>().ok().map(|ip| ip.to_canonical());
     (one.contains(':') || other.contains(':')) && parse(one).is_some_and(|ip| Some(ip) == parse(other))
 }
+
+/// Returns one spelling for all hosts that [`same_host`] takes for equal, to sort or group by.
+#[cfg(feature = "cluster")]
+pub(crate) fn normalized(host: &str) -> String {
+    match host.parse::<IpAddr>() {
+        Ok(ip) => ip.to_canonical().to_string(),
+        Err(_) => host.to_ascii_lowercase(),
+    }
+}

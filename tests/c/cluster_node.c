@@ -219,6 +219,13 @@ static network *network_new(void) {
     }
     CHECK_STATUS(quorate_cluster_create(addresses, ids, 5, 1, 7, &steps, error, sizeof error), QUORATE_ERR_TOO_FEW_PRIMARIES);
     CHECK(strstr(error, "at least 3 primaries") != NULL && steps == NULL);
+    CHECK_STATUS(quorate_cluster_create_meeting_at(addresses, ids, NODES, 1, 7, "db", 0, &steps, NULL, 0), QUORATE_ERR_INVALID_NODES);
+    CHECK_STATUS(quorate_cluster_create_meeting_at(addresses, ids, NODES, 1, 7, "10.0.0.1", 9, &steps, NULL, 0), QUORATE_OK);
+    quorate_cluster_step step;
+    while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK && strstr(step.text, "MEET") == NULL) {
+    }
+    CHECK_TEXT(step.text, "127.0.0.1:7001 CLUSTER MEET 10.0.0.1 7000 9");
+    quorate_cluster_steps_free(steps);
     CHECK_STATUS(quorate_cluster_create(addresses, ids, NODES, 1, 7, &steps, NULL, 0), QUORATE_OK);
     run_steps(net, steps);
     return net;
@@ -310,7 +317,9 @@ static void reshard(network *net) {
     const char *moving = "*1\r\n*2\r\n$5\r\nstate\r\n$11\r\nreplicating\r\n", *failed = "*1\r\n*2\r\n+state\r\n+failed\r\n";
     CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)moving, strlen(moving), &over), QUORATE_OK);
     CHECK(!over);
-    CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)"*0\r\n", 4, &over), QUORATE_OK);
+    CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)"*0\r\n", 4, &over), QUORATE_ERR_MIGRATION_FAILED);
+    const char *done = "*1\r\n*2\r\n+state\r\n+success\r\n";
+    CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)done, strlen(done), &over), QUORATE_OK);
     CHECK(over);
     CHECK_STATUS(quorate_cluster_migration_over((const uint8_t *)failed, strlen(failed), &over), QUORATE_ERR_MIGRATION_FAILED);
     CHECK_STATUS(quorate_cluster_migrate(map, 5461, 5470, ids[2], 3, &steps, NULL, 0), QUORATE_ERR_INVALID_ARGUMENT);
@@ -361,6 +370,12 @@ static void fix(network *net) {
             says[count++].keys = keys;
         }
     }
+    char error[200];
+    CHECK_STATUS(quorate_cluster_fix(says, count - 1, &steps), QUORATE_ERR_PRIMARY_UNREACHABLE);
+    CHECK_STATUS(quorate_cluster_try_fix(says, count - 1, 1, 0, &steps, error, sizeof error), QUORATE_ERR_PRIMARY_UNREACHABLE);
+    CHECK(strstr(error, "is unreachable") != NULL);
+    CHECK_STATUS(quorate_cluster_try_fix(says, count - 1, 1, 1, &steps, NULL, 0), QUORATE_OK);
+    quorate_cluster_steps_free(steps);
     keys[6000] = 1; /* on every node, so that keys have to move */
     CHECK_STATUS(quorate_cluster_fix_with_databases(says, count, 16, &steps), QUORATE_OK);
     while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK && step.kind != QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES) {

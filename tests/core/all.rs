@@ -17,6 +17,8 @@ mod cluster_node;
 mod cluster_node_rules;
 #[path = "cluster_node_today.rs"]
 mod cluster_node_today;
+#[path = "cluster_plan_checks.rs"]
+mod cluster_plan_checks;
 #[path = "cluster_planning.rs"]
 mod cluster_planning;
 #[path = "cluster_pubsub.rs"]

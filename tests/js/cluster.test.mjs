@@ -23,6 +23,7 @@ import {
   migrateSlots,
   migrationOver,
   moveSlot,
+  moveSlots,
   parseRedirect,
   plan,
   rebalance,
@@ -457,6 +458,22 @@ test("slots are moved, balanced and mended", () => {
     "10.0.0.1: CLUSTER SETSLOT 7 NODE nb",
     "10.0.0.2: CLUSTER SETSLOT 7 NODE nb",
   ]);
+});
+
+test("a plan that could lose keys or fail halfway is refused", () => {
+  const [a, b] = hosts(2);
+  const map = SlotMap.fromNodes("na 10.0.0.1:6379@2 master - 0 0 1 connected 0-16382\nnb 10.0.0.2:6379@2 master - 0 0 2 connected 16383", a);
+  const nodes = [{ address: a, name: "na", owned: Array.from({ length: SLOTS - 1 }, (_, slot) => SLOTS - 2 - slot) }];
+  assert.throws(() => fix(nodes, 1, { maps: [map] }), code("primary_unreachable"));
+  assert.deepEqual(fix(nodes, 1, { maps: [map], force: true }).map(step).slice(2), ["10.0.0.1: CLUSTER SETSLOT 16383 NODE na", "await_epochs 1"]);
+  assert.throws(() => fix(nodes, 1, { map }), ArgumentError);
+
+  assert.deepEqual(moveSlots(map, [{ slot: 7, from: "na", to: "nb" }], 1), moveSlot(7, { address: a, name: "na" }, { address: b, name: "nb" }, [], 1));
+  assert.throws(() => moveSlots(map, [{ slot: 7, from: "nb", to: "na" }]), code("not_owner"));
+
+  const named = ["x", "y", "z"].map((host) => ({ host, port: 1 }));
+  assert.throws(() => creationSteps(createCluster(named), named, ["a", "b", "c"]), code("invalid_nodes"));
+  assert.equal(step(creationSteps(createCluster(named), named, ["a", "b", "c"], { ip: "10.0.0.1", busPort: 7 })[6]), "y: CLUSTER MEET 10.0.0.1 1 7");
 });
 
 test("what a node does with a command, in the server's words", () => {

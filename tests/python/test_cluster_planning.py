@@ -137,12 +137,25 @@ def test_what_is_broken() -> None:
         (lambda: planning.reshard(MAP, 5, "aa", ["cc"]), "no_slots"),
         (lambda: planning.rebalance(MAP, {"aa": -1}), "invalid_weight"),
         (lambda: planning.rebalance(MAP, {"aa": float("nan")}), "invalid_weight"),
+        (lambda: planning.move_slots(MAP, [SlotMove(5, "bb", "cc")]), "not_owner"),
+        (lambda: planning.create([A, B, C]).steps([A, B, C], ["x", "y", "z"]), "invalid_nodes"),
+        (lambda: planning.fix([NodeSlots(A, "aa", range(10000))], maps=[MAP]), "primary_unreachable"),
     ],
 )
 def test_no_plan(call: Any, code: str) -> None:
     with pytest.raises(PlanningError) as caught:
         call()
     assert caught.value.code == code
+
+
+def test_options_reach_the_plans() -> None:
+    steps = planning.create([A, B, C]).steps([A, B, C], ["x", "y", "z"], ip="10.0.0.1", bus_port=7)
+    assert words(steps[6]) == "b:1 CLUSTER MEET 10.0.0.1 1 7"
+    for databases in (0, 1, 16):
+        one = planning.move_slot(5, (A, "aa"), (C, "cc"), [B], databases)
+        assert planning.move_slots(MAP, [SlotMove(5, "aa", "cc")], databases) == one
+    forced = planning.fix([NodeSlots(A, "aa", range(10000))], maps=[MAP], force=True)
+    assert words(forced[2]) == "a:1 CLUSTER SETSLOT 10000 NODE aa"
 
 
 def test_wrong_types() -> None:
@@ -191,7 +204,8 @@ def test_it_is_known_when_slots_have_moved() -> None:
             reason.encode(),
         ]
 
-    assert planning.migration_over([])
+    with pytest.raises(planning.PlanningError, match="lists no migration"):
+        planning.migration_over([])
     assert not planning.migration_over([said("snapshotting", 2), said("success", 1)])
     assert planning.migration_over([said("success", 2), said("failed", 1, "before")])
     # As the page of the command has it for Redis 8.4.

@@ -31,7 +31,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --verbose prints every command, a Raft diagram, and tables of results and build times
   test [--only WHAT | --step NAME...]
                                 run the tests; only rust, python, js, c or live; or the steps of these names, and what they need
-  interop                       run the long tests: Python's and Node's live tests on Redis 8 and Valkey 9, and C's under valgrind
+  interop                       run the long tests: Python's and Node's live tests on Redis 8 and Valkey 9, C's under valgrind, plans beside redis-cli
   interop sentinel PATH         run the Sentinel tests of the Redis or Valkey source tree at PATH against examples/sentinel; needs tclsh
   dist [--only WHAT | --lab | --check]
                                 build dist/*.whl, dist/*.tgz, dist/c, dist/visualizer and dist/reference as they are shipped, or only python, js, c,

@@ -81,7 +81,7 @@
  *     quorate_cluster_plan_merge - Makes one reply of those of the plan's parts, `count` of them in their order, each
  *         as the bytes of its wire form; `data` is NULL of a node that did not answer.
  *
- * What a cluster's administrator does, as steps: make a cluster, move slots, balance them, mend what is broken.
+ * What a cluster's administrator does, as steps: create a cluster, move slots, balance them, and fix it.
  *     quorate_cluster_steps_next - Gives the next step.
  *     quorate_cluster_steps_with_databases - Fits the steps that are still to come to a cluster of so many databases:
  *         what CONFIG GET cluster-databases says, and 1 where that says nothing.
@@ -91,6 +91,7 @@
  *     quorate_cluster_create - Plans a cluster of `count` new nodes, with so many replicas for each primary: hosts
  *         take turns in being given primaries, and replicas go to other hosts than their primary's, as far as there
  *         are some.
+ *     quorate_cluster_create_meeting_at - As quorate_cluster_create.
  *     quorate_cluster_reshard - Plans how `slots` slots move to the primary of that id, while clients go on: each
  *         source gives in proportion to what it has, its lowest slots first.
  *     quorate_cluster_move_slot - Plans how one slot moves to the primary of that id, while clients go on.
@@ -98,11 +99,12 @@
  *     quorate_cluster_migrate - Plans how the slots from `first` to `last` move to the primary of that id as a whole,
  *         with all their keys in all databases: no client meets a slot that is half here and half there.
  *     quorate_cluster_migration_over - Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over
- *         the wire: `over` becomes whether none of the node's moves is under way any more.
+ *         the wire: `over` becomes whether the node's latest migration has succeeded and none is in progress.
  *     quorate_cluster_fix - Plans how open slots are closed, slots that nobody has are given to somebody, and slots
  *         that several have are given to one of them, from what each of `count` primaries says of itself.
  *     quorate_cluster_fix_with_databases - As quorate_cluster_fix, for a cluster with that many databases; see
  *         quorate_cluster_steps_with_databases.
+ *     quorate_cluster_try_fix - As quorate_cluster_fix_with_databases.
  *
  * Sharded pub/sub across a cluster that changes.
  *     quorate_cluster_subscriptions_new - No subscriptions, and no map.
@@ -2160,7 +2162,7 @@ enum quorate_status quorate_cluster_plan_merge(struct quorate_cluster_plan *plan
                                                char *error,
                                                size_t cap);
 
-/* ---- What a cluster's administrator does, as steps: make a cluster, move slots, balance them, mend what is broken. ---- */
+/* ---- What a cluster's administrator does, as steps: create a cluster, move slots, balance them, and fix it. ---- */
 
 /**
  * Gives the next step. QUORATE_END, and `step` is left alone, behind the last.
@@ -2193,8 +2195,8 @@ void quorate_cluster_steps_free(struct quorate_cluster_steps *steps);
  * replicas go to other hosts than their primary's, as far as there are some. `ids` are the nodes' names, as CLUSTER MYID says them;
  * `seed` decides what is random. Free the steps with quorate_cluster_steps_free.
  *
- * QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE; the reason is written to the `cap` bytes at `error`, ended by NUL, unless
- * that is NULL.
+ * QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE, QUORATE_ERR_INVALID_NODES; the reason is written to the `cap` bytes at `error`,
+ * ended by NUL, unless that is NULL. If the first node has a host name or sets cluster-port, use quorate_cluster_create_meeting_at.
  */
 enum quorate_status quorate_cluster_create(const struct quorate_cluster_address *nodes,
                                            const char *const *ids,
@@ -2206,12 +2208,28 @@ enum quorate_status quorate_cluster_create(const struct quorate_cluster_address 
                                            size_t cap);
 
 /**
+ * As quorate_cluster_create. All nodes meet the first at `ip` and `bus_port`. `ip` is ended by NUL, and may be NULL if the first node's
+ * host is an IP address. `bus_port` may be 0 if the first node does not set cluster-port.
+ */
+enum quorate_status quorate_cluster_create_meeting_at(const struct quorate_cluster_address *nodes,
+                                                      const char *const *ids,
+                                                      size_t count,
+                                                      size_t replicas,
+                                                      uint64_t seed,
+                                                      const char *ip,
+                                                      uint16_t bus_port,
+                                                      struct quorate_cluster_steps **steps,
+                                                      char *error,
+                                                      size_t cap);
+
+/**
  * Plans how `slots` slots move to the primary of that id, while clients go on: each source gives in proportion to what it has, its
  * lowest slots first. The sources are the primaries of `count` ids at `from`; all others if `count` is 0. Free the steps with
  * quorate_cluster_steps_free.
  *
- * QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF, QUORATE_ERR_NO_SLOTS; the reason is written to the `cap` bytes at `error`, ended
- * by NUL, unless that is NULL.
+ * QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF, QUORATE_ERR_NO_SLOTS. A cluster that needs a repair first gives
+ * QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED. The reason is written to the `cap` bytes at
+ * `error`, ended by NUL, unless that is NULL.
  */
 enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *map,
                                             uint16_t slots,
@@ -2238,8 +2256,7 @@ enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *
  * Plans which slots move so that each primary has its share. Nothing moves if everybody is within `threshold` percent: redis-cli takes
  * 2. `use_empty` is 0 if primaries without slots get none. Free the steps with quorate_cluster_steps_free.
  *
- * QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_INVALID_WEIGHT, QUORATE_ERR_NO_SLOTS; the reason is written to the `cap` bytes at `error`,
- * ended by NUL, unless that is NULL.
+ * QUORATE_ERR_INVALID_WEIGHT, and as quorate_cluster_reshard.
  */
 enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *map,
                                               const struct quorate_cluster_weight *weights,
@@ -2253,10 +2270,10 @@ enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *
 /**
  * Plans how the slots from `first` to `last` move to the primary of that id as a whole, with all their keys in all databases: no client meets a
  * slot that is half here and half there. `servers` says whose commands do it: QUORATE_CLUSTER_VALKEY since version 9, QUORATE_CLUSTER_REDIS since
- * 8.4. Free the steps with quorate_cluster_steps_free.
+ * 8.4. The last steps send the new owner an EXISTS, which it answers with MOVED if the slots did not arrive. Free the steps with
+ * quorate_cluster_steps_free.
  *
- * QUORATE_ERR_SLOT_UNASSIGNED, QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_NO_SLOTS if they are all there; the reason is written to the `cap` bytes
- * at `error`, ended by NUL, unless that is NULL.
+ * QUORATE_ERR_NO_SLOTS if they are all there, and as quorate_cluster_reshard.
  */
 enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *map,
                                             uint16_t first,
@@ -2268,8 +2285,9 @@ enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *ma
                                             size_t cap);
 
 /**
- * Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over the wire: `over` becomes whether none of the node's moves is under
- * way any more. QUORATE_ERR_MIGRATION_FAILED if the latest of them came to nothing: the slots are where they were.
+ * Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over the wire: `over` becomes whether the node's latest migration has
+ * succeeded and none is in progress. Redis retries a failed import without limit, so that is not an end. QUORATE_ERR_MIGRATION_FAILED if the
+ * latest migration failed or was cancelled, or if the node lists none, as after a restart.
  */
 enum quorate_status quorate_cluster_migration_over(const uint8_t *reply,
                                                    size_t len,
@@ -2278,6 +2296,9 @@ enum quorate_status quorate_cluster_migration_over(const uint8_t *reply,
 /**
  * Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
  * from what each of `count` primaries says of itself. No step loses a key. Free the steps with quorate_cluster_steps_free.
+ *
+ * QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could lose its keys.
+ * QUORATE_ERR_NODE_TWICE.
  */
 enum quorate_status quorate_cluster_fix(const struct quorate_cluster_node_slots *nodes,
                                         size_t count,
@@ -2290,6 +2311,18 @@ enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_clus
                                                        size_t count,
                                                        uint32_t databases,
                                                        struct quorate_cluster_steps **steps);
+
+/**
+ * As quorate_cluster_fix_with_databases. With `force`, the keys of missing primaries are given up. The reason for a refusal is written to
+ * the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+ */
+enum quorate_status quorate_cluster_try_fix(const struct quorate_cluster_node_slots *nodes,
+                                            size_t count,
+                                            uint32_t databases,
+                                            uint8_t force,
+                                            struct quorate_cluster_steps **steps,
+                                            char *error,
+                                            size_t cap);
 
 /* ---- Sharded pub/sub across a cluster that changes. ---- */
 

@@ -386,9 +386,25 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_CHANGES_CONNECTION = -435,
     /**
-     * Slots that were to move as a whole did not: they are where they were.
+     * An atomic migration failed, was cancelled, or is no longer listed.
      */
     QUORATE_ERR_MIGRATION_FAILED = -436,
+    /**
+     * A primary that a plan depends on is down, and the plan could lose its keys.
+     */
+    QUORATE_ERR_PRIMARY_UNREACHABLE = -437,
+    /**
+     * A slot is migrating or importing. Fix the cluster first.
+     */
+    QUORATE_ERR_SLOT_OPEN = -438,
+    /**
+     * A move names a source that does not own the slot.
+     */
+    QUORATE_ERR_NOT_OWNER = -439,
+    /**
+     * The nodes of a new cluster cannot be joined as they were given, for example by a host name.
+     */
+    QUORATE_ERR_INVALID_NODES = -440,
     /**
      * A setting is outside its range. Also of worlds.
      */

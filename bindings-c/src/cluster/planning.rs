@@ -1,10 +1,12 @@
-//! What a cluster's administrator does, as steps: make a cluster, move slots, balance them, mend what is broken.
+//! What a cluster's administrator does, as steps: create a cluster, move slots, balance them, and fix it.
 
 use core::ffi::c_char;
-use core::ptr::null_mut;
+use core::ptr::{null, null_mut};
 
-use quorate::cluster::planning::{self, Balance, NodeSlots, PlanningError, Servers, SlotMove, Step};
-use quorate::cluster::{Address, ClusterNode, OpenWay, SLOTS, SlotMap};
+use quorate::cluster::planning::{
+    self, Balance, FixOptions, Meeting, NodeSlots, PlanningError, Servers, SlotMove, Step,
+};
+use quorate::cluster::{ClusterNode, SLOTS, SlotMap};
 use quorate::resp::encode_command;
 
 use super::address::quorate_cluster_address;
@@ -210,8 +212,8 @@ pub unsafe extern "C" fn quorate_cluster_steps_free(steps: *mut quorate_cluster_
 /// replicas go to other hosts than their primary's, as far as there are some. `ids` are the nodes' names, as CLUSTER MYID says them;
 /// `seed` decides what is random. Free the steps with quorate_cluster_steps_free.
 ///
-/// QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE; the reason is written to the `cap` bytes at `error`, ended by NUL, unless
-/// that is NULL.
+/// QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE, QUORATE_ERR_INVALID_NODES; the reason is written to the `cap` bytes at `error`,
+/// ended by NUL, unless that is NULL. If the first node has a host name or sets cluster-port, use quorate_cluster_create_meeting_at.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_create(
     nodes: *const quorate_cluster_address,
@@ -223,13 +225,41 @@ pub unsafe extern "C" fn quorate_cluster_create(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
+    // SAFETY: both functions have the same contract for these pointers.
+    boundary::status(|| {
+        Ok(unsafe {
+            quorate_cluster_create_meeting_at(nodes, ids, count, replicas, seed, null(), 0, steps, error, cap)
+        })
+    })
+}
+
+/// As quorate_cluster_create. All nodes meet the first at `ip` and `bus_port`. `ip` is ended by NUL, and may be NULL if the first node's
+/// host is an IP address. `bus_port` may be 0 if the first node does not set cluster-port.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
+    nodes: *const quorate_cluster_address,
+    ids: *const *const c_char,
+    count: usize,
+    replicas: usize,
+    seed: u64,
+    ip: *const c_char,
+    bus_port: u16,
+    steps: *mut *mut quorate_cluster_steps,
+    error: *mut c_char,
+    cap: usize,
+) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(steps, (error, cap), || {
             let nodes = each(nodes, count, |node| node.to_core())?;
             let names = each(ids, count, |id| read(*id).map(String::from))?;
+            let meeting = Meeting {
+                ip: if ip.is_null() { None } else { Some(read(ip)?.into()) },
+                bus_port: (bus_port != 0).then_some(bus_port),
+            };
             let creation = planning::create(&nodes, replicas, seed);
-            Ok(creation.map(|creation| creation.steps(&nodes, &names).into_iter()))
+            let planned = creation.and_then(|creation| creation.try_steps(&nodes, &names, &meeting));
+            Ok(planned.map(Vec::into_iter))
         })
     })
 }
@@ -238,8 +268,9 @@ pub unsafe extern "C" fn quorate_cluster_create(
 /// lowest slots first. The sources are the primaries of `count` ids at `from`; all others if `count` is 0. Free the steps with
 /// quorate_cluster_steps_free.
 ///
-/// QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF, QUORATE_ERR_NO_SLOTS; the reason is written to the `cap` bytes at `error`, ended
-/// by NUL, unless that is NULL.
+/// QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF, QUORATE_ERR_NO_SLOTS. A cluster that needs a repair first gives
+/// QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED. The reason is written to the `cap` bytes at
+/// `error`, ended by NUL, unless that is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_reshard(
     map: *const quorate_cluster_map,
@@ -277,13 +308,9 @@ pub unsafe extern "C" fn quorate_cluster_move_slot(
     boundary::status(|| unsafe {
         make(steps, (error, cap), || {
             let (map, to) = (&quorate_cluster_map::get(map)?.machine().inner, read(to)?.to_owned());
-            let Some(from) = map.node_for_slot(slot).map(ClusterNode::name) else {
-                return Ok(Err(PlanningError::SlotUnassigned(slot)));
-            };
-            Ok(match from == to {
-                true => Err(PlanningError::ToItself(to)),
-                false => steps_of(map, &[SlotMove { slot, from, to }]),
-            })
+            let from = map.node_for_slot(slot).map(ClusterNode::name);
+            let from = from.ok_or(PlanningError::SlotUnassigned(slot));
+            Ok(from.and_then(|from| steps_of(map, &[SlotMove { slot, from, to }])))
         })
     })
 }
@@ -301,8 +328,7 @@ pub struct quorate_cluster_weight {
 /// Plans which slots move so that each primary has its share. Nothing moves if everybody is within `threshold` percent: redis-cli takes
 /// 2. `use_empty` is 0 if primaries without slots get none. Free the steps with quorate_cluster_steps_free.
 ///
-/// QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_INVALID_WEIGHT, QUORATE_ERR_NO_SLOTS; the reason is written to the `cap` bytes at `error`,
-/// ended by NUL, unless that is NULL.
+/// QUORATE_ERR_INVALID_WEIGHT, and as quorate_cluster_reshard.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_rebalance(
     map: *const quorate_cluster_map,
@@ -330,10 +356,10 @@ pub unsafe extern "C" fn quorate_cluster_rebalance(
 
 /// Plans how the slots from `first` to `last` move to the primary of that id as a whole, with all their keys in all databases: no client meets a
 /// slot that is half here and half there. `servers` says whose commands do it: QUORATE_CLUSTER_VALKEY since version 9, QUORATE_CLUSTER_REDIS since
-/// 8.4. Free the steps with quorate_cluster_steps_free.
+/// 8.4. The last steps send the new owner an EXISTS, which it answers with MOVED if the slots did not arrive. Free the steps with
+/// quorate_cluster_steps_free.
 ///
-/// QUORATE_ERR_SLOT_UNASSIGNED, QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_NO_SLOTS if they are all there; the reason is written to the `cap` bytes
-/// at `error`, ended by NUL, unless that is NULL.
+/// QUORATE_ERR_NO_SLOTS if they are all there, and as quorate_cluster_reshard.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_migrate(
     map: *const quorate_cluster_map,
@@ -370,8 +396,9 @@ pub unsafe extern "C" fn quorate_cluster_migrate(
     })
 }
 
-/// Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over the wire: `over` becomes whether none of the node's moves is under
-/// way any more. QUORATE_ERR_MIGRATION_FAILED if the latest of them came to nothing: the slots are where they were.
+/// Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over the wire: `over` becomes whether the node's latest migration has
+/// succeeded and none is in progress. Redis retries a failed import without limit, so that is not an end. QUORATE_ERR_MIGRATION_FAILED if the
+/// latest migration failed or was cancelled, or if the node lists none, as after a restart.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_migration_over(
     reply: *const u8,
@@ -399,6 +426,9 @@ pub struct quorate_cluster_node_slots {
 
 /// Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
 /// from what each of `count` primaries says of itself. No step loses a key. Free the steps with quorate_cluster_steps_free.
+///
+/// QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could lose its keys.
+/// QUORATE_ERR_NODE_TWICE.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_fix(
     nodes: *const quorate_cluster_node_slots,
@@ -417,55 +447,44 @@ pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
     databases: u32,
     steps: *mut *mut quorate_cluster_steps,
 ) -> quorate_status {
+    // SAFETY: both functions have the same contract for these pointers.
+    boundary::status(|| Ok(unsafe { quorate_cluster_try_fix(nodes, count, databases, 0, steps, null_mut(), 0) }))
+}
+
+/// As quorate_cluster_fix_with_databases. With `force`, the keys of missing primaries are given up. The reason for a refusal is written to
+/// the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_cluster_try_fix(
+    nodes: *const quorate_cluster_node_slots,
+    count: usize,
+    databases: u32,
+    force: u8,
+    steps: *mut *mut quorate_cluster_steps,
+    error: *mut c_char,
+    cap: usize,
+) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        make(steps, (null_mut(), 0), || {
-            let nodes = each(nodes, count, |node| {
+        make(steps, (error, cap), || {
+            let surveyed = each(nodes, count, |node| {
                 let keys = slice(node.keys, usize::from(SLOTS))?;
-                node_slots(&quorate_cluster_map::get(node.map)?.machine().inner, keys)
+                let map = &quorate_cluster_map::get(node.map)?.machine().inner;
+                let mut node = NodeSlots::from_map(map).ok_or(QUORATE_ERR_INVALID_ARGUMENT)?;
+                node.keys
+                    .extend((0..).zip(keys.iter().copied()).filter(|(_, keys)| *keys > 0));
+                Ok((node, map.clone()))
             })?;
-            let planned = planning::fix_with_databases(&nodes, databases);
-            Ok(Ok::<_, PlanningError>(planned.into_iter()))
+            let (nodes, maps): (Vec<NodeSlots>, Vec<SlotMap>) = surveyed.into_iter().unzip();
+            let options = FixOptions {
+                maps: &maps,
+                databases,
+                force: force != 0,
+            };
+            Ok(planning::try_fix(&nodes, &options).map(Vec::into_iter))
         })
     })
 }
 
-/// What the node that was asked said of itself.
-fn node_slots(map: &SlotMap, keys: &[u64]) -> Result<NodeSlots, quorate_status> {
-    let myself = map.nodes().iter().find(|node| node.myself);
-    let myself = myself.ok_or(QUORATE_ERR_INVALID_ARGUMENT)?;
-    let mine = |slot: &u16| map.node_for_slot(*slot).is_some_and(|node| node.myself);
-    let open = |way| {
-        let slots = map.open_slots().iter().filter(move |open| open.way == way);
-        slots.map(|open| (open.slot, open.peer.clone())).collect()
-    };
-    Ok(NodeSlots {
-        address: myself.address.clone().ok_or(QUORATE_ERR_INVALID_ARGUMENT)?,
-        name: myself.id.clone(),
-        owned: (0..SLOTS).filter(mine).collect(),
-        migrating: open(OpenWay::Migrating),
-        importing: open(OpenWay::Importing),
-        keys: (0..).zip(keys.iter().copied()).filter(|(_, keys)| *keys > 0).collect(),
-    })
-}
-
-/// The steps of moves, one after the other. All primaries are told of each.
 fn steps_of(map: &SlotMap, moves: &[SlotMove]) -> Result<std::vec::IntoIter<Step>, PlanningError> {
-    let primaries = map.shards().iter().filter_map(|shard| {
-        let node = map.node(shard.primary?)?;
-        Some((node.name(), node.address.clone()?))
-    });
-    let primaries: Vec<(String, Address)> = primaries.collect();
-    let find = |name: &str| {
-        let found = primaries.iter().find(|(known, _)| known == name);
-        found.ok_or_else(|| PlanningError::NoSuchPrimary(name.into()))
-    };
-    let mut steps = Vec::new();
-    for SlotMove { slot, from, to } in moves {
-        let (from, to) = (find(from)?, find(to)?);
-        let others = primaries.iter().filter(|other| *other != from && *other != to);
-        let others: Vec<Address> = others.map(|(_, address)| address.clone()).collect();
-        steps.extend(planning::move_slot(*slot, (&from.1, &from.0), (&to.1, &to.0), &others));
-    }
-    Ok(steps.into_iter())
+    planning::move_slots(map, moves).map(Vec::into_iter)
 }

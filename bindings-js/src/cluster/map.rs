@@ -133,7 +133,7 @@ impl RawSlotMap {
 #[wasm_bindgen]
 #[derive(Default)]
 pub struct RawViews {
-    views: Vec<SlotMap>,
+    pub(super) views: Vec<SlotMap>,
 }
 
 #[wasm_bindgen]

@@ -2,12 +2,12 @@
 
 use quorate::cluster::Address;
 use quorate::cluster::planning::{
-    self, Balance, Creation, NodeSlots, PlanningError, Servers, SlotMove, Step, with_databases,
+    self, Balance, Creation, FixOptions, Meeting, NodeSlots, PlanningError, Servers, SlotMove, Step, with_databases,
 };
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::error::plain;
-use super::map::{RawSlotMap, leave, value};
+use super::map::{RawSlotMap, RawViews, leave, value};
 use crate::exchange;
 use crate::parts::{Outputs, given};
 
@@ -20,11 +20,12 @@ pub fn create_cluster(len: usize, seed: u64) -> bool {
     given(len).and_then(create).is_some()
 }
 
-/// Leaves steps, and says how many. The inbox is the primaries and replicas of [`create_cluster`], the nodes and their names.
+/// Leaves steps, and says how many. The inbox is the primaries and replicas of [`create_cluster`], the nodes, their names, and where they meet.
 #[wasm_bindgen]
 pub fn creation_steps(len: usize) -> Option<usize> {
-    let (creation, nodes, names): (Creation, Vec<Address>, Vec<String>) = given(len)?;
-    Some(leave_steps(&creation.steps(&nodes, &names)))
+    let (creation, nodes, names, meeting): (Creation, Vec<Address>, Vec<String>, Meeting) = given(len)?;
+    let steps = plain(creation.try_steps(&nodes, &names, &meeting), PlanningError::code)?;
+    Some(leave_steps(&steps))
 }
 
 /// Leaves moves. The inbox is who gets the slots and who gives them.
@@ -50,9 +51,22 @@ pub fn rebalance(map: &RawSlotMap, len: usize) -> bool {
 
 /// Leaves steps, and says how many. The inbox is what the primaries say of themselves.
 #[wasm_bindgen]
-pub fn fix(databases: u32, len: usize) -> Option<usize> {
+pub fn fix(maps: &RawViews, databases: u32, force: bool, len: usize) -> Option<usize> {
+    let maps = &maps.views;
     let nodes: Vec<NodeSlots> = given(len)?;
-    Some(leave_steps(&planning::fix_with_databases(&nodes, databases)))
+    let options = FixOptions { maps, databases, force };
+    Some(leave_steps(&plain(
+        planning::try_fix(&nodes, &options),
+        PlanningError::code,
+    )?))
+}
+
+/// Leaves steps, and says how many. The inbox is the moves.
+#[wasm_bindgen]
+pub fn move_slots(map: &RawSlotMap, databases: u32, len: usize) -> Option<usize> {
+    let moves: Vec<SlotMove> = given(len)?;
+    let steps = plain(planning::move_slots(&map.map, &moves), PlanningError::code)?;
+    Some(leave_steps(&with_databases(steps, databases)))
 }
 
 /// Leaves steps, and says how many. The inbox is who has the slot, who gets it, and the other primaries.

@@ -6,6 +6,8 @@ export { type Part, type Plan, type ReadPolicy, ReadRouter, type Scope, merge, p
 export {
   type Balance,
   type Creation,
+  type FixOptions,
+  type Meeting,
   type NamedNode,
   type NodeSlots,
   type SlotMove,
@@ -18,6 +20,7 @@ export {
   migrateSlots,
   migrationOver,
   moveSlot,
+  moveSlots,
   rebalance,
   reshard,
 } from "./planning.js";

@@ -294,7 +294,8 @@ function placeOf(place: number): number | undefined {
   return place === NONE ? undefined : place;
 }
 
-function withViews<T>(views: Iterable<SlotMap>, run: (all: raw.RawViews) => T): T {
+/** @internal */
+export function withViews<T>(views: Iterable<SlotMap>, run: (all: raw.RawViews) => T): T {
   const maps = checkList(views, "views", "SlotMaps").map((view, at) => rawMap(view, `views[${at}]`));
   const all = new Handle("views", () => new raw.RawViews());
   try {

@@ -1,4 +1,4 @@
-/** What a cluster's administrator does, as lists of steps: make a cluster, move slots, balance them, mend what is broken. */
+/** What a cluster's administrator does, as lists of steps: create a cluster, move slots, balance them, and fix it. */
 import { checkList, checkObject, checkWord } from "../check.js";
 import { ArgumentError, describe } from "../error.js";
 import { checkCount } from "../instance.js";
@@ -7,7 +7,7 @@ import type { Reply } from "../resp/value.js";
 import { type Setting, count, flag, list, object, pair, port, seed as seedOf, text } from "../settings.js";
 import { address, ask, call, left, outputs, refusal } from "./call.js";
 import { clusterError } from "./error.js";
-import { type SlotMap, rawMap } from "./map.js";
+import { type SlotMap, rawMap, withViews } from "./map.js";
 import type { Address, Slots } from "./types.js";
 import { raw, toInbox } from "./wasm.js";
 
@@ -18,7 +18,7 @@ export type Step =
        * Send a command to a node. Its reply must be no error.
        *
        * One error is harmless: `Please use SETSLOT only with …`, from a node that the command does not name. That node gave away
-       * its last slot and became a replica. Go on with the next step.
+       * its last slot and became a replica. Go on with the next step. {@link moveSlots} avoids this error.
        */
       readonly kind: "command";
       readonly node: Address;
@@ -97,7 +97,7 @@ export interface SlotMove {
 export interface Balance {
   /** The weight of nodes by name; 1 where nothing is said. A node of weight 0 gives all that it has. */
   readonly weights?: { readonly [name: string]: number } | undefined;
-  /** Whether primaries without slots get some. Default false. */
+  /** Whether primaries without slots get some, whatever their weight. Dead ones never do. Default false. */
   readonly useEmpty?: boolean | undefined;
   /** By more than how many percent a node must be off for anything to be done. Default 2; with 0 nothing ever is, as `redis-cli` has it. */
   readonly threshold?: number | undefined;
@@ -107,7 +107,7 @@ export interface Balance {
 export interface NodeSlots {
   readonly address: Address;
   readonly name: string;
-  /** The slots that it says are its own, in order. */
+  /** The slots that it says are its own. */
   readonly owned: Iterable<number>;
   /** The slots that it gives away, and who gets them. */
   readonly migrating?: Iterable<readonly [slot: number, name: string]> | undefined;
@@ -115,6 +115,25 @@ export interface NodeSlots {
   readonly importing?: Iterable<readonly [slot: number, name: string]> | undefined;
   /** How many keys it has of slots that are nobody's, open, or claimed twice (`CLUSTER COUNTKEYSINSLOT`), in all databases together. Default none. */
   readonly keys?: Iterable<readonly [slot: number, keys: number]> | undefined;
+}
+
+/** Where the other nodes reach the first node of a new cluster. */
+export interface Meeting {
+  /** The first node's IP address. Required if its host is a name. */
+  readonly ip?: string | undefined;
+  /** The first node's bus port: the number after `@` in its `CLUSTER NODES`. Required if the server sets `cluster-port`. */
+  readonly busPort?: number | undefined;
+}
+
+/** The options of {@link fix}. */
+export interface FixOptions {
+  /**
+   * The `CLUSTER NODES` of every node in the input. They show which primaries are missing. Without them, a primary that is down keeps its slots
+   * only if more than 64 have no owner: the plan then stops with `Slot … is already busy`.
+   */
+  readonly maps?: Iterable<SlotMap> | undefined;
+  /** Whether to give up the keys of missing primaries. Default false. */
+  readonly force?: boolean | undefined;
 }
 
 /** A node with its name. */
@@ -160,24 +179,25 @@ const range = object({ start: slotOf, end: slotOf }, ["start", "end"]);
  *
  * @param nodes Those that it was planned for.
  * @param names Their ids (`CLUSTER MYID`).
+ * @throws {ClusterError} `invalid_nodes`, `node_twice`
  */
-export function creationSteps(creation: Creation, nodes: Iterable<Address>, names: Iterable<string>): Step[] {
+export function creationSteps(creation: Creation, nodes: Iterable<Address>, names: Iterable<string>, meeting: Meeting = {}): Step[] {
   checkObject(creation, "creation");
   const pairs = <T>(all: Iterable<T>, of: (each: T) => unknown[], what: string): unknown[][] => checkList(all, what, "objects").map((each) => of(each ?? ({} as T)));
   const primaries = list(pair(size, range))(pairs(creation.primaries, ({ node, slots }) => [node, slots], "creation.primaries"), "creation.primaries");
   const replicas = list(pair(size, size))(pairs(creation.replicas, ({ node, primary }) => [node, primary], "creation.replicas"), "creation.replicas");
   const plan = `{"primaries":${primaries},"replicas":${replicas},"affinity":${size(creation.affinity, "creation.affinity")}}`;
-  const json = `[${plan},${addresses(nodes, "nodes")},${list(text)(names, "names")}]`;
+  const json = `[${plan},${addresses(nodes, "nodes")},${list(text)(names, "names")},${object({ ip: text, busPort: port })(meeting, "meeting")}]`;
   return steps(() => raw.creation_steps(toInbox(json)));
 }
 
 /**
  * Plans which slots move to a primary, as `redis-cli --cluster reshard` would: each source gives in proportion to what it has, its lowest
- * slots first. Fewer may move than were asked for. {@link moveSlot} moves one.
+ * slots first. Exactly `slots` slots move if the sources have that many. {@link moveSlots} returns the steps.
  *
  * @param to The name of the node that gets them.
  * @param from The names of those that give them; default all other primaries.
- * @throws {ClusterError} `no_such_primary`, `to_itself`, `no_slots`
+ * @throws {ClusterError} `no_such_primary`, `to_itself`, `no_slots`, `primary_unreachable`, `slot_open`, `slot_unassigned`
  */
 export function reshard(map: SlotMap, slots: number, to: string, from: Iterable<string> = []): SlotMove[] {
   const known = rawMap(map);
@@ -191,7 +211,7 @@ export function reshard(map: SlotMap, slots: number, to: string, from: Iterable<
  * Plans which slots move so that each primary has its share, as `redis-cli --cluster rebalance` would. Nothing moves if everybody is within the
  * threshold.
  *
- * @throws {ClusterError} `no_such_primary`, `invalid_weight`, `no_slots`
+ * @throws {ClusterError} `no_such_primary`, `invalid_weight`, `no_slots`, `primary_unreachable`, `slot_open`, `slot_unassigned`
  */
 export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
   const known = rawMap(map);
@@ -208,20 +228,26 @@ export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
  * each primary says of itself, as `redis-cli --cluster fix` does. No step loses a key. A migration that both sides know of is always completed.
  *
  * @param databases As in {@link moveSlot}.
+ * @param options Pass `maps`, so that a primary that is down is noticed.
+ * @throws {ClusterError} `primary_unreachable` if the plan could lose the keys of a missing primary, `node_twice`
  */
-export function fix(nodes: Iterable<NodeSlots>, databases: number): StepInDatabases[];
+export function fix(nodes: Iterable<NodeSlots>, databases: number, options?: FixOptions): StepInDatabases[];
 export function fix(nodes: Iterable<NodeSlots>): Step[];
-export function fix(nodes: Iterable<NodeSlots>, databases = 0): StepInDatabases[] {
+export function fix(nodes: Iterable<NodeSlots>, databases = 0, options: FixOptions = {}): StepInDatabases[] {
+  checkObject(options, "options");
+  const { maps = [], force = false, ...rest } = options;
+  for (const name of Object.keys(rest)) throw new ArgumentError(`options.${name} is no setting; there are maps, force`);
+  flag(force, "options.force");
   const whole = (node: NodeSlots): NodeSlots => ({ ...node, migrating: node?.migrating ?? [], importing: node?.importing ?? [], keys: node?.keys ?? [] });
   const json = toldSlots(checkList(nodes, "nodes", "objects").map(whole), "nodes");
   checkCount(databases, "databases", 0xffff_ffff);
-  return steps(() => raw.fix(databases, toInbox(json)));
+  return withViews(maps, (views) => steps(() => raw.fix(views, databases, force, toInbox(json))));
 }
 
 const named = object({ address, name: text }, ["address", "name"]);
 
 /**
- * The steps by which a slot moves while clients go on, in the order that is safe.
+ * The steps by which a slot moves while clients go on. Prefer {@link moveSlots}, which checks the move and handles a primary's last slot.
  *
  * @param others The remaining primaries.
  * @param databases How many the cluster has: what `CONFIG GET cluster-databases` says, and 1 where that says nothing. Without it, the steps move
@@ -242,10 +268,25 @@ export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others: I
 const slotMoves = list(object({ slot: slotOf, from: text, to: text }, ["slot", "from", "to"]));
 
 /**
+ * Returns the steps for `moves`, one slot after the other. Dead primaries are not told of the moves. A primary that gives away its last slot
+ * becomes a replica, and gets no later commands.
+ *
+ * @param databases As in {@link moveSlot}.
+ * @throws {ClusterError} `no_such_primary`, `primary_unreachable`, `to_itself`, `not_owner`, `slot_unassigned`, `slot_open`
+ */
+export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases = 0): StepInDatabases[] {
+  const known = rawMap(map);
+  checkCount(databases, "databases", 0xffff_ffff);
+  const json = slotMoves(moves, "moves");
+  return steps(() => raw.move_slots(known, databases, toInbox(json)));
+}
+
+/**
  * The steps by which slots move as a whole, with all their keys in all databases: no client meets a slot that is half here and half there.
+ * The last steps send each new owner an `EXISTS`, which it answers with `MOVED` if the slots did not arrive.
  *
  * @param servers Whose command it is: servers do it by themselves, `"valkey"` since version 9, `"redis"` since 8.4.
- * @throws {ClusterError} `no_such_primary`, `no_slots`
+ * @throws {ClusterError} `no_slots`, and those of {@link moveSlots}
  */
 export function migrateSlots(map: SlotMap, moves: Iterable<SlotMove>, servers: "valkey" | "redis"): StepOfMigration[] {
   const known = rawMap(map);
@@ -255,9 +296,10 @@ export function migrateSlots(map: SlotMap, moves: Iterable<SlotMove>, servers: "
 }
 
 /**
- * Reads what a node answered in an `await_migration`: whether none of its moves is under way any more.
+ * Reads what a node answered in an `await_migration`: whether its latest migration has succeeded and none is in progress. Redis retries a
+ * failed import without limit, so that is not an end.
  *
- * @throws {ClusterError} `migration_failed` if the latest of them came to nothing. The slots are where they were.
+ * @throws {ClusterError} `migration_failed` if the latest migration failed or was cancelled, or if the node lists none, as after a restart.
  */
 export function migrationOver(reply: Reply): boolean {
   const inbox = packed(() => putReply(reply));

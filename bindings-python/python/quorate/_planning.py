@@ -14,7 +14,7 @@ class Command:
     """Send a command to a node. Its reply must be no error.
 
     One error is harmless: ``Please use SETSLOT only with …``, from a node that the command does not name. That node gave away
-    its last slot and became a replica. Go on with the next step.
+    its last slot and became a replica. Go on with the next step. `move_slots` avoids this error.
     """
 
     node: Address
@@ -100,12 +100,23 @@ class Creation:
     """How bad it is that hosts hold more than one node of a shard: 0 is best, and every 10,000 is a replica beside its
     primary."""
 
-    def steps(self, nodes: Sequence[Address | tuple[str, int]], names: Sequence[str]) -> list[Step]:
-        """What makes it so, in the order that is safe. `nodes` are those that it was planned for, `names` their ids
-        (``CLUSTER MYID``)."""
+    def steps(
+        self,
+        nodes: Sequence[Address | tuple[str, int]],
+        names: Sequence[str],
+        *,
+        ip: str | None = None,
+        bus_port: int | None = None,
+    ) -> list[Step]:
+        """Returns the steps that create the cluster. `nodes` are those that it was planned for, `names` their ids
+        (``CLUSTER MYID``).
+
+        All nodes meet the first. Pass its `ip` if its host is a name, and its `bus_port` if it sets ``cluster-port``.
+        Raises `PlanningError` (code ``invalid_nodes`` or ``node_twice``).
+        """
         from . import _quorate
 
-        return _quorate.creation_steps(self, nodes, names)
+        return _quorate.creation_steps(self, nodes, names, ip, bus_port)
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,7 +140,7 @@ class NodeSlots:
     name: str
     """Its name."""
     owned: Sequence[int]
-    """The slots that it says are its own, in order."""
+    """The slots that it says are its own."""
     migrating: Sequence[tuple[int, str]] = field(default=(), kw_only=True)
     """The slots that it gives away, and the name of who gets them."""
     importing: Sequence[tuple[int, str]] = field(default=(), kw_only=True)

@@ -21,7 +21,7 @@ from quorate._values import Limits, Request as Request2, RequestLimits, Token
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "command_info", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "script_paths", "split_inline", "tag_for_slot", "to_json"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "command_info", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "move_slots", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "script_paths", "split_inline", "tag_for_slot", "to_json"]
 
 SLOTS: Final[int]
 """
@@ -3435,7 +3435,7 @@ def create(nodes: SupportsGetItem[int, tuple[str, int]], replicas: SupportsIndex
     Raises `PlanningError`.
     """
 
-def creation_steps(creation: Creation, nodes: SupportsGetItem[int, tuple[str, int]], names: SupportsGetItem[int, str]) -> list[Step]:
+def creation_steps(creation: Creation, nodes: SupportsGetItem[int, tuple[str, int]], names: SupportsGetItem[int, str], ip: str | None = None, bus_port: SupportsIndex | None = None) -> list[Step]:
     """
     What `Creation.steps` does.
     """
@@ -3545,11 +3545,15 @@ def encode_snapshot(snapshot: Snapshot) -> bytes:
     What `Snapshot.encode` does.
     """
 
-def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0) -> list[Step]:
+def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0, *, maps: SupportsGetItem[int, SlotMap] = ..., force: bool = False) -> list[Step]:
     """
     Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
     from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others. `databases` is as in
     `move_slot`. A migration that both sides know of is always completed.
+
+    **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could lose their
+    keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without `maps`, a primary that is down
+    keeps its slots only if more than 64 have no owner: the plan then stops with ``Slot … is already busy``.
     """
 
 def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:
@@ -3618,7 +3622,8 @@ def migrate(map: SlotMap, moves: SupportsGetItem[int, SlotMove], servers: Litera
     """
     The steps by which slots move as a whole, with all their keys in all databases: no client meets a slot that is half here and half there.
 
-    Servers do it by themselves: ``"valkey"`` since version 9, ``"redis"`` since 8.4. Raises `PlanningError`.
+    Servers do it by themselves: ``"valkey"`` since version 9, ``"redis"`` since 8.4. The last steps send each new owner an ``EXISTS``,
+    which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError`.
 
     >>> from quorate.cluster import SlotMap, planning
     >>> text = "a 10.0.0.1:6379@16379 master - 0 0 1 connected 0-9999\\nb 10.0.0.2:6379@16379 master - 0 0 2 connected 10000-16383"
@@ -3630,9 +3635,10 @@ def migrate(map: SlotMap, moves: SupportsGetItem[int, SlotMove], servers: Litera
 
 def migration_over(reply: Any) -> bool:
     """
-    Reads what a node answered in an `AwaitMigration`: whether none of its moves is under way any more.
+    Reads what a node answered in an `AwaitMigration`: whether its latest migration has succeeded and none is in progress.
 
-    Raises `PlanningError` (code ``migration_failed``) if the latest of them came to nothing. The slots are where they were.
+    Redis retries a failed import without limit, so that is not an end. Raises `PlanningError` (code ``migration_failed``) if the latest
+    migration failed or was cancelled, or if the node lists none, as after a restart.
     """
 
 def move_slot(slot: SupportsIndex, from_: tuple[tuple[str, int], str], to: tuple[tuple[str, int], str], others: SupportsGetItem[int, tuple[str, int]], databases: SupportsIndex = 0) -> list[Step]:
@@ -3643,6 +3649,16 @@ def move_slot(slot: SupportsIndex, from_: tuple[tuple[str, int], str], to: tuple
     `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the steps move database 0, and the
     old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes redirect clients
     to each other until the next step.
+
+    Prefer `move_slots`, which checks the move against the map and handles a primary's last slot.
+    """
+
+def move_slots(map: SlotMap, moves: SupportsGetItem[int, SlotMove], databases: SupportsIndex = 0) -> list[Step]:
+    """
+    Returns the steps for `moves`, one slot after the other. `databases` is as in `move_slot`.
+
+    Dead primaries are not told of the moves. A primary that gives away its last slot becomes a replica, and gets no later commands.
+    Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between other nodes.
     """
 
 def pack_command(cmd: "tuple[Any, ...]") -> bytes:
@@ -3691,18 +3707,19 @@ def rebalance(map: SlotMap, weights: dict[str, SupportsFloat | SupportsIndex] = 
     within the threshold.
 
     - `weights`: by the names of nodes; 1 where nothing is said. A node of weight 0 gives all that it has.
-    - `use_empty`: whether primaries without slots get some.
+    - `use_empty`: whether primaries without slots get some, whatever their weight. Dead ones never do.
     - `threshold`: by more than how many percent a node must be off for anything to be done.
 
-    Raises `PlanningError`.
+    Raises `PlanningError`, also if a slot is open, has no owner, or has a dead one.
     """
 
 def reshard(map: SlotMap, slots: SupportsIndex, to: str, from_: SupportsGetItem[int, str] = ...) -> list[SlotMove]:
     """
     Plans which slots move to a primary, as ``redis-cli --cluster reshard`` would: each source gives in proportion to what it has, its
-    lowest slots first. What rounding leaves over is not given, so that fewer may move than were asked for.
+    lowest slots first. Exactly `slots` slots move if the sources have that many. `move_slots` returns the steps.
 
-    Nodes go by name; without sources, all other primaries are meant. Raises `PlanningError`.
+    Nodes go by name; without sources, all other primaries are meant. Raises `PlanningError`, also if a slot is open, has no owner, or has
+    a dead one.
     """
 
 def rewrite_config(file: SupportsGetItem[int, str], persisted: SupportsGetItem[int, str]) -> list[str]:

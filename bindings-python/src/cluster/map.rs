@@ -440,7 +440,7 @@ impl SlotMap {
     }
 }
 
-fn cores(py: Python<'_>, views: &[Bound<'_, SlotMap>]) -> PyResult<Vec<cluster::SlotMap>> {
+pub(super) fn cores(py: Python<'_>, views: &[Bound<'_, SlotMap>]) -> PyResult<Vec<cluster::SlotMap>> {
     views.iter().map(|view| view.get().core(py)).collect()
 }
 

@@ -10,7 +10,7 @@ use pyo3::types::{PyBytes, PyList, PyRange, PyRangeMethods};
 use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::cluster::planning;
 
-use super::map::SlotMap;
+use super::map::{SlotMap, cores};
 use super::records::{Address, LastAddress, address, list, range};
 use crate::data::{made_in_python, read_from_python};
 use crate::error::PlanningError;
@@ -89,19 +89,26 @@ pub(crate) fn create(nodes: Vec<Address>, replicas: usize, seed: u64) -> PyResul
 
 /// What `Creation.steps` does.
 #[pyfunction]
+#[pyo3(signature = (creation, nodes, names, ip=None, bus_port=None))]
 pub(crate) fn creation_steps(
     py: Python<'_>,
     creation: Creation,
     nodes: Vec<Address>,
     names: Vec<String>,
+    ip: Option<String>,
+    bus_port: Option<u16>,
 ) -> PyResult<Steps<'_>> {
-    steps(py, creation.0.steps(&all(nodes), &names))
+    let planned = creation
+        .0
+        .try_steps(&all(nodes), &names, &planning::Meeting { ip, bus_port });
+    steps(py, planned.map_err(refused)?)
 }
 
 /// Plans which slots move to a primary, as ``redis-cli --cluster reshard`` would: each source gives in proportion to what it has, its
-/// lowest slots first. What rounding leaves over is not given, so that fewer may move than were asked for.
+/// lowest slots first. Exactly `slots` slots move if the sources have that many. `move_slots` returns the steps.
 ///
-/// Nodes go by name; without sources, all other primaries are meant. Raises `PlanningError`.
+/// Nodes go by name; without sources, all other primaries are meant. Raises `PlanningError`, also if a slot is open, has no owner, or has
+/// a dead one.
 #[pyfunction]
 #[pyo3(signature = (map, slots, to, from_=Vec::new()))]
 pub(crate) fn reshard<'py>(
@@ -120,10 +127,10 @@ pub(crate) fn reshard<'py>(
 /// within the threshold.
 ///
 /// - `weights`: by the names of nodes; 1 where nothing is said. A node of weight 0 gives all that it has.
-/// - `use_empty`: whether primaries without slots get some.
+/// - `use_empty`: whether primaries without slots get some, whatever their weight. Dead ones never do.
 /// - `threshold`: by more than how many percent a node must be off for anything to be done.
 ///
-/// Raises `PlanningError`.
+/// Raises `PlanningError`, also if a slot is open, has no owner, or has a dead one.
 #[pyfunction]
 #[pyo3(signature = (map, weights=HashMap::new(), *, use_empty=false, threshold=2.0))]
 pub(crate) fn rebalance<'py>(
@@ -150,6 +157,8 @@ pub(crate) fn rebalance<'py>(
 /// `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the steps move database 0, and the
 /// old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes redirect clients
 /// to each other until the next step.
+///
+/// Prefer `move_slots`, which checks the move against the map and handles a primary's last slot.
 #[pyfunction]
 #[pyo3(signature = (slot, from_, to, others, databases=0))]
 pub(crate) fn move_slot<'py>(
@@ -174,6 +183,23 @@ read_from_python!(Move, "quorate._planning", "SlotMove", |object| {
     }
 });
 
+/// Returns the steps for `moves`, one slot after the other. `databases` is as in `move_slot`.
+///
+/// Dead primaries are not told of the moves. A primary that gives away its last slot becomes a replica, and gets no later commands.
+/// Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between other nodes.
+#[pyfunction]
+#[pyo3(signature = (map, moves, databases=0))]
+pub(crate) fn move_slots<'py>(
+    py: Python<'py>,
+    map: &Bound<'_, SlotMap>,
+    moves: Vec<Move>,
+    databases: u32,
+) -> PyResult<Steps<'py>> {
+    let moves: Vec<planning::SlotMove> = moves.into_iter().map(|one| one.0).collect();
+    let planned = planning::move_slots(&map.get().lock(py)?.core, &moves).map_err(refused)?;
+    steps(py, planning::with_databases(planned, databases))
+}
+
 choice!(
     /// Whose commands move slots as a whole.
     Servers,
@@ -183,7 +209,8 @@ choice!(
 
 /// The steps by which slots move as a whole, with all their keys in all databases: no client meets a slot that is half here and half there.
 ///
-/// Servers do it by themselves: ``"valkey"`` since version 9, ``"redis"`` since 8.4. Raises `PlanningError`.
+/// Servers do it by themselves: ``"valkey"`` since version 9, ``"redis"`` since 8.4. The last steps send each new owner an ``EXISTS``,
+/// which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError`.
 ///
 /// >>> from quorate.cluster import SlotMap, planning
 /// >>> text = "a 10.0.0.1:6379@16379 master - 0 0 1 connected 0-9999\nb 10.0.0.2:6379@16379 master - 0 0 2 connected 10000-16383"
@@ -207,9 +234,10 @@ pub(crate) fn migrate<'py>(
     steps(py, steps_of.map_err(refused)?)
 }
 
-/// Reads what a node answered in an `AwaitMigration`: whether none of its moves is under way any more.
+/// Reads what a node answered in an `AwaitMigration`: whether its latest migration has succeeded and none is in progress.
 ///
-/// Raises `PlanningError` (code ``migration_failed``) if the latest of them came to nothing. The slots are where they were.
+/// Redis retries a failed import without limit, so that is not an end. Raises `PlanningError` (code ``migration_failed``) if the latest
+/// migration failed or was cancelled, or if the node lists none, as after a restart.
 #[pyfunction]
 pub(crate) fn migration_over(reply: &Bound<'_, PyAny>) -> PyResult<bool> {
     planning::migration_over(&to_core(reply)?).map_err(refused)
@@ -219,12 +247,11 @@ pub(crate) struct NodeSlots(planning::NodeSlots);
 
 read_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
     let Address(address) = object.getattr("address")?.extract()?;
-    let mut owned: Vec<u16> = object
+    let owned: Vec<u16> = object
         .getattr("owned")?
         .try_iter()?
         .map(|slot| slot?.extract())
         .collect::<PyResult<_>>()?;
-    owned.sort_unstable();
     planning::NodeSlots {
         address,
         name: object.getattr("name")?.extract()?,
@@ -238,11 +265,26 @@ read_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
 /// Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
 /// from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others. `databases` is as in
 /// `move_slot`. A migration that both sides know of is always completed.
+///
+/// **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could lose their
+/// keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without `maps`, a primary that is down
+/// keeps its slots only if more than 64 have no owner: the plan then stops with ``Slot … is already busy``.
 #[pyfunction]
-#[pyo3(signature = (nodes, databases=0))]
-pub(crate) fn fix(py: Python<'_>, nodes: Vec<NodeSlots>, databases: u32) -> PyResult<Steps<'_>> {
+#[pyo3(signature = (nodes, databases=0, *, maps=Vec::new(), force=false))]
+pub(crate) fn fix<'py>(
+    py: Python<'py>,
+    nodes: Vec<NodeSlots>,
+    databases: u32,
+    maps: Vec<Bound<'_, SlotMap>>,
+    force: bool,
+) -> PyResult<Steps<'py>> {
     let nodes: Vec<planning::NodeSlots> = nodes.into_iter().map(|node| node.0).collect();
-    steps(py, planning::fix_with_databases(&nodes, databases))
+    let options = planning::FixOptions {
+        maps: &cores(py, &maps)?,
+        databases,
+        force,
+    };
+    steps(py, planning::try_fix(&nodes, &options).map_err(refused)?)
 }
 
 fn moves(py: Python<'_>, moves: Vec<planning::SlotMove>) -> PyResult<Moves<'_>> {

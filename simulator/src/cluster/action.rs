@@ -14,7 +14,8 @@ use crate::sentinel::action::SentinelAction;
 /// | `command 4 cluster failover` | an operator who sits at the machine says that to its server; an error is a refusal. `@2` is what machine 2 is called, as in `command 4 cluster replicate @2` |
 /// | `move-slot 12182 2` | the administrator moves a slot to that master, with its keys |
 /// | `reshard 1000 4` | the administrator moves so many slots to that master, from all others |
-/// | `fix` | the administrator closes slots that were left open, and gives away those that nobody has |
+/// | `fix` | the administrator closes slots that were left open, and gives away up to 64 that have no owner |
+/// | `repair` | the administrator plans a fix from the masters that answer, for any number of slots. A plan that could lose keys is refused |
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ClusterAction {
@@ -32,6 +33,7 @@ pub enum Order {
     MoveSlot { slot: u16, to: u64 },
     Reshard { slots: u16, to: u64 },
     Fix,
+    Repair,
 }
 
 impl ClusterAction {
@@ -46,6 +48,7 @@ impl ClusterAction {
             ["move-slot", slot, to] => order(|slot, to| Order::MoveSlot { slot, to }, slot, to),
             ["reshard", count, to] => order(|slots, to| Order::Reshard { slots, to }, count, to),
             ["fix"] => Ok(Self::Order(Order::Fix)),
+            ["repair"] => Ok(Self::Order(Order::Repair)),
             words => SentinelAction::parse(words)?.map(Self::Machine),
         })
     }
@@ -64,7 +67,7 @@ impl Order {
     pub(super) fn to(self) -> Option<u64> {
         match self {
             Self::MoveSlot { to, .. } | Self::Reshard { to, .. } => Some(to),
-            Self::Fix => None,
+            Self::Fix | Self::Repair => None,
         }
     }
 }
@@ -82,6 +85,7 @@ impl fmt::Display for ClusterAction {
             Self::Order(Order::MoveSlot { slot, to }) => write!(f, "move-slot {slot} {to}"),
             Self::Order(Order::Reshard { slots, to }) => write!(f, "reshard {slots} {to}"),
             Self::Order(Order::Fix) => f.write_str("fix"),
+            Self::Order(Order::Repair) => f.write_str("repair"),
         }
     }
 }

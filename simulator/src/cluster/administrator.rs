@@ -5,13 +5,15 @@ use alloc::collections::{BTreeSet, VecDeque};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::cluster::planning::{NodeSlots, Step, fix_with_databases, move_slot, reshard, with_databases};
+use quorate::cluster::planning::{
+    FixOptions, NodeSlots, PlanningError, Step, fix_with_databases, legacy_reshard, move_slot, try_fix, with_databases,
+};
 use quorate::cluster::{Address as NodeAddress, ClusterNode, Health, NodeRole, OpenWay, SLOTS, SlotMap};
 use quorate::resp::{Bytes, Value};
 
 use super::action::Order;
 use super::config::ClusterConfig;
-use super::{address, at};
+use super::{Fact, address, at};
 use crate::network::{Address, Numbers};
 use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
@@ -43,7 +45,9 @@ enum Task {
         keys: Vec<String>,
     },
     /// Who is a primary; then what each says of itself, and how many keys it has of the slots that something is wrong with.
-    Survey,
+    Survey {
+        is_repair: bool,
+    },
     Inspect(NodeAddress),
     Count {
         place: usize,
@@ -63,6 +67,8 @@ pub(crate) struct Administrator {
     heard: Vec<Vec<Option<u64>>>,
     /// What was found out for a plan that mends.
     found: Vec<NodeSlots>,
+    /// The maps that a `repair` has read. Other fixes keep none.
+    maps: Vec<SlotMap>,
     /// Whether something was left half done.
     left: bool,
     /// When it goes on.
@@ -80,6 +86,7 @@ impl Administrator {
             tries: 0,
             heard: Vec::new(),
             found: Vec::new(),
+            maps: Vec::new(),
             left: false,
             due: None,
             token: 0,
@@ -93,7 +100,7 @@ impl Administrator {
 
     /// How many steps it has before it.
     pub(super) fn steps(&self) -> usize {
-        let looks = |task: &&Task| matches!(task, Task::Survey | Task::Inspect(_) | Task::Count { .. });
+        let looks = |task: &&Task| matches!(task, Task::Survey { .. } | Task::Inspect(_) | Task::Count { .. });
         self.tasks.len() - self.tasks.iter().filter(looks).count()
     }
 
@@ -106,6 +113,7 @@ impl Administrator {
         }
         match order {
             Order::Fix => self.left = true,
+            Order::Repair => self.tasks.push_back(Task::Survey { is_repair: true }),
             order => self.tasks.push_back(Task::Look(order)),
         }
         if waits {
@@ -143,7 +151,7 @@ impl Administrator {
                 }
             }
             Body::Reply(_, value) => {
-                if value.is_error() || !self.replied(&value) {
+                if value.is_error() || !self.replied(&value, effects) {
                     self.fail(here, effects);
                 } else {
                     self.close(effects);
@@ -171,7 +179,7 @@ impl Administrator {
             // was told last.
             self.due = Some(here.now + REST);
             self.found.clear();
-            self.tasks.push_back(Task::Survey);
+            self.tasks.push_back(Task::Survey { is_repair: false });
             return;
         }
         let Some(node) = self
@@ -197,6 +205,14 @@ impl Administrator {
     /// It tries again, or leaves the rest as it is.
     fn fail(&mut self, here: Here<'_>, effects: &mut Effects) {
         self.close(effects);
+        // A repair goes on without a master that does not answer, as `redis-cli` does.
+        if !self.maps.is_empty() && matches!(self.tasks.front(), Some(Task::Inspect(_))) {
+            self.tasks.pop_front();
+            if self.tasks.is_empty() {
+                self.count_keys(effects);
+            }
+            return self.begin(here, effects);
+        }
         self.tries += 1;
         self.due = Some(here.now + PAUSE);
         if self.tries >= TRIES {
@@ -223,7 +239,7 @@ impl Administrator {
             Task::Step(Step::MigrateKeys { from, .. }) | Task::Move { from, .. } => Some(from.clone()),
             Task::Step(Step::AwaitEpochs { nodes }) => nodes.get(self.heard.len()).cloned(),
             // Somebody else is asked each time.
-            Task::Survey => Some(address(u64::from(self.tries) % self.config.machines() + 1)),
+            Task::Survey { .. } => Some(address(u64::from(self.tries) % self.config.machines() + 1)),
             Task::Inspect(node) => Some(node.clone()),
             Task::Count { place, .. } => self.found.get(*place).map(|node| node.address.clone()),
             Task::Step(_) => None,
@@ -232,7 +248,7 @@ impl Administrator {
 
     fn request(&self) -> Option<Vec<Bytes>> {
         Some(match self.tasks.front()? {
-            Task::Look(_) | Task::Survey | Task::Inspect(_) | Task::Step(Step::AwaitEpochs { .. }) => {
+            Task::Look(_) | Task::Survey { .. } | Task::Inspect(_) | Task::Step(Step::AwaitEpochs { .. }) => {
                 command(&["CLUSTER", "NODES"])
             }
             Task::Step(Step::Command { argv, .. }) => argv.iter().map(|word| Bytes::from(word.as_slice())).collect(),
@@ -251,7 +267,7 @@ impl Administrator {
     }
 
     /// Says whether it goes on at once, and does not have to ask again later.
-    fn replied(&mut self, value: &Value) -> bool {
+    fn replied(&mut self, value: &Value, effects: &mut Effects) -> bool {
         let Some(task) = self.tasks.pop_front() else {
             return true;
         };
@@ -296,16 +312,26 @@ impl Administrator {
                 self.tasks.push_front(Task::Step(Step::AwaitEpochs { nodes }));
                 return !asked_all;
             }
-            Task::Survey => {
+            Task::Survey { is_repair } => {
                 let map = map(&address(1));
                 let there = primaries(&map).filter(|node| node.health != Health::Failed);
                 self.tasks
                     .extend(there.filter_map(|node| node.address.clone()).map(Task::Inspect));
+                if is_repair {
+                    self.found.clear();
+                }
+                self.maps = Vec::from_iter(is_repair.then_some(map));
             }
             Task::Inspect(from) => {
-                self.found.extend(node_slots(&map(&from), from));
+                let map = map(&from);
+                if self.maps.is_empty() {
+                    self.found.extend(node_slots(&map, from));
+                } else {
+                    self.found.extend(NodeSlots::from_map(&map));
+                    self.maps.push(map);
+                }
                 if self.tasks.is_empty() {
-                    self.count_keys();
+                    self.count_keys(effects);
                 }
             }
             Task::Count { place, slot } => {
@@ -329,10 +355,10 @@ impl Administrator {
         let slots: Vec<u16> = match order {
             Order::MoveSlot { slot, .. } => Vec::from([slot]),
             Order::Reshard { slots, .. } => {
-                let moves = reshard(map, slots, &to.id, &[]).unwrap_or_default();
+                let moves = legacy_reshard(map, slots, &to.id).unwrap_or_default();
                 moves.into_iter().map(|it| it.slot).collect()
             }
-            Order::Fix => Vec::new(),
+            Order::Fix | Order::Repair => Vec::new(),
         };
         let mut steps = Vec::new();
         for slot in slots {
@@ -359,7 +385,7 @@ impl Administrator {
     // ---- mending
 
     /// Asks for the keys of the slots that are open, or that not exactly one has.
-    fn count_keys(&mut self) {
+    fn count_keys(&mut self, effects: &mut Effects) {
         let open = |slot: &u16| {
             let nodes = self.found.iter();
             nodes
@@ -372,7 +398,15 @@ impl Administrator {
         };
         let wrong: Vec<u16> = (0..SLOTS).filter(|slot| open(slot) || owners(slot) != 1).collect();
         self.left = !wrong.is_empty();
-        if wrong.len() > COUNTED {
+        if !self.maps.is_empty() {
+            if self.plan_fix().is_err() {
+                return;
+            }
+            effects.cluster.push(Fact::Reassigns {
+                slots: wrong.iter().copied().filter(|slot| owners(slot) == 0).collect(),
+                surveyed: self.found.iter().filter_map(|node| at(&node.address)).collect(),
+            });
+        } else if wrong.len() > COUNTED {
             // A master is gone with all its slots. That is for nobody to mend but its replicas.
             return;
         }
@@ -383,8 +417,22 @@ impl Administrator {
     }
 
     fn mend(&mut self) {
-        let steps = fix_with_databases(&self.found, 1);
+        let steps = self.plan_fix().unwrap_or_default();
         self.tasks.extend(steps.into_iter().map(Task::Step));
+    }
+
+    fn plan_fix(&self) -> Result<Vec<Step>, PlanningError> {
+        if self.maps.is_empty() {
+            return Ok(fix_with_databases(&self.found, 1));
+        }
+        try_fix(
+            &self.found,
+            &FixOptions {
+                maps: &self.maps,
+                databases: 1,
+                force: false,
+            },
+        )
     }
 }
 

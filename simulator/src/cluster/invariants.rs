@@ -5,7 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::cluster::bus::{NodeFlags, SlotSet};
+use quorate::cluster::bus::{NodeFlags, NodeId, SlotSet};
+use quorate::cluster::key_slot;
 use quorate::replication::{History, HistoryCause};
 
 use super::config::ClusterConfig;
@@ -131,7 +132,34 @@ impl Checker {
                 Fact::Claimed { epoch, slots } => self.claim(node, *epoch, slots),
                 Fact::Took { epoch } => _ = self.taken.insert((node, *epoch)),
                 Fact::Astray { write, slot, since } => self.check_astray(*write, *slot, *since),
+                Fact::Reassigns { slots, surveyed } => self.check_reassigned(slots, surveyed, servers, members),
                 Fact::Broken(text) => self.violated(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+            }
+        }
+    }
+
+    /// No repair takes a slot from a master that did not answer, is still a member, and has a key that the others lack.
+    fn check_reassigned(&mut self, slots: &[u16], surveyed: &[u64], servers: &[Redis], members: &[Member]) {
+        let views = members
+            .iter()
+            .filter(|member| surveyed.contains(&member.id))
+            .filter_map(Member::node);
+        let mut masters = BTreeSet::new();
+        for view in views {
+            let is_master = |id: &NodeId| view.flags(*id).is_some_and(|flags| flags.any(NodeFlags::MASTER));
+            masters.extend(view.known_nodes().filter(is_master).filter_map(|id| machine(&id)));
+        }
+        let (asked, others): (Vec<&Redis>, Vec<&Redis>) =
+            servers.iter().partition(|server| surveyed.contains(&server.id));
+        let is_lost = |key: &&[u8]| {
+            slots.binary_search(&key_slot(key)).is_ok() && !asked.iter().any(|server| server.data().has(key))
+        };
+        for server in others.into_iter().filter(|server| masters.contains(&server.id)) {
+            if let Some(key) = server.data().keys().find(is_lost) {
+                let (key, slot, node) = (redis::text(key), key_slot(key), server.id);
+                let text =
+                    format!("a repair gives away slot {slot}, whose key {key} is on the unreachable node {node}");
+                self.violated(Invariant::Fence, Vec::from([node]), 0, text);
             }
         }
     }

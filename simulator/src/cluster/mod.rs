@@ -17,6 +17,7 @@ mod transfer;
 pub(crate) mod view;
 
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use quorate::cluster::Address;
 use quorate::cluster::bus::{NodeId, SlotSet};
@@ -38,6 +39,8 @@ pub(crate) enum Fact {
     Took { epoch: u64 },
     /// A client asked at that time, and was sent from one server to the next until it gave up.
     Astray { write: u64, slot: u16, since: Time },
+    /// The administrator is going to give these slots to the masters that answered its survey. The slots are in order.
+    Reassigns { slots: Vec<u16>, surveyed: Vec<u64> },
     /// A node read another file than it wrote, or was told what cannot be.
     Broken(String),
 }

@@ -36,8 +36,23 @@ pub(crate) fn draw(seed: u64) -> Storm {
         fault: 4 * SECOND,
     };
     let actions = draw.faults(&config, pace, fault);
-    let actions = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
+    let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
     // Not drawn, so that the other seeds keep their storms.
+    if seed.is_multiple_of(12) {
+        // An operator reacts to every outage at once.
+        let outages = actions
+            .iter()
+            .filter(|(_, action)| matches!(action, Action::Crash(_) | Action::Pause(_)));
+        let times: Vec<Time> = outages
+            .map(|(at, _)| (at + draw.below(500 * MILLISECOND)).min(LASTS))
+            .collect();
+        actions.extend(
+            times
+                .into_iter()
+                .map(|at| (at, ClusterAction::Order(Order::Repair).into())),
+        );
+        actions.sort_by_key(|(at, _)| *at);
+    }
     config.setup.set_worst_driver(has_worst_disk(seed));
     Storm { config, actions }
 }

@@ -7,6 +7,7 @@ import runpy
 import signal
 from collections.abc import Iterable, Iterator
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 from client import Client
@@ -15,7 +16,8 @@ from quorate.resp import ReplyError
 from sentinels import Process, eventually, free_port, redis_server
 
 EXAMPLE = str(Path(__file__).parents[3] / "examples" / "run_plan.py")
-Driver = runpy.run_path(EXAMPLE)["Driver"]
+run_plan = SimpleNamespace(**runpy.run_path(EXAMPLE))
+Driver = run_plan.Driver
 
 
 class StrictDriver(Driver):
@@ -31,7 +33,7 @@ class StrictDriver(Driver):
 class Member(Process):
     """A `redis-server` in cluster mode, or what takes the same settings."""
 
-    def __init__(self, folder: Path, port: int, node_timeout: int, program: str, databases: int) -> None:
+    def __init__(self, folder: Path, port: int, node_timeout: int, program: str, databases: int, bus_port: int = 0) -> None:
         home = folder / f"node-{port}"
         home.mkdir()
         options = {
@@ -42,6 +44,7 @@ class Member(Process):
             "save": '""',
             "cluster-enabled": "yes",
             "cluster-config-file": "nodes.conf",
+            "cluster-port": bus_port,
             "cluster-node-timeout": node_timeout,
             "cluster-replica-validity-factor": 0,
             "repl-diskless-sync-delay": 0,
@@ -74,6 +77,10 @@ class Member(Process):
     def view(self) -> SlotMap:
         """What it says in `CLUSTER NODES`."""
         return SlotMap.from_nodes(self.tell("CLUSTER", "NODES"), self.address)
+
+    def save_and_kill(self) -> None:
+        self.tell("SAVE")
+        self.kill()
 
     def stand_still(self) -> None:
         """Its connections stay, and nothing is answered."""
@@ -161,6 +168,16 @@ class Group:
             )
 
         return [of(member) for member in self.members]
+
+    def add_primary(self) -> Member:
+        """Starts a primary without slots, and waits until all know it."""
+        first = self.members[0]
+        node_timeout = int(first.tell("CONFIG", "GET", "cluster-node-timeout")[1])
+        self.members.append(Member(first.folder.parent, free_port(), node_timeout, first.command[0], 1))
+        for member in self.alive()[:-1]:
+            self.members[-1].tell("CLUSTER", "MEET", *member.address)
+        eventually("all know the new node", self.is_well)
+        return self.members[-1]
 
     def forbid_scripts(self) -> None:
         for member in self.members:

@@ -127,10 +127,13 @@ def test_servers_move_slots_as_a_whole(group: Group) -> None:
     from_ = group.owner(SLOT)
     to = next(member for member in group.members if member is not from_)
     moves = [planning.SlotMove(slot, from_.id, to.id) for slot in (SLOT - 2, SLOT, SLOT + 1)]
-    group.run(planning.migrate(from_.view(), moves, "valkey"))
+    steps = planning.migrate(from_.view(), moves, "valkey")
+    group.run(steps)
     assert {group.owner(move.slot) for move in moves} == {to}
     assert group.owner(SLOT - 1) is from_
     assert (held(from_), held(to)) == ({}, KEYS)
     # Whoever has no slots to give is told so, and nothing moved.
     with pytest.raises(ReplyError, match="not served by this node"):
-        group.run(planning.migrate(from_.view(), moves, "valkey"))
+        group.run(steps)
+    with pytest.raises(planning.PlanningError, match="does not own slot"):
+        planning.migrate(from_.view(), moves, "valkey")

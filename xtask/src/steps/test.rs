@@ -332,6 +332,11 @@ fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
         step.interop()
             .run(cmd(line).arg("not etcd and not revision and not raft"))
     };
+    let plans = |name| {
+        let step = Step::new(Language::Python, name, Count::Pytest).after(&[SERVERS, PYTHON_WHEEL]);
+        let line = format!("{} -m pytest -q -rs tests/interop", tested_python());
+        step.interop().run(cmd(line))
+    };
     let node = |name, folder| {
         let step = Step::new(Language::JavaScript, name, Count::Node).after(&[SERVERS, NODE_PACKAGE]);
         step.live_on(folder)
@@ -340,6 +345,9 @@ fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
     };
     vec![
         servers(),
+        plans("plans beside redis-cli").live(),
+        plans("plans beside redis-cli, Redis 8").live_on(REDIS_8),
+        plans("plans beside redis-cli, Valkey 9").live_on(VALKEY_9),
         rust("rust live, Redis 8", REDIS_8),
         rust("rust live, Valkey 9", VALKEY_9),
         c("c live, Redis 8", REDIS_8),

@@ -1,4 +1,4 @@
-"""What a cluster's administrator does, as lists of steps: make a cluster, move slots, balance them, mend what is broken.
+"""What a cluster's administrator does, as lists of steps: create a cluster, move slots, balance them, and fix it.
 
 The plans are those of ``redis-cli --cluster``. Whoever carries them out sends commands and waits; nothing here does.
 
@@ -34,7 +34,7 @@ from .._planning import (
     SlotMove,
     Step,
 )
-from .._quorate import create, fix, migrate, migration_over, move_slot, rebalance, reshard
+from .._quorate import create, fix, migrate, migration_over, move_slot, move_slots, rebalance, reshard
 
 __all__ = [
     "AwaitAgreement",
@@ -53,6 +53,7 @@ __all__ = [
     "migrate",
     "migration_over",
     "move_slot",
+    "move_slots",
     "rebalance",
     "reshard",
 ]

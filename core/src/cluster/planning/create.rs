@@ -2,14 +2,29 @@
 
 use alloc::borrow::ToOwned;
 use alloc::collections::BTreeMap;
+use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use super::{PlanningError, Step};
+use super::{PlanningError, Step, refuse_duplicates};
 use crate::cluster::SLOTS;
 use crate::cluster::address::Address;
+use crate::host::{is_ip, normalized};
 use crate::random::Random;
+
+/// The default distance from a node's port to its bus port.
+const BUS_PORT_OFFSET: u16 = 10_000;
+
+/// Where the other nodes reach the first node of a new cluster. `CLUSTER MEET` takes an IP address and connects to the bus port.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+pub struct Meeting {
+    /// The first node's IP address. Required if its host is a name.
+    pub ip: Option<String>,
+    /// The first node's bus port: the number after `@` in its `CLUSTER NODES`. Required if the server sets `cluster-port`.
+    pub bus_port: Option<u16>,
+}
 
 /// Who does what in a new cluster. Numbers are places in the list of nodes that was given.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,10 +57,12 @@ pub struct Creation {
 /// # Ok::<(), planning::PlanningError>(())
 /// ```
 pub fn create(nodes: &[Address], replicas: usize, seed: u64) -> Result<Creation, PlanningError> {
-    let twice = |(place, node): &(usize, &Address)| nodes[..*place].contains(node);
-    if let Some((_, node)) = nodes.iter().enumerate().find(twice) {
-        return Err(PlanningError::Twice(node.clone()));
-    }
+    refuse_duplicates(nodes.iter().map(|node| (node, "")))?;
+    let nodes: Vec<Address> = nodes
+        .iter()
+        .map(|node| Address::new(normalized(&node.host), node.port))
+        .collect();
+    let nodes = &nodes[..];
     let count = nodes.len() / replicas.saturating_add(1);
     if count < 3 {
         return Err(PlanningError::TooFewPrimaries {
@@ -68,7 +85,57 @@ pub fn create(nodes: &[Address], replicas: usize, seed: u64) -> Result<Creation,
 impl Creation {
     /// The commands that make it so, in the order that is safe: slots, epochs, meeting, and only when all agree who is whose replica.
     /// `nodes` are those that it was planned for, `names` their ids.
+    ///
+    /// Prefer [`try_steps`](Self::try_steps). If the first node's host is a name, these steps fail at once, before they change a server.
     pub fn steps(&self, nodes: &[Address], names: &[String]) -> Vec<Step> {
+        self.plan(nodes, names, &Meeting::default())
+    }
+
+    /// Returns the [`steps`](Self::steps) after checking the input, for a first node that may have a host name or its own bus port.
+    ///
+    /// # Errors
+    /// - [`PlanningError::InvalidNodes`]: a node or a name is missing, or `meeting` lacks what the first node needs.
+    /// - [`PlanningError::Twice`]: two nodes have the same address or name.
+    pub fn try_steps(
+        &self,
+        nodes: &[Address],
+        names: &[String],
+        meeting: &Meeting,
+    ) -> Result<Vec<Step>, PlanningError> {
+        let invalid = |reason: String| Err(PlanningError::InvalidNodes(reason));
+        let name = |index: usize| names.get(index).map_or("", String::as_str);
+        refuse_duplicates(nodes.iter().enumerate().map(|(index, node)| (node, name(index))))?;
+        let planned = self.primaries.iter().map(|(index, _)| *index);
+        let mut planned = planned.chain(self.replicas.iter().map(|(index, _)| *index));
+        if let Some(index) = planned.find(|index| *index >= nodes.len()) {
+            return invalid(format!(
+                "the plan has a node {index}, but only {} nodes are given",
+                nodes.len()
+            ));
+        }
+        if let Some((_, index)) = self.replicas.iter().find(|(_, primary)| name(*primary).is_empty()) {
+            return invalid(format!("the name (CLUSTER MYID) of node {index} is missing"));
+        }
+        if let Some(first) = nodes.first() {
+            let ip = meeting.ip.as_ref().unwrap_or(&first.host);
+            if !is_ip(ip) {
+                return invalid(format!(
+                    "CLUSTER MEET needs an IP address: resolve {ip} and pass the result as ip"
+                ));
+            }
+            if meeting
+                .bus_port
+                .or(first.port.checked_add(BUS_PORT_OFFSET))
+                .unwrap_or(0)
+                == 0
+            {
+                return invalid(format!("the bus port of {first} is unknown: pass its cluster-port"));
+            }
+        }
+        Ok(self.plan(nodes, names, meeting))
+    }
+
+    fn plan(&self, nodes: &[Address], names: &[String], meeting: &Meeting) -> Vec<Step> {
         let mut steps = Vec::new();
         for (place, slots) in &self.primaries {
             let words: Vec<String> = slots.clone().map(|slot| slot.to_string()).collect();
@@ -88,10 +155,16 @@ impl Creation {
             ));
         }
         if let Some(first) = nodes.first() {
-            for node in &nodes[1..] {
-                let port = first.port.to_string();
-                steps.push(Step::command(node, &["CLUSTER", "MEET", &first.host, &port]));
-            }
+            let ip = meeting.ip.as_ref().unwrap_or(&first.host);
+            let (port, bus_port) = (first.port.to_string(), meeting.bus_port.map(|port| port.to_string()));
+            let words: Vec<&str> = ["CLUSTER", "MEET", ip, &port]
+                .into_iter()
+                .chain(bus_port.as_deref())
+                .collect();
+            let meet = nodes[1..].iter().map(|node| Step::command(node, &words));
+            // Servers refuse a host name. That must happen while the plan can still be repeated.
+            let at = if is_ip(ip) { steps.len() } else { 0 };
+            steps.splice(at..at, meet);
         }
         steps.push(Step::AwaitAgreement {
             nodes: nodes.to_owned(),

@@ -1,58 +1,42 @@
-//! What is broken and how it is mended (`redis-cli --cluster fix`).
+//! Repairs open, unowned and doubly owned slots (`redis-cli --cluster fix`).
 
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::{Step, with_databases};
-use crate::cluster::SLOTS;
-use crate::cluster::address::Address;
+use super::survey::{NodeSlots, owners_by_slot, refuse_missing_primaries, without_replicas};
+use super::{PlanningError, Step, refuse_duplicates, with_databases};
+use crate::cluster::{SLOTS, SlotMap};
 
-/// What one primary says of its slots.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct NodeSlots {
-    /// Where it is.
-    pub address: Address,
-    /// Its name.
-    pub name: String,
-    /// The slots that it says are its own, in order.
-    pub owned: Vec<u16>,
-    /// The slots that it gives away, and the name of who gets them.
-    pub migrating: Vec<(u16, String)>,
-    /// The slots that it takes over, and the name of who gives them.
-    pub importing: Vec<(u16, String)>,
-    /// How many keys it has of slots that are nobody's, open, or claimed twice (`CLUSTER COUNTKEYSINSLOT`), in all databases together. Slots
-    /// that are not named have none.
-    pub keys: Vec<(u16, u64)>,
+/// Without maps, more unowned slots than this are suspected to belong to a primary that is down.
+const FEW_SLOTS: usize = 64;
+
+/// The options of [`try_fix`].
+#[derive(Clone, Copy, Debug, Default)]
+pub struct FixOptions<'a> {
+    /// The `CLUSTER NODES` of every surveyed node. They show which primaries are missing. One map alone may be older than a failover.
+    pub maps: &'a [SlotMap],
+    /// The number of databases, or 0 if it is unknown; see [`with_databases`].
+    pub databases: u32,
+    /// Whether to give up the keys of missing primaries, as `--cluster-fix-with-unreachable-masters` does.
+    pub force: bool,
 }
 
-impl NodeSlots {
-    fn keys_in(&self, slot: u16) -> u64 {
-        self.keys
-            .iter()
-            .find(|(known, _)| *known == slot)
-            .map_or(0, |(_, keys)| *keys)
+/// Plans a repair as [`fix`] does, but refuses one that could lose the keys of a primary that is missing from `nodes`.
+/// Replicas among `nodes` are skipped. An unowned slot without keys goes back to the node that the maps name as its owner.
+///
+/// # Errors
+/// - [`PlanningError::PrimaryUnreachable`], unless forced: a primary is missing, and a slot has no owner or was migrating to it.
+///   If that primary is gone for good, force the plan or remove the node with `CLUSTER FORGET`.
+/// - [`PlanningError::Twice`].
+pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step>, PlanningError> {
+    refuse_duplicates(nodes.iter().map(|node| (&node.address, node.name.as_str())))?;
+    let nodes = without_replicas(nodes, options.maps);
+    if !options.force {
+        refuse_missing_primaries(&nodes, options.maps)?;
     }
-
-    fn owns(&self, slot: u16) -> bool {
-        self.owned.binary_search(&slot).is_ok()
-    }
-
-    fn imports(&self, slot: u16) -> bool {
-        self.importing.iter().any(|(open, _)| *open == slot)
-    }
-
-    fn migrates_to(&self, slot: u16, node: &Self) -> bool {
-        self.migrating
-            .iter()
-            .any(|(open, to)| *open == slot && *to == node.name)
-    }
-
-    fn opens(&self, slot: u16) -> bool {
-        self.imports(slot) || self.migrating.iter().any(|(open, _)| *open == slot)
-    }
+    Ok(plan_for_databases(&nodes, options))
 }
 
 /// Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
@@ -71,15 +55,27 @@ impl NodeSlots {
 /// slot passes from its one owner only to a node that imports it, and the old owner
 /// is told first: it refuses while it has keys. Keys in other databases stay where they are if their node is not the slot's only owner.
 /// [`fix_with_databases`] moves those as well.
+///
+/// **Prefer [`try_fix`] with maps.** `nodes` alone do not show whether a slot is unowned or its primary is down. Where more than 64 slots
+/// are affected, this plan claims them with `ADDSLOTS`, and so stops with `Slot … is already busy` if the servers know of an owner.
+/// A dead primary with fewer slots loses them, and its keys.
 pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
     fix_with_databases(nodes, 0)
 }
 
 /// As [`fix`], for a cluster with that many databases; see [`with_databases`].
 pub fn fix_with_databases(nodes: &[NodeSlots], databases: u32) -> Vec<Step> {
-    match databases {
-        1 => plan(nodes, Databases::One),
-        _ => with_databases(plan(nodes, Databases::Any), databases),
+    let options = FixOptions {
+        databases,
+        ..FixOptions::default()
+    };
+    plan_for_databases(nodes, &options)
+}
+
+fn plan_for_databases(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Vec<Step> {
+    match options.databases {
+        1 => plan(nodes, Databases::One, options),
+        databases => with_databases(plan(nodes, Databases::Any, options), databases),
     }
 }
 
@@ -90,43 +86,73 @@ enum Databases {
     Any,
 }
 
-fn plan(nodes: &[NodeSlots], databases: Databases) -> Vec<Step> {
-    let (mut closed, mut moved) = (Vec::new(), Vec::new());
+fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> Vec<Step> {
+    let is_checked = options.force || !options.maps.is_empty();
+    let table = owners_by_slot(nodes);
+    let is_suspect = !is_checked && table.iter().filter(|owners| owners.is_empty()).count() > FEW_SLOTS;
+    let may_empty: Vec<bool> = nodes.iter().map(may_lose_all_slots).collect();
+    let closing = Closing {
+        nodes,
+        databases,
+        is_checked,
+        may_empty: &may_empty,
+    };
+    let (mut closed, mut moved, mut emptying) = (Vec::new(), Vec::new(), Vec::new());
     // Slots that get another owner, by who that is, and the keys that go there.
     let (mut claimed, mut gathered) = (BTreeMap::<usize, Vec<Step>>::new(), Vec::new());
     let mut counts: Vec<usize> = nodes.iter().map(|node| node.owned.len()).collect();
-    for slot in 0..SLOTS {
-        let owners: Vec<usize> = (0..nodes.len()).filter(|place| nodes[*place].owns(slot)).collect();
+    for (slot, owners) in (0..SLOTS).zip(&table) {
         let open = nodes.iter().any(|node| node.opens(slot));
         let target = match owners[..] {
             [_] if !open => continue,
             [owner] => {
-                let target = choose_without_hiding_keys(slot, owner, nodes, databases);
+                // A primary without slots becomes a replica, and drops the keys that it was importing.
+                let target = match may_empty[owner] && !nodes[owner].importing.is_empty() {
+                    true => owner,
+                    false => choose_without_hiding_keys(slot, owner, nodes, databases),
+                };
                 if target == owner || nodes[target].imports(slot) {
-                    let mut steps = close(slot, owner, target, nodes, databases);
+                    let mut steps = closing.close(slot, owner, target);
                     let moving = steps.iter().any(|step| matches!(step, Step::MigrateKeys { .. }));
-                    if moving { &mut moved } else { &mut closed }.append(&mut steps);
+                    let phase = match (may_empty[owner] && target != owner, moving) {
+                        (true, _) => &mut emptying,
+                        (false, true) => &mut moved,
+                        (false, false) => &mut closed,
+                    };
+                    phase.append(&mut steps);
                     continue;
                 }
                 Some(target)
             }
             _ => {
+                // Redis 8.8 does not count the keys of a slot that it has dropped, but the other nodes still name it as the owner.
+                let listed = options.maps.iter().filter_map(|map| map.node_for_slot(slot));
+                let listed: Vec<&String> = listed.map(|node| &node.id).collect();
                 let candidates = (0..nodes.len()).filter(|place| open || owners.is_empty() || owners.contains(place));
                 candidates.max_by_key(|place| {
                     let fewest = if owners.is_empty() { counts[*place] } else { 0 };
                     let keys = nodes[*place].keys_in(slot);
                     // A move that stopped after the old owner gave up the slot left all keys with the importer.
                     let imports = nodes[*place].imports(slot);
-                    (keys, owners.contains(place), imports, Reverse(fewest), Reverse(*place))
+                    let was_owner = owners.is_empty() && listed.contains(&&nodes[*place].name);
+                    (
+                        keys,
+                        owners.contains(place),
+                        imports,
+                        was_owner,
+                        Reverse(fewest),
+                        Reverse(*place),
+                    )
                 })
             }
         };
         let Some(target) = target else { continue };
         counts[target] += usize::from(!owners.contains(&target));
+        let is_probed = is_suspect && owners.is_empty() && !open;
         claimed
             .entry(target)
             .or_default()
-            .extend(claim(slot, &owners, target, nodes));
+            .extend(claim(slot, owners, target, nodes, is_probed));
         gathered.extend(gather(slot, target, nodes));
     }
     let await_epochs = || Step::AwaitEpochs {
@@ -145,11 +171,19 @@ fn plan(nodes: &[NodeSlots], databases: Databases) -> Vec<Step> {
     }
     // At once: until then nobody finds these keys.
     steps.append(&mut gathered);
-    if !claimed.is_empty() || !moved.is_empty() {
+    if !claimed.is_empty() || !moved.is_empty() || !emptying.is_empty() {
         steps.push(await_epochs());
         steps.append(&mut moved);
+        // Last, because a primary that has given away all its slots is a replica, and refuses SETSLOT.
+        steps.append(&mut emptying);
     }
     steps
+}
+
+/// Returns whether a node has slots and all of them are migrating.
+fn may_lose_all_slots(node: &NodeSlots) -> bool {
+    let is_migrating = |slot: &u16| node.migrating.iter().any(|(open, _)| open == slot);
+    !node.owned.is_empty() && node.owned.iter().all(is_migrating)
 }
 
 /// Whose an open slot of one owner is to be (`clusterManagerFixOpenSlot`).
@@ -183,71 +217,91 @@ fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots], data
     destination.or_else(chosen).unwrap_or(owner)
 }
 
-/// An open slot of one owner becomes that of a node that has opened it, or stays the owner's. On its way to another it stays open while
-/// keys move, so that clients find them on either side. On its way back it cannot: an owner that gives a slot away answers `ASK` to
-/// what `MIGRATE` brings.
-fn close(slot: u16, owner: usize, target: usize, nodes: &[NodeSlots], databases: Databases) -> Vec<Step> {
-    let text = slot.to_string();
-    let (mut steps, mut opened) = (Vec::new(), Vec::new());
-    // Who takes a slot over from a node that was replaced did not hear of the new owner (`clusterUpdateSlotsConfigWith`), and knows none:
-    // such a node neither gives keys nor takes them.
-    let unaware = |node: &&NodeSlots| {
-        let from = node.importing.iter().find(|(open, _)| *open == slot);
-        from.is_some_and(|(_, from)| *from != nodes[owner].name)
-    };
-    for node in nodes.iter().filter(unaware) {
-        let words = ["CLUSTER", "SETSLOT", &text, "NODE", &nodes[owner].name];
-        steps.push(Step::command(&node.address, &words));
-    }
-    // Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so the owner's destination may hold some though it reports
-    // none.
-    let may_hold_keys =
-        |node: &NodeSlots| node.keys_in(slot) > 0 || (nodes[owner].migrates_to(slot, node) && !node.imports(slot));
-    let sources = || (0..nodes.len()).filter(|place| *place != target && may_hold_keys(&nodes[*place]));
-    // They open the slot before the owner closes it. Otherwise an interrupted plan would leave no trace of their keys.
-    for source in sources().filter(|place| *place != owner && !nodes[*place].imports(slot)) {
-        steps.push(let_out(slot, &nodes[source], &nodes[target]));
-        opened.push(source);
-    }
-    if target == owner && nodes[owner].opens(slot) {
-        let words = ["CLUSTER", "SETSLOT", &text, "STABLE"];
-        steps.push(Step::command(&nodes[owner].address, &words));
-    }
-    for source in sources() {
-        let node = &nodes[source];
-        let name = &nodes[target].name;
-        if source == owner && !node.migrates_to(slot, &nodes[target]) {
-            let words = ["CLUSTER", "SETSLOT", &text, "MIGRATING", name];
+/// What the steps for every open slot of a plan depend on.
+#[derive(Clone, Copy)]
+struct Closing<'a> {
+    nodes: &'a [NodeSlots],
+    databases: Databases,
+    /// Whether the primaries that are missing from `nodes` may be ignored.
+    is_checked: bool,
+    /// For each node, [`may_lose_all_slots`].
+    may_empty: &'a [bool],
+}
+
+impl Closing<'_> {
+    /// An open slot of one owner becomes that of a node that has opened it, or stays the owner's. On its way to another it stays open while
+    /// keys move, so that clients find them on either side. On its way back it cannot: an owner that gives a slot away answers `ASK` to
+    /// what `MIGRATE` brings.
+    fn close(self, slot: u16, owner: usize, target: usize) -> Vec<Step> {
+        let nodes = self.nodes;
+        let text = slot.to_string();
+        let (mut steps, mut opened) = (Vec::new(), Vec::new());
+        // Who takes a slot over from a node that was replaced did not hear of the new owner (`clusterUpdateSlotsConfigWith`), and knows none:
+        // such a node neither gives keys nor takes them.
+        let unaware = |node: &&NodeSlots| {
+            let from = node.importing.iter().find(|(open, _)| *open == slot);
+            from.is_some_and(|(_, from)| *from != nodes[owner].name)
+        };
+        for node in nodes.iter().filter(unaware) {
+            let words = ["CLUSTER", "SETSLOT", &text, "NODE", &nodes[owner].name];
             steps.push(Step::command(&node.address, &words));
+        }
+        // Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so the owner's destination may hold some though it reports
+        // none. If the destination was replaced by its replica, that may be any other primary.
+        let has_left = |(open, to): &(u16, String)| *open == slot && nodes.iter().all(|node| node.name != *to);
+        let is_replaced = self.is_checked && nodes[owner].migrating.iter().any(has_left);
+        let may_hold_keys = |index: usize| {
+            let node = &nodes[index];
+            let is_destination =
+                nodes[owner].migrates_to(slot, node) || (is_replaced && index != owner && !self.may_empty[index]);
+            node.keys_in(slot) > 0 || (is_destination && !node.imports(slot))
+        };
+        let sources = || (0..nodes.len()).filter(|place| *place != target && may_hold_keys(*place));
+        // They open the slot before the owner closes it. Otherwise an interrupted plan would leave no trace of their keys.
+        for source in sources().filter(|place| *place != owner && !nodes[*place].imports(slot)) {
+            steps.push(let_out(slot, &nodes[source], &nodes[target]));
             opened.push(source);
         }
-        steps.push(Step::MigrateKeys {
-            slot,
-            from: node.address.clone(),
-            to: nodes[target].address.clone(),
-        });
-    }
-    let first: &[usize] = match databases {
-        Databases::Any if target != owner => &[owner, target],
-        _ => &[target],
-    };
-    let rest = (0..nodes.len()).filter(|place| !first.contains(place));
-    for place in first.iter().copied().chain(rest) {
-        let node = &nodes[place];
-        let open = node.opens(slot) || opened.contains(&place);
-        if open && place != target && place != owner {
-            steps.push(Step::command(&node.address, &["CLUSTER", "SETSLOT", &text, "STABLE"]));
+        if target == owner && nodes[owner].opens(slot) {
+            let words = ["CLUSTER", "SETSLOT", &text, "STABLE"];
+            steps.push(Step::command(&nodes[owner].address, &words));
         }
-        steps.push(Step::command(
-            &node.address,
-            &["CLUSTER", "SETSLOT", &text, "NODE", &nodes[target].name],
-        ));
+        for source in sources() {
+            let node = &nodes[source];
+            let name = &nodes[target].name;
+            if source == owner && !node.migrates_to(slot, &nodes[target]) {
+                let words = ["CLUSTER", "SETSLOT", &text, "MIGRATING", name];
+                steps.push(Step::command(&node.address, &words));
+                opened.push(source);
+            }
+            steps.push(Step::MigrateKeys {
+                slot,
+                from: node.address.clone(),
+                to: nodes[target].address.clone(),
+            });
+        }
+        let is_owner_first = target != owner && (self.databases == Databases::Any || self.may_empty[owner]);
+        let first: &[usize] = if is_owner_first { &[owner, target] } else { &[target] };
+        let is_involved = |index: usize| index == owner || nodes[index].opens(slot) || opened.contains(&index);
+        let rest =
+            (0..nodes.len()).filter(|place| !first.contains(place) && (!self.may_empty[*place] || is_involved(*place)));
+        for place in first.iter().copied().chain(rest) {
+            let node = &nodes[place];
+            let open = node.opens(slot) || opened.contains(&place);
+            if open && place != target && place != owner {
+                steps.push(Step::command(&node.address, &["CLUSTER", "SETSLOT", &text, "STABLE"]));
+            }
+            steps.push(Step::command(
+                &node.address,
+                &["CLUSTER", "SETSLOT", &text, "NODE", &nodes[target].name],
+            ));
+        }
+        steps
     }
-    steps
 }
 
 /// A slot of nobody's or of several becomes that of one node, and all are told.
-fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots]) -> Vec<Step> {
+fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots], is_probed: bool) -> Vec<Step> {
     let (text, name) = (slot.to_string(), nodes[target].name.as_str());
     let mut steps = Vec::new();
     let mut tell = |place: usize, words: &[&str]| {
@@ -264,8 +318,11 @@ fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots]) -> Vec
     for &other in owners.iter().filter(|place| **place != target) {
         tell(other, &["DELSLOTS", &text]);
     }
-    // Not `ADDSLOTS`: it refuses a slot that the node takes for somebody's, who may have given it up since.
-    tell(target, &["SETSLOT", &text, "NODE", name]);
+    // `ADDSLOTS` refuses a slot of which the node knows an owner. That owner may be down, but may also have given the slot up.
+    match is_probed {
+        true => tell(target, &["ADDSLOTS", &text]),
+        false => tell(target, &["SETSLOT", &text, "NODE", name]),
+    }
     for other in (0..nodes.len()).filter(|place| *place != target) {
         tell(other, &["SETSLOT", &text, "NODE", name]);
     }

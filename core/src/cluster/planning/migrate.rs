@@ -3,10 +3,12 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::moves::{CheckedMove, check_moves};
+use super::primaries::primaries;
 use super::{PlanningError, SlotMove, Step};
-use crate::cluster::address::Address;
 use crate::cluster::map::SlotMap;
 use crate::cluster::topology::Reply;
+use crate::cluster::{Address, tag_for_slot};
 use crate::resp::Value;
 
 /// Whose commands move slots as a whole.
@@ -23,8 +25,10 @@ pub enum Servers {
 /// The steps by which slots move as a whole, with all their keys in all databases: no client meets a slot that is half here and half there. Moves
 /// between the same two primaries go together.
 ///
+/// The last steps send each new owner an `EXISTS` for a key of its new slots. It answers `MOVED` if the slots did not arrive.
+///
 /// # Errors
-/// [`PlanningError::NoSuchPrimary`], [`PlanningError::NoSlots`].
+/// [`PlanningError::NoSlots`], [`PlanningError::SlotOpen`], and those of [`move_slots`](super::move_slots).
 ///
 /// ```
 /// use quorate::cluster::planning::{Servers, SlotMove, Step, migrate};
@@ -40,53 +44,96 @@ pub enum Servers {
 /// # Ok::<(), quorate::cluster::planning::PlanningError>(())
 /// ```
 pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Vec<Step>, PlanningError> {
-    let primaries = map.shards().iter().filter_map(|shard| {
-        let node = map.node(shard.primary?)?;
-        Some((node.name(), node.address.clone()?))
-    });
-    let primaries: Vec<(String, Address)> = primaries.collect();
-    let find = |name: &String| {
-        let found = primaries.iter().find(|(known, _)| known == name);
-        found
-            .map(|(_, address)| address)
-            .ok_or_else(|| PlanningError::NoSuchPrimary(name.clone()))
-    };
-    let mut pairs: Vec<(&String, &String, Vec<u16>)> = Vec::new();
-    for SlotMove { slot, from, to } in moves {
+    let primaries = primaries(map);
+    let mut pairs: Vec<(usize, usize, Vec<u16>)> = Vec::new();
+    for CheckedMove { slot, from, to } in check_moves(map, &primaries, moves)? {
         match pairs.iter_mut().find(|pair| (pair.0, pair.1) == (from, to)) {
-            Some(pair) => pair.2.push(*slot),
-            None => pairs.push((from, to, Vec::from([*slot]))),
+            Some(pair) => pair.2.push(slot),
+            None => pairs.push((from, to, Vec::from([slot]))),
         }
+    }
+    // Servers refuse to move a slot as a whole while one is open.
+    if let Some(open) = map.open_slots().first() {
+        return Err(PlanningError::SlotOpen(open.slot));
     }
     if pairs.is_empty() {
         return Err(PlanningError::NoSlots);
     }
-    let mut steps = Vec::new();
+    let mut counts: Vec<usize> = primaries.iter().map(|primary| primary.slots.len()).collect();
+    let (mut steps, mut checks) = (Vec::new(), Vec::new());
     for (from, to, slots) in pairs {
-        let (giver, taker) = (find(from)?, find(to)?);
-        let ranges = ranges(slots);
-        let mut words = match servers {
-            Servers::Valkey => Vec::from(["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"]),
-            Servers::Redis => Vec::from(["CLUSTER", "MIGRATION", "IMPORT"]),
+        let (source, target, name) = (
+            primaries[from].reachable()?,
+            primaries[to].reachable()?,
+            &primaries[to].name,
+        );
+        // A migration moves all its slots or none. A slot that moves on later proves nothing.
+        let stays = |slot: &&u16| {
+            moves
+                .iter()
+                .rfind(|one| one.slot == **slot)
+                .is_some_and(|one| one.to == *name)
         };
-        words.extend(ranges.iter().map(String::as_str));
-        let (node, question) = match servers {
-            Servers::Valkey => {
-                words.extend(["NODE", to]);
-                (giver, &["CLUSTER", "GETSLOTMIGRATIONS"][..])
+        if let Some(Ok(key)) = slots.iter().rfind(stays).map(|slot| tag_for_slot(*slot)) {
+            checks.push(Step::command(target, &["EXISTS", &key]));
+        }
+        counts[from] = counts[from].saturating_sub(slots.len());
+        counts[to] += slots.len();
+        let export = |slots: &[u16], question| {
+            migration(
+                source,
+                &["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"],
+                slots,
+                &["NODE", name],
+                question,
+            )
+        };
+        const STATUS: &[&str] = &["CLUSTER", "GETSLOTMIGRATIONS"];
+        match (servers, slots.split_last()) {
+            (Servers::Redis, _) => {
+                let status = ["CLUSTER", "MIGRATION", "STATUS", "ALL"];
+                steps.extend(migration(
+                    target,
+                    &["CLUSTER", "MIGRATION", "IMPORT"],
+                    &slots,
+                    &[],
+                    &status,
+                ));
             }
-            Servers::Redis => (taker, &["CLUSTER", "MIGRATION", "STATUS", "ALL"][..]),
-        };
-        steps.push(Step::command(node, &words));
-        steps.push(Step::AwaitMigration {
-            node: node.clone(),
-            argv: question.iter().map(|word| word.as_bytes().to_vec()).collect(),
-        });
+            // Without slots, Valkey becomes a replica and forgets its migrations. Only its map shows that the last slot has left.
+            (Servers::Valkey, Some((last, rest))) if counts[from] == 0 => {
+                if !rest.is_empty() {
+                    steps.extend(export(rest, STATUS));
+                }
+                steps.extend(export(&[*last], &["CLUSTER", "NODES"]));
+            }
+            (Servers::Valkey, _) => steps.extend(export(&slots, STATUS)),
+        }
     }
+    // An emptied primary may be loading its new primary's data.
+    let remaining = primaries
+        .iter()
+        .zip(counts)
+        .filter(|(primary, count)| *count > 0 || primary.slots.is_empty());
     steps.push(Step::AwaitAgreement {
-        nodes: primaries.into_iter().map(|(_, address)| address).collect(),
+        nodes: remaining
+            .filter_map(|(primary, _)| primary.connected())
+            .cloned()
+            .collect(),
     });
+    steps.append(&mut checks);
     Ok(steps)
+}
+
+/// Returns the command that starts a migration, with the slots between `before` and `after`, and the wait for its end.
+fn migration(node: &Address, before: &[&str], slots: &[u16], after: &[&str], question: &[&str]) -> [Step; 2] {
+    let ranges = ranges(slots.to_vec());
+    let ranges: Vec<&str> = ranges.iter().map(String::as_str).collect();
+    let wait = Step::AwaitMigration {
+        node: node.clone(),
+        argv: question.iter().map(|word| word.as_bytes().to_vec()).collect(),
+    };
+    [Step::command(node, &[before, &ranges, after].concat()), wait]
 }
 
 /// The first and the last slot of each range.
@@ -106,12 +153,26 @@ fn ranges(mut slots: Vec<u16>) -> Vec<String> {
         .collect()
 }
 
-/// Reads what a node answered in a [`Step::AwaitMigration`]: whether none of its moves is under way any more.
+/// Reads what a node answered in a [`Step::AwaitMigration`]: whether its latest migration has succeeded and none is in progress.
+///
+/// Redis retries a failed import without limit, so that is not an end. To give up, send `CLUSTER MIGRATION CANCEL ALL`.
+/// For a Valkey primary's last slot the reply is `CLUSTER NODES`, which shows success but no failure. So give every wait a time limit.
 ///
 /// # Errors
-/// [`PlanningError::MigrationFailed`] if the latest of them came to nothing. The slots are where they were.
+/// [`PlanningError::MigrationFailed`] if the latest migration failed or was cancelled, or if the node lists none, as after a restart.
+/// Read the map again before you make another plan.
 pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
-    let mut latest: Option<(i64, &str, &str)> = None;
+    let nodes = reply
+        .as_bytes()
+        .map(|text| SlotMap::from_nodes(text, &Address::new("", 0)));
+    if let Some(Ok(map)) = nodes
+        && map.nodes().iter().any(|node| node.myself)
+    {
+        return Ok(primaries(&map)
+            .iter()
+            .all(|primary| !primary.node.myself || primary.slots.is_empty()));
+    }
+    let mut latest: Option<(i64, &str, &str, bool)> = None;
     for entry in reply.items() {
         let text = |names: &[&str]| {
             let found = names
@@ -132,14 +193,19 @@ pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
         };
         // Of those of one second the first is the latest in both.
         if latest.is_none_or(|(time, ..)| created > time) {
-            latest = Some((created, state, text(&["message", "last_error"])));
+            // Valkey writes its operations in capitals.
+            let is_retried = state == "failed" && text(&["operation"]) == "import";
+            latest = Some((created, state, text(&["message", "last_error"]), is_retried));
         }
     }
     match latest {
-        Some((_, state, reason)) if !state.starts_with("success") && state != "completed" => {
-            Err(PlanningError::MigrationFailed(alloc::format!("{state}: {reason}")))
-        }
-        _ => Ok(true),
+        Some((.., true)) => Ok(false),
+        Some((_, "success" | "completed", ..)) => Ok(true),
+        Some((_, state, reason, _)) => Err(PlanningError::MigrationFailed(alloc::format!("{state}: {reason}"))),
+        None if reply.is_error() => Err(PlanningError::MigrationFailed(reply.to_string())),
+        None => Err(PlanningError::MigrationFailed(
+            "the node lists no migration; it may have restarted".into(),
+        )),
     }
 }
 

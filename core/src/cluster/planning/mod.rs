@@ -1,23 +1,29 @@
-//! What a cluster's administrator does, as lists of steps: make a cluster, move slots, balance them, mend what is broken.
+//! What a cluster's administrator does, as lists of steps: create a cluster, move slots, balance them, and fix it.
 
 mod create;
 mod databases;
 mod fix;
 mod migrate;
+mod moves;
+mod primaries;
 mod rebalance;
 mod reshard;
+mod survey;
 
+use alloc::collections::BTreeSet;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::address::Address;
-use super::map::SlotMap;
 
-pub use create::{Creation, create};
+pub use create::{Creation, Meeting, create};
 pub use databases::with_databases;
-pub use fix::{NodeSlots, fix, fix_with_databases};
+pub use fix::{FixOptions, fix, fix_with_databases, try_fix};
 pub use migrate::{Servers, migrate, migration_over};
+pub use moves::{SlotMove, move_slot, move_slots};
 pub use rebalance::{Balance, rebalance};
-pub use reshard::{SlotMove, move_slot, reshard};
+pub use reshard::{legacy_reshard, reshard};
+pub use survey::NodeSlots;
 
 /// One step of a plan. Steps are carried out in order; each is over when its reply is there.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -27,7 +33,7 @@ pub enum Step {
     /// Send a command to a node. Its reply must be no error.
     ///
     /// One error is harmless: `Please use SETSLOT only with …`, from a node that the command does not name. That node gave away
-    /// its last slot and became a replica. Go on with the next step.
+    /// its last slot and became a replica. Go on with the next step. [`move_slots`] avoids this error.
     Command {
         /// Who gets it.
         node: Address,
@@ -110,12 +116,12 @@ pub enum PlanningError {
     Twice(Address),
     /// There is no such node, or it is no primary that can be reached.
     #[error("{0} is no primary that can be reached")]
-    NoSuchPrimary(alloc::string::String),
+    NoSuchPrimary(String),
     /// Slots would move to a node that gives them.
     #[error("{0} cannot give slots to itself")]
-    ToItself(alloc::string::String),
-    /// A slot is nobody's. Mend that first.
-    #[error("slot {0} is nobody's")]
+    ToItself(String),
+    /// A slot has no owner. Run [`fix`] first.
+    #[error("slot {0} has no owner; fix the cluster first")]
     SlotUnassigned(u16),
     /// There are no slots to be moved.
     #[error("there are no slots to be moved")]
@@ -125,7 +131,24 @@ pub enum PlanningError {
     InvalidWeight,
     /// Slots that were to move as a whole did not.
     #[error("the slots did not move: {0}")]
-    MigrationFailed(alloc::string::String),
+    MigrationFailed(String),
+    /// A primary that the plan depends on is down, or is missing from the input of [`try_fix`].
+    #[error("primary {0} is unreachable, and the plan could lose its keys; wait for its return or its failover")]
+    PrimaryUnreachable(String),
+    /// A slot is being migrated. Run [`fix`] first.
+    #[error("slot {0} is open (migrating or importing); fix the cluster first")]
+    SlotOpen(u16),
+    /// A move names a source that does not own the slot.
+    #[error("{node} does not own slot {slot}")]
+    NotOwner {
+        /// The slot.
+        slot: u16,
+        /// The name of the source.
+        node: String,
+    },
+    /// The nodes of a new cluster cannot be joined as they were given. The text says why.
+    #[error("{0}")]
+    InvalidNodes(String),
 }
 
 impl PlanningError {
@@ -140,33 +163,23 @@ impl PlanningError {
             Self::NoSlots => "no_slots",
             Self::InvalidWeight => "invalid_weight",
             Self::MigrationFailed(_) => "migration_failed",
+            Self::PrimaryUnreachable(_) => "primary_unreachable",
+            Self::SlotOpen(_) => "slot_open",
+            Self::NotOwner { .. } => "not_owner",
+            Self::InvalidNodes(_) => "invalid_nodes",
         }
     }
 }
 
-/// The primaries of a map by place, with their slots in order; those without slots too.
-fn primaries(map: &SlotMap) -> Vec<(u16, Vec<u16>)> {
-    let mut primaries: Vec<(u16, Vec<u16>)> = Vec::new();
-    for (shard, slots) in slots_by_shard(map).into_iter().enumerate() {
-        if let Some(primary) = map.shards().get(shard).and_then(|shard| shard.primary) {
-            primaries.push((primary, slots));
+/// Refuses a node that occurs twice: by its address in any spelling, or by its name unless that is empty.
+fn refuse_duplicates<'a>(nodes: impl Iterator<Item = (&'a Address, &'a str)>) -> Result<(), PlanningError> {
+    let mut seen = BTreeSet::new();
+    for (address, name) in nodes {
+        let is_new = seen.insert((crate::host::normalized(&address.host), Some(address.port)))
+            && (name.is_empty() || seen.insert((name.into(), None)));
+        if !is_new {
+            return Err(PlanningError::Twice(address.clone()));
         }
     }
-    // As the server's tool knows them: whom it asked, then the others in the order of the answer. Who comes first wins a tie.
-    let asked = |place: u16| map.node(place).is_some_and(|node| node.myself);
-    primaries.sort_by_key(|(place, _)| (!asked(*place), *place));
-    primaries
-}
-
-fn slots_by_shard(map: &SlotMap) -> Vec<Vec<u16>> {
-    let mut slots = alloc::vec![Vec::new(); map.shards().len()];
-    for slot in 0..super::SLOTS {
-        if let Some(slots) = map
-            .shard_index(slot)
-            .and_then(|shard| slots.get_mut(usize::from(shard)))
-        {
-            slots.push(slot);
-        }
-    }
-    slots
+    Ok(())
 }

@@ -3,10 +3,10 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::reshard::{SlotMove, give};
-use super::{PlanningError, primaries};
+use super::primaries::{find, primaries, require_healthy};
+use super::{PlanningError, SlotMove};
 use crate::cluster::SLOTS;
-use crate::cluster::map::{ClusterNode, SlotMap};
+use crate::cluster::map::SlotMap;
 
 /// How slots are balanced.
 #[derive(Clone, Debug, PartialEq)]
@@ -14,7 +14,7 @@ use crate::cluster::map::{ClusterNode, SlotMap};
 pub struct Balance {
     /// The weight of nodes by name; 1 where nothing is said. A node of weight 0 gives all that it has.
     pub weights: Vec<(String, f32)>,
-    /// Whether primaries without slots get some. Default false.
+    /// Whether primaries without slots get some, whatever their weight. Dead ones never do. Default false.
     pub use_empty: bool,
     /// By more than how many percent a node must be off for anything to be done. With 0 nothing ever is, as the tool has it. Default 2.
     pub threshold: f32,
@@ -35,25 +35,25 @@ struct Side {
     slots: Vec<u16>,
     /// How many slots more than it should it has.
     balance: i32,
+    has_weight: bool,
 }
 
 /// Plans which slots move so that each primary has its share, as `redis-cli --cluster rebalance` would. Nothing moves if everybody is
 /// within the threshold.
 ///
 /// # Errors
-/// [`PlanningError::NoSuchPrimary`] for a weight of nobody's, [`PlanningError::InvalidWeight`], [`PlanningError::NoSlots`] if no primary
-/// takes part.
+/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::InvalidWeight`]: about the weights.
+/// - [`PlanningError::NoSlots`]: no primary takes part.
+/// - [`PlanningError::PrimaryUnreachable`], [`PlanningError::SlotOpen`], [`PlanningError::SlotUnassigned`]: the cluster needs a repair first.
 pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, PlanningError> {
-    let named: Vec<(String, Vec<u16>)> = primaries(map)
-        .into_iter()
-        .filter_map(|(place, slots)| Some((map.node(place).map(ClusterNode::name)?, slots)))
-        .collect();
+    let primaries = primaries(map);
     for (name, weight) in &balance.weights {
-        if !named.iter().any(|(known, _)| known == name) {
-            return Err(PlanningError::NoSuchPrimary(name.clone()));
-        }
+        let primary = &primaries[find(&primaries, name)?];
         if !(*weight >= 0.0 && weight.is_finite()) {
             return Err(PlanningError::InvalidWeight);
+        }
+        if *weight > 0.0 {
+            primary.reachable()?;
         }
     }
     let weight = |name: &str| {
@@ -63,13 +63,16 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
             .find(|(known, _)| known == name)
             .map_or(1.0, |(_, weight)| *weight)
     };
-    let involved: Vec<(String, Vec<u16>)> = named
-        .into_iter()
-        .filter(|(_, slots)| balance.use_empty || !slots.is_empty())
-        .collect();
+    let mut involved: Vec<(String, Vec<u16>)> = Vec::new();
+    for primary in &primaries {
+        if !primary.slots.is_empty() || (balance.use_empty && primary.connected().is_some()) {
+            involved.push((primary.name.clone(), primary.slots.clone()));
+        }
+    }
     if involved.is_empty() {
         return Err(PlanningError::NoSlots);
     }
+    require_healthy(map, &primaries)?;
     let total: f32 = involved.iter().map(|(name, _)| weight(name)).sum();
     if total <= 0.0 {
         return Err(PlanningError::InvalidWeight);
@@ -90,6 +93,7 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
                 None => expected > 1,
             };
         sides.push(Side {
+            has_weight: weight(&name) > 0.0,
             name,
             slots,
             balance: have - expected,
@@ -103,7 +107,7 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
     while sum > 0 {
         let before = sum;
         for side in &mut sides {
-            if side.balance <= 0 && sum > 0 {
+            if side.has_weight && side.balance <= 0 && sum > 0 {
                 side.balance -= 1;
                 sum -= 1;
             }
@@ -122,19 +126,13 @@ fn exchange(sides: &mut [Side]) -> Vec<SlotMove> {
     let (mut to, mut from) = (0, sides.len().saturating_sub(1));
     while to < from {
         let count = sides[to].balance.saturating_neg().min(sides[from].balance);
-        if count > 0 {
-            let mut source = [(sides[from].name.clone(), core::mem::take(&mut sides[from].slots))];
-            let given = give(&mut source, u16::try_from(count).unwrap_or(SLOTS));
-            let [(_, slots)] = source;
-            sides[from].slots = slots.into_iter().skip(given.len()).collect();
-            for (slot, name) in given {
-                moves.push(SlotMove {
-                    slot,
-                    from: name,
-                    to: sides[to].name.clone(),
-                });
-            }
-        }
+        let given = usize::try_from(count).unwrap_or(0).min(sides[from].slots.len());
+        let (source, target) = (sides[from].name.clone(), sides[to].name.clone());
+        moves.extend(sides[from].slots.drain(..given).map(|slot| SlotMove {
+            slot,
+            from: source.clone(),
+            to: target.clone(),
+        }));
         sides[to].balance += count.max(0);
         sides[from].balance -= count.max(0);
         if sides[to].balance >= 0 {

@@ -1,105 +1,104 @@
-//! Moving slots (`redis-cli --cluster reshard`).
+//! Chooses the slots that move to a primary (`redis-cli --cluster reshard`).
 
-use alloc::borrow::ToOwned;
-use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::{PlanningError, Step, primaries};
-use crate::cluster::address::Address;
+use super::primaries::{Primary, find, primaries, require_healthy};
+use super::{PlanningError, SlotMove};
 use crate::cluster::map::SlotMap;
 
-/// A slot and where it goes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct SlotMove {
-    /// Which slot.
-    pub slot: u16,
-    /// The name of the node that has it.
-    pub from: String,
-    /// The name of the node that gets it.
-    pub to: String,
-}
-
 /// Plans which slots move to a primary, as `redis-cli --cluster reshard` would: each source gives in proportion to what it has, its
-/// lowest slots first. What rounding leaves over is not given, so that fewer may move than were asked for. Nodes go by name;
-/// without sources, all other primaries are meant.
+/// lowest slots first. Nodes go by name; without sources, all other primaries are meant.
+///
+/// redis-cli drops what rounding leaves over. Here the largest sources give it, so exactly `slots` slots move if the sources have that many.
 ///
 /// # Errors
-/// [`PlanningError`].
+/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::ToItself`], [`PlanningError::NoSlots`]: about the arguments.
+/// - [`PlanningError::PrimaryUnreachable`], [`PlanningError::SlotOpen`], [`PlanningError::SlotUnassigned`]: the cluster needs a repair first.
 pub fn reshard(map: &SlotMap, slots: u16, to: &str, from: &[&str]) -> Result<Vec<SlotMove>, PlanningError> {
-    let all = primaries(map);
-    let name = |place: u16| {
-        map.node(place)
-            .map(crate::cluster::ClusterNode::name)
-            .unwrap_or_default()
-    };
-    let known = |wanted: &str| all.iter().any(|(place, _)| name(*place) == wanted);
-    for wanted in from.iter().chain([&to]) {
-        if !known(wanted) {
-            return Err(PlanningError::NoSuchPrimary((*wanted).to_owned()));
+    let primaries = primaries(map);
+    let sources = sources(&primaries, to, from)?;
+    primaries[find(&primaries, to)?].reachable()?;
+    require_healthy(map, &primaries)?;
+    let mut given = shares(&sources, slots);
+    let mut moves = first_slots(&sources, &given, to);
+    let available: usize = sources.iter().map(|source| source.slots.len()).sum();
+    while moves.len() < available.min(usize::from(slots)) {
+        for (source, given) in sources.iter().zip(&mut given) {
+            if let Some(slot) = source.slots.get(*given).filter(|_| moves.len() < usize::from(slots)) {
+                moves.push(slot_move(*slot, source, to));
+                *given += 1;
+            }
         }
     }
-    if from.contains(&to) {
-        return Err(PlanningError::ToItself(to.to_owned()));
-    }
-    let named = |wanted: &str| all.iter().find(|(place, _)| name(*place) == wanted);
-    // Of sources that have equally many, the first that was named gives first.
-    let sources: Vec<&(u16, Vec<u16>)> = match from.is_empty() {
-        true => all.iter().filter(|(place, _)| name(*place) != to).collect(),
-        false => from.iter().filter_map(|wanted| named(wanted)).collect(),
-    };
-    let source = |(place, slots): &(u16, Vec<u16>)| (name(*place), slots.clone());
-    let mut sources: Vec<(String, Vec<u16>)> = sources.into_iter().map(source).collect();
-    let moves = give(&mut sources, slots);
     if moves.is_empty() {
         return Err(PlanningError::NoSlots);
     }
-    let slot_move = |(slot, from)| SlotMove {
-        slot,
-        from,
-        to: to.to_owned(),
-    };
-    Ok(moves.into_iter().map(slot_move).collect())
+    Ok(moves)
 }
 
-/// `clusterManagerComputeReshardTable`, in its single precision: the largest source rounds up, the others down.
-pub(super) fn give(sources: &mut [(String, Vec<u16>)], wanted: u16) -> Vec<(u16, String)> {
-    let total: usize = sources.iter().map(|(_, slots)| slots.len()).sum();
-    if total == 0 {
-        return Vec::new();
+/// As [`reshard`] from all primaries, without its checks and its remainder. Recorded scripts of the simulator replay with these moves.
+#[doc(hidden)]
+pub fn legacy_reshard(map: &SlotMap, slots: u16, to: &str) -> Result<Vec<SlotMove>, PlanningError> {
+    let primaries = primaries(map);
+    let sources = sources(&primaries, to, &[])?;
+    Ok(first_slots(&sources, &shares(&sources, slots), to))
+}
+
+/// Returns each source once, the largest first. Of equal ones, the first that was named comes first.
+fn sources<'a>(primaries: &'a [Primary<'a>], to: &str, from: &[&str]) -> Result<Vec<&'a Primary<'a>>, PlanningError> {
+    let mut indexes = Vec::new();
+    for name in from {
+        let index = find(primaries, name)?;
+        if !indexes.contains(&index) {
+            indexes.push(index);
+        }
     }
-    sources.sort_by_key(|(_, slots)| core::cmp::Reverse(slots.len()));
-    let mut moves: Vec<(u16, String)> = Vec::new();
-    for (place, (name, slots)) in sources.iter().enumerate() {
-        let share = f32::from(wanted) / total as f32 * slots.len() as f32;
-        // Shares are not negative, so cutting off is rounding down.
-        let whole = share as usize;
-        let most = whole + usize::from(place == 0 && (whole as f32) < share);
-        let left = usize::from(wanted) - moves.len().min(usize::from(wanted));
-        moves.extend(slots.iter().take(most.min(left)).map(|slot| (*slot, name.clone())));
+    let target = find(primaries, to)?;
+    if indexes.contains(&target) {
+        return Err(PlanningError::ToItself(to.into()));
+    }
+    if from.is_empty() {
+        indexes.extend((0..primaries.len()).filter(|index| *index != target));
+    }
+    indexes.sort_by_key(|index| core::cmp::Reverse(primaries[*index].slots.len()));
+    Ok(indexes.into_iter().map(|index| &primaries[index]).collect())
+}
+
+/// Returns how many slots each source gives. As `clusterManagerComputeReshardTable`, in its single precision: the largest source rounds up,
+/// the others down.
+fn shares(sources: &[&Primary<'_>], wanted: u16) -> Vec<usize> {
+    let total: usize = sources.iter().map(|source| source.slots.len()).sum();
+    let mut left = usize::from(wanted);
+    let share = |(index, source): (usize, &&Primary<'_>)| {
+        let exact = f32::from(wanted) / total.max(1) as f32 * source.slots.len() as f32;
+        // Shares are not negative, so the cast rounds down.
+        let whole = exact as usize;
+        let rounded = whole + usize::from(index == 0 && (whole as f32) < exact);
+        let count = rounded.min(left).min(source.slots.len());
+        left -= count;
+        count
+    };
+    sources.iter().enumerate().map(share).collect()
+}
+
+fn first_slots(sources: &[&Primary<'_>], counts: &[usize], to: &str) -> Vec<SlotMove> {
+    let mut moves = Vec::new();
+    for (source, count) in sources.iter().zip(counts) {
+        moves.extend(
+            source
+                .slots
+                .iter()
+                .take(*count)
+                .map(|slot| slot_move(*slot, source, to)),
+        );
     }
     moves
 }
 
-/// Returns the steps that move a slot while clients go on. `others` are the remaining primaries.
-///
-/// The steps move the keys of database 0. The old owner gives up the slot before the new owner claims it, and refuses while it has keys of
-/// the slot in any database. The slot then stays open, and no key is lost. Between those two steps the nodes redirect clients to each other
-/// (redis#7116). [`with_databases`](super::with_databases) avoids that on a cluster with one database, and moves all keys on one with more.
-pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others: &[Address]) -> Vec<Step> {
-    let text = slot.to_string();
-    let own = |node: &Address| Step::command(node, &["CLUSTER", "SETSLOT", &text, "NODE", to.1]);
-    let mut steps = alloc::vec![
-        Step::command(to.0, &["CLUSTER", "SETSLOT", &text, "IMPORTING", from.1]),
-        Step::command(from.0, &["CLUSTER", "SETSLOT", &text, "MIGRATING", to.1]),
-        Step::MigrateKeys {
-            slot,
-            from: from.0.clone(),
-            to: to.0.clone(),
-        },
-        own(from.0),
-        own(to.0),
-    ];
-    steps.extend(others.iter().map(own));
-    steps
+fn slot_move(slot: u16, from: &Primary<'_>, to: &str) -> SlotMove {
+    SlotMove {
+        slot,
+        from: from.name.clone(),
+        to: to.into(),
+    }
 }

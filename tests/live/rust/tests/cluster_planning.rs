@@ -499,7 +499,10 @@ fn slots_move_as_the_servers_tool_moves_them() {
                 .collect();
             assert!(!theirs.is_empty(), "{printed}");
             let ours: Vec<(u16, String)> = moves.into_iter().map(|one| (one.slot, one.from)).collect();
-            assert_eq!(ours, theirs, "{slots} slots to {to} from {from:?}, as {asked} sees it");
+            // The tool drops what rounding leaves over. Ours gives it at the end.
+            let case = format!("{slots} slots to {to} from {from:?}, as {asked} sees it");
+            assert_eq!(ours.get(..theirs.len()), Some(&theirs[..]), "{case}");
+            assert_eq!(ours.len(), usize::from(slots), "{case}");
         }
     }
 }

@@ -1,0 +1,128 @@
+//! The steps that move slots key by key.
+
+use alloc::collections::BTreeMap;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::primaries::{Primary, find, primaries};
+use super::{PlanningError, Step};
+use crate::cluster::address::Address;
+use crate::cluster::map::{ClusterNode, OpenWay, SlotMap};
+
+/// A slot and where it goes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+pub struct SlotMove {
+    /// Which slot.
+    pub slot: u16,
+    /// The name of the node that has it.
+    pub from: String,
+    /// The name of the node that gets it.
+    pub to: String,
+}
+
+/// Returns the steps that move a slot while clients go on. `others` are the remaining primaries.
+///
+/// The steps move the keys of database 0. The old owner gives up the slot before the new owner claims it, and refuses while it has keys of
+/// the slot in any database. The slot then stays open, and no key is lost. Between those two steps the nodes redirect clients to each other
+/// (redis#7116). [`with_databases`](super::with_databases) avoids that on a cluster with one database, and moves all keys on one with more.
+///
+/// Prefer [`move_slots`], which checks the move against the map and handles a primary's last slot.
+pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others: &[Address]) -> Vec<Step> {
+    let text = slot.to_string();
+    let own = |node: &Address| Step::command(node, &["CLUSTER", "SETSLOT", &text, "NODE", to.1]);
+    let mut steps = alloc::vec![
+        Step::command(to.0, &["CLUSTER", "SETSLOT", &text, "IMPORTING", from.1]),
+        Step::command(from.0, &["CLUSTER", "SETSLOT", &text, "MIGRATING", to.1]),
+        Step::MigrateKeys {
+            slot,
+            from: from.0.clone(),
+            to: to.0.clone(),
+        },
+        own(from.0),
+        own(to.0),
+    ];
+    steps.extend(others.iter().map(own));
+    steps
+}
+
+/// Returns the steps for `moves`, one slot after the other, as in [`move_slot`]. Pass them to [`with_databases`](super::with_databases).
+///
+/// Dead primaries are not told of the moves. A primary gives up its last slot before the new owner claims it, and gets no later commands,
+/// because it becomes a replica. A move that was interrupted may be planned again.
+///
+/// # Errors
+/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::PrimaryUnreachable`], [`PlanningError::ToItself`]: about a source or a target.
+/// - [`PlanningError::SlotUnassigned`], [`PlanningError::NotOwner`]: the map gives the slot to another node than the source, or to none.
+/// - [`PlanningError::SlotOpen`]: the slot is open between other nodes.
+pub fn move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>, PlanningError> {
+    let primaries = primaries(map);
+    let mut counts: Vec<usize> = primaries.iter().map(|primary| primary.slots.len()).collect();
+    let mut steps = Vec::new();
+    for CheckedMove { slot, from, to } in check_moves(map, &primaries, moves)? {
+        counts[from] = counts[from].saturating_sub(1);
+        counts[to] += 1;
+        let is_emptied = |index: usize| counts[index] == 0 && !primaries[index].slots.is_empty();
+        let others: Vec<Address> = (0..primaries.len())
+            .filter(|index| ![from, to].contains(index) && !is_emptied(*index))
+            .filter_map(|index| primaries[index].connected().cloned())
+            .collect();
+        let named = |index: usize| Ok((primaries[index].reachable()?, primaries[index].name.as_str()));
+        let mut planned = move_slot(slot, named(from)?, named(to)?, &others);
+        if counts[from] == 0 {
+            // Repeating IMPORTING shows that the target is still a primary before the source turns into its replica. It also keeps
+            // `with_databases` from telling the target first, after which the source would refuse its SETSLOT.
+            planned.insert(3, planned[0].clone());
+        }
+        steps.append(&mut planned);
+    }
+    Ok(steps)
+}
+
+/// A move between two reachable primaries, given by their indexes.
+pub(super) struct CheckedMove {
+    pub(super) slot: u16,
+    pub(super) from: usize,
+    pub(super) to: usize,
+}
+
+/// Checks each move against the map as the earlier moves leave it.
+pub(super) fn check_moves(
+    map: &SlotMap,
+    primaries: &[Primary<'_>],
+    moves: &[SlotMove],
+) -> Result<Vec<CheckedMove>, PlanningError> {
+    let mut moved: BTreeMap<u16, usize> = BTreeMap::new();
+    let mut checked = Vec::with_capacity(moves.len());
+    for one in moves {
+        let (slot, from, to) = (one.slot, find(primaries, &one.from)?, find(primaries, &one.to)?);
+        if from == to {
+            return Err(PlanningError::ToItself(one.to.clone()));
+        }
+        primaries[from].reachable()?;
+        primaries[to].reachable()?;
+        let owner = match moved.insert(slot, to) {
+            Some(owner) => Some(primaries[owner].name.clone()),
+            None => map.node_for_slot(slot).map(ClusterNode::name),
+        };
+        if owner.ok_or(PlanningError::SlotUnassigned(slot))? != one.from {
+            let node = one.from.clone();
+            return Err(PlanningError::NotOwner { slot, node });
+        }
+        checked.push(CheckedMove { slot, from, to });
+    }
+    for open in map.open_slots() {
+        let is_another_move = |one: &SlotMove| match open.way {
+            OpenWay::Migrating => open.peer != one.to,
+            OpenWay::Importing => open.peer != one.from,
+        };
+        if moves
+            .iter()
+            .find(|one| one.slot == open.slot)
+            .is_some_and(is_another_move)
+        {
+            return Err(PlanningError::SlotOpen(open.slot));
+        }
+    }
+    Ok(checked)
+}

@@ -1,0 +1,140 @@
+//! The input of a repair: what each primary says of its slots, and whether a primary is missing.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::PlanningError;
+use crate::cluster::map::{ClusterNode, NodeRole, OpenWay, SlotMap};
+use crate::cluster::{Address, SLOTS};
+
+/// What one primary says of its slots.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+pub struct NodeSlots {
+    /// Where it is.
+    pub address: Address,
+    /// Its name.
+    pub name: String,
+    /// The slots that it says are its own.
+    pub owned: Vec<u16>,
+    /// The slots that it gives away, and the name of who gets them.
+    pub migrating: Vec<(u16, String)>,
+    /// The slots that it takes over, and the name of who gives them.
+    pub importing: Vec<(u16, String)>,
+    /// How many keys it has of slots that are nobody's, open, or claimed twice (`CLUSTER COUNTKEYSINSLOT`), in all databases together. Slots
+    /// that are not named have none.
+    pub keys: Vec<(u16, u64)>,
+}
+
+impl NodeSlots {
+    /// Reads what a node says of itself in its `CLUSTER NODES`, with no keys counted. Returns `None` if no node with an address is flagged
+    /// `myself`. A replica owns no slots.
+    pub fn from_map(map: &SlotMap) -> Option<Self> {
+        let myself = map.nodes().iter().find(|node| node.myself)?;
+        let open = |way: OpenWay| {
+            let open = map.open_slots().iter().filter(move |open| open.way == way);
+            open.map(|open| (open.slot, open.peer.clone())).collect()
+        };
+        Some(Self {
+            address: myself.address.clone()?,
+            name: myself.id.clone(),
+            owned: (0..SLOTS)
+                .filter(|slot| map.node_for_slot(*slot).is_some_and(|node| node.myself))
+                .collect(),
+            migrating: open(OpenWay::Migrating),
+            importing: open(OpenWay::Importing),
+            keys: Vec::new(),
+        })
+    }
+
+    pub(super) fn keys_in(&self, slot: u16) -> u64 {
+        self.keys
+            .iter()
+            .find(|(known, _)| *known == slot)
+            .map_or(0, |(_, keys)| *keys)
+    }
+
+    pub(super) fn imports(&self, slot: u16) -> bool {
+        self.importing.iter().any(|(open, _)| *open == slot)
+    }
+
+    pub(super) fn migrates_to(&self, slot: u16, node: &Self) -> bool {
+        self.migrating
+            .iter()
+            .any(|(open, to)| *open == slot && *to == node.name)
+    }
+
+    pub(super) fn opens(&self, slot: u16) -> bool {
+        self.imports(slot) || self.migrating.iter().any(|(open, _)| *open == slot)
+    }
+}
+
+/// Returns, for each slot, the indexes of the nodes that claim it.
+pub(super) fn owners_by_slot(nodes: &[NodeSlots]) -> Vec<Vec<usize>> {
+    let mut table = alloc::vec![Vec::new(); usize::from(SLOTS)];
+    for (index, node) in nodes.iter().enumerate() {
+        for slot in &node.owned {
+            if let Some(owners) = table.get_mut(usize::from(*slot))
+                && owners.last() != Some(&index)
+            {
+                owners.push(index);
+            }
+        }
+    }
+    table
+}
+
+/// Returns the nodes without the replicas among them. A map may be older than a promotion, so a node that claims slots stays.
+pub(super) fn without_replicas(nodes: &[NodeSlots], maps: &[SlotMap]) -> Vec<NodeSlots> {
+    let is_replica = |name: &str| {
+        let known = maps.iter().flat_map(SlotMap::nodes).filter(|node| node.id == name);
+        // What a node says of itself counts most.
+        let best = known.max_by_key(|node| node.myself);
+        best.is_some_and(|node| node.role == NodeRole::Replica)
+    };
+    let primaries = nodes
+        .iter()
+        .filter(|node| !node.owned.is_empty() || !is_replica(&node.name));
+    primaries.cloned().collect()
+}
+
+/// Refuses a repair that a missing primary's keys may not survive: it would drop them on its return, or clients would not find them.
+pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) -> Result<(), PlanningError> {
+    let names: BTreeSet<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
+    let is_missing = |name: &str| !names.contains(name);
+    let refuse = |name: &String| Err(PlanningError::PrimaryUnreachable(name.clone()));
+    let owners = owners_by_slot(nodes);
+    let is_unowned = |slot: u16| owners.get(usize::from(slot)).is_some_and(Vec::is_empty);
+    let listed = maps.iter().flat_map(SlotMap::nodes);
+    let missing: BTreeSet<String> = listed
+        .filter(|node| node.role == NodeRole::Primary && is_missing(&node.name()))
+        .map(ClusterNode::name)
+        .collect();
+    // As in redis-cli, any missing primary counts: the others may not have heard of its latest claims.
+    if let (Some(any), Some(slot)) = (missing.first(), (0..SLOTS).find(|slot| is_unowned(*slot))) {
+        let owner = maps
+            .iter()
+            .filter_map(|map| map.node_for_slot(slot))
+            .find(|node| missing.contains(&node.id));
+        return refuse(owner.map_or(any, |node| &node.id));
+    }
+    for node in nodes {
+        if let Some((_, source)) = node
+            .importing
+            .iter()
+            .find(|(slot, source)| is_unowned(*slot) && is_missing(source))
+        {
+            return refuse(source);
+        }
+        // The target has the keys that moved, unless a replica took its place and shows them.
+        for (slot, target) in node.migrating.iter().filter(|(_, target)| missing.contains(target)) {
+            let is_successor =
+                |other: &NodeSlots| other.name != node.name && (other.imports(*slot) || other.keys_in(*slot) > 0);
+            if !nodes.iter().any(is_successor) {
+                return refuse(target);
+            }
+        }
+    }
+    Ok(())
+}

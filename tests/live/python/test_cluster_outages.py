@@ -1,0 +1,144 @@
+"""Plans on clusters with dead, new and leaving nodes."""
+
+import contextlib
+import subprocess
+import sys
+import time
+
+import pytest
+from clusters import EXAMPLE, Member, StrictDriver, cluster, run_plan
+from quorate.cluster import Address, planning, tag_for_slot
+from quorate.resp import ReplyError
+from sentinels import eventually, free_port, redis_server
+
+DIALECTS = [
+    pytest.param("redis", marks=pytest.mark.server("Redis server v=8")),
+    pytest.param("valkey", marks=pytest.mark.server("Valkey")),
+]
+
+
+@pytest.fixture
+def group(tmp_path):
+    with cluster(tmp_path, 5_000, replicas=0) as group:
+        yield group
+
+
+@pytest.fixture
+def driver():
+    with contextlib.closing(StrictDriver()) as driver:
+        yield driver
+
+
+def fill(member, slot, count=10):
+    keys = [f"{{{tag_for_slot(slot)}}}{number}" for number in range(count)]
+    member.tell("MSET", *(word for key in keys for word in (key, "kept")))
+    return keys
+
+
+def test_fix_leaves_the_slots_of_a_primary_that_is_down(group, driver):
+    entry, down = group.owner(0), group.owner(12_000)
+    keys = fill(down, 12_000)
+    down.save_and_kill()
+    refusal = subprocess.run([sys.executable, EXAMPLE, "fix", str(entry.address)], capture_output=True, text=True, check=False)
+    assert (refusal.returncode, f"primary {down.id} is unreachable" in refusal.stderr) == (1, True)
+    # A program that passes no maps is stopped by the servers.
+    nodes = run_plan.survey(driver, run_plan.read_maps(driver, entry.address), 1)
+    with pytest.raises(ReplyError, match="already busy"):
+        driver.run(planning.fix(nodes, 1))
+    down.start()
+    eventually("the primary is back", group.is_well)
+    assert down.tell("MGET", *keys) == [b"kept"] * len(keys)
+
+
+def test_a_forced_fix_reassigns_the_slots_of_a_dead_primary(group, driver):
+    entry, dead = group.owner(0), group.add_primary()
+    run_plan.move_slot(driver, 0, entry.address, dead.address)
+    dead.kill()
+    with pytest.raises(planning.PlanningError, match=dead.id):
+        run_plan.fix(driver, entry.address)
+    run_plan.fix(driver, entry.address, force=True)
+    assert group.owner(0) is not dead
+    fill(group.owner(0), 0)
+
+
+def test_a_primary_leaves_while_another_is_dead_and_the_driver_is_slow(group, driver):
+    entry, leaving, dead = group.owner(0), group.add_primary(), group.add_primary()
+    keys = fill(entry, 1)
+    for slot in (0, 1):
+        run_plan.move_slot(driver, slot, entry.address, leaving.address)
+    dead.kill()
+    eventually(
+        "all have lost it",
+        lambda: not any(node.linked for one in group.alive() for node in one.view().nodes if node.id == dead.id),
+    )
+    view = run_plan.read_map(driver, entry.address)
+    moves = planning.rebalance(view, {leaving.id: 0}, use_empty=True)
+    assert dead.id not in {move.to for move in moves}
+    # A move of another source follows, of which the emptied primary must not be told.
+    moves.append(planning.SlotMove(12_000, group.owner(12_000).id, entry.id))
+    for step in planning.move_slots(view, moves, 1):
+        driver.run([step])
+        time.sleep(0.05)
+    assert leaving.id not in {one.shard.primary.id for one in entry.view().ranges()}
+    eventually("the keys are served", lambda: group.owner(1).tell("MGET", *keys) == [b"kept"] * len(keys))
+
+
+def test_a_cluster_is_created_by_host_names_and_with_its_own_bus_ports(tmp_path, driver):
+    with contextlib.ExitStack() as stack:
+        members = []
+        for _ in range(3):
+            members.append(Member(tmp_path, free_port(), 5_000, redis_server(), 1, bus_port=free_port()))
+            stack.callback(members[-1].kill)
+        nodes = [Address("localhost", member.port) for member in members]
+        with pytest.raises(planning.PlanningError, match="resolve localhost"):
+            planning.create(nodes).steps(nodes, [member.id for member in members])
+        run_plan.create(driver, nodes)
+        assert [(len(member.view().nodes), len(member.view().ranges())) for member in members] == [(3, 3)] * 3
+
+
+def begin_a_slow_migration(group, dialect):
+    source, target = group.owner(5), group.owner(12_000)
+    keys = fill(source, 5)
+    source.tell("CONFIG", "SET", "rdb-key-save-delay", 300_000)
+    steps = planning.migrate(source.view(), [planning.SlotMove(5, source.id, target.id)], dialect)
+    group.run(steps[:1])
+    return source, target, keys, steps[1:]
+
+
+@pytest.mark.parametrize("dialect", DIALECTS)
+def test_a_migration_whose_node_restarts_is_no_success(group, dialect):
+    *_, steps = begin_a_slow_migration(group, dialect)
+    asked = group.at(steps[0].node)
+    asked.kill()
+    asked.start()
+    eventually("the node is back", group.is_well)
+    with pytest.raises(planning.PlanningError, match="lists no migration"):
+        group.run(steps)
+    with pytest.raises(ReplyError, match="MOVED"):
+        group.run(steps[1:])
+
+
+@pytest.mark.server("Redis server v=8")
+def test_a_plan_waits_while_redis_retries_an_import(group):
+    source, target, keys, steps = begin_a_slow_migration(group, "redis")
+    source.tell("CONFIG", "SET", "rdb-key-save-delay", 0)
+    source.save_and_kill()
+    eventually("the import has failed", lambda: b"failed" in target.tell(*steps[0].argv)[0])
+    assert not planning.migration_over(target.tell(*steps[0].argv))
+    source.start()
+    group.run(steps)
+    assert target.tell("MGET", *keys) == [b"kept"] * len(keys)
+
+
+@pytest.mark.parametrize("dialect", DIALECTS)
+def test_a_primary_leaves_by_an_atomic_migration(group, dialect):
+    source, target = group.owner(0), group.owner(12_000)
+    keys = fill(source, 5)
+    view = source.view()
+    steps = planning.migrate(view, planning.reshard(view, 5_461, target.id, [source.id]), dialect)
+    last_wait = max(index for index, step in enumerate(steps) if isinstance(step, planning.AwaitMigration))
+    group.run(steps[:last_wait])
+    # A slow driver asks only when the source has become a replica and loaded its new primary's data.
+    eventually("the source is a replica", lambda: "master_link_status:up" in source.tell("INFO", "replication"))
+    group.run(steps[last_wait:])
+    assert target.tell("MGET", *keys) == [b"kept"] * len(keys)
