@@ -255,3 +255,28 @@ fn a_machine_that_is_stopped_just_after_it_restarted_goes_on() {
         assert!(world.view().machines[0].next_tick.is_some(), "seed {seed}");
     }
 }
+
+#[test]
+fn a_replica_that_loads_for_longer_than_the_timeout_keeps_its_link() {
+    holds(
+        "sentinel
+        seed 3
+        clients 1
+        keys 4
+        sync-delay 0s
+        min-replicas-to-write 1
+        min-replicas-max-lag 2
+        until converged == yes within 15s
+        run 5s
+        command 1 config set repl-timeout 3 repl-ping-replica-period 1
+        command 2 config set key-load-delay 2000000
+        crash 2
+        wipe 2
+        restart 2
+        run 6s
+        expect link 2 == sync
+        expect good 1 == 2
+        until converged == yes within 15s
+        expect violations == none",
+    );
+}

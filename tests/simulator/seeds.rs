@@ -65,6 +65,24 @@ fn storms_over_sentinels_that_once_found_something_find_nothing_more() {
     }
 }
 
+/// Every twelfth seed has host names, slow disks, slow loads and transactions, or repairs during outages.
+#[test]
+fn storms_over_awkward_deployments_break_nothing() {
+    for (kind, seeds, words) in [
+        (
+            Kind::Sentinel,
+            120,
+            &["replica-announce-ip node-", "stream-transactions 1", "flushconfig"][..],
+        ),
+        (Kind::Cluster, 60, &["repair"]),
+    ] {
+        break_nothing_with(kind, seeds, |storm| *storm = Storm::new(kind, 12 * storm.config.seed));
+        let script = |seed: u64| Storm::new(kind, 12 * seed).run().expect("a valid config").script;
+        let scripts: String = (1..=4).map(script).collect();
+        assert!(words.iter().all(|word| scripts.contains(word)), "{scripts}");
+    }
+}
+
 fn break_nothing(kind: Kind, seeds: u64) {
     break_nothing_with(kind, seeds, |_| {});
 }

@@ -35,6 +35,10 @@ impl Driver {
             return Ok(());
         };
         client.decoder.feed(bytes);
+        // A replica that loads a snapshot sends empty lines to show that it is alive.
+        if client.is_replica && bytes.trim_ascii().is_empty() && self.replication.request(id, &[], now()).is_err() {
+            self.forget_client(id);
+        }
         while let Some(client) = self.clients.get_mut(&id) {
             let argv: Vec<Vec<u8>> = match client.decoder.poll() {
                 Ok(Some(request)) => request.args().map(<[u8]>::to_vec).collect(),

@@ -78,8 +78,16 @@ pub(crate) fn host(node: u64) -> String {
     format!("10.0.{}.{}", node / 256, node % 256)
 }
 
-/// The machine on a host.
+/// The name that resolves to a machine's host.
+pub(crate) fn host_name(node: u64) -> String {
+    format!("node-{node}")
+}
+
+/// The machine on a host, given by its address or its name.
 pub(crate) fn node_at(host: &str) -> Option<u64> {
+    if let Some(node) = host.strip_prefix("node-") {
+        return node.parse().ok();
+    }
     let (high, low) = host.strip_prefix("10.0.")?.split_once('.')?;
     let (high, low): (u64, u64) = (high.parse().ok()?, low.parse().ok()?);
     high.checked_mul(256)?.checked_add(low)

@@ -12,7 +12,7 @@ use super::{Fact, group_name, group_named, node_of};
 use crate::invariant::{Invariant, Violation};
 use crate::network::Address;
 use crate::payload::Effects;
-use crate::redis::{self, Books, Redis, Write, write_name};
+use crate::redis::{self, Books, Redis, Write, host, node_at, write_name};
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 
 /// What must hold of a world of Sentinel.
@@ -183,7 +183,12 @@ impl Checker {
                 };
                 for master in &status.masters {
                     if master.config_epoch > 0 && group.is_none_or(|group| group == master.name) {
-                        let address = format!("{}", master.current_address);
+                        // A name and its IP address are one server.
+                        let address = &master.current_address;
+                        let address = match node_at(address.target()) {
+                            Some(server) => format!("{}:{}", host(server), address.port),
+                            None => format!("{address}"),
+                        };
                         self.settled(node, &master.name, master.config_epoch, address);
                     }
                 }

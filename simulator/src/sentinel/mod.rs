@@ -1,6 +1,7 @@
 //! A world of Sentinel: servers that replicate, sentinels that watch them, and clients that ask sentinels where to write.
 
 pub(crate) mod action;
+mod calm;
 mod client;
 pub(crate) mod config;
 pub(crate) mod drawing;

@@ -1,5 +1,6 @@
 //! Storms over servers and sentinels: their settings, and faults for them.
 
+use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
@@ -12,6 +13,7 @@ use crate::config::Config;
 use crate::kind::Setup;
 use crate::network::{Address, Rule};
 use crate::payload::MessageKind;
+use crate::redis::host_name;
 use crate::storm::{Draw, Fault, Pace, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
@@ -35,10 +37,57 @@ pub(crate) fn draw(seed: u64) -> Storm {
         fault: 4 * SECOND,
     };
     let actions = draw.faults(&config, pace, fault);
-    let actions = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
+    let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
     // Not drawn, so that the other seeds keep their storms.
+    if seed.is_multiple_of(12) {
+        actions.extend(deployment(&mut draw, &config));
+        actions.sort_by_key(|(at, _)| *at);
+    }
     config.setup.set_worst_driver(seed.is_multiple_of(6));
     Storm { config, actions }
+}
+
+/// What real deployments have: replicas that announce names, transactions in the stream, snapshots that take longer to load than
+/// `repl-timeout`, and a sentinel's disk that stalls for longer than `down-after`.
+fn deployment(draw: &mut Draw, config: &Config) -> Vec<(Time, Action)> {
+    let Setup::Sentinel(settings) = &config.setup else {
+        return Vec::new();
+    };
+    let command = |at: Time, node: u64, text: &str| {
+        let words = text.split(' ').map(ToString::to_string).collect();
+        (at, Action::from(SentinelAction::Command { node, words }))
+    };
+    let (servers, mut actions) = (settings.all_servers(), Vec::new());
+    let (has_names, load_time) = (!draw.one_in(3), draw.pick(&[0, 5 * SECOND]));
+    for node in 1..=servers {
+        let key_load_delay = load_time / config.keys;
+        let timeouts = "repl-timeout 3 repl-ping-replica-period 1";
+        let options = format!("stream-transactions 1 {timeouts} key-load-delay {key_load_delay}");
+        actions.push(command(0, node, &format!("config set {options}")));
+        if has_names {
+            actions.push(command(
+                0,
+                node,
+                &format!("config set replica-announce-ip {}", host_name(node)),
+            ));
+        }
+    }
+    for node in servers + 1..=settings.machines() {
+        actions.push(command(0, node, "sentinel config set resolve-hostnames yes"));
+    }
+    let (node, at) = (servers + 1 + draw.below(settings.sentinels), CALM - 2 * SECOND);
+    actions.extend([
+        (
+            at,
+            Action::SlowDisk {
+                node,
+                by: settings.down_after + SECOND,
+            },
+        ),
+        command(at, node, "sentinel flushconfig"),
+        (at + MILLISECOND, Action::SlowDisk { node, by: 0 }),
+    ]);
+    actions
 }
 
 /// Sentinels of storms do everything a few times faster than real ones, so that much happens in little time.

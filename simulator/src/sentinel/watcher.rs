@@ -12,6 +12,7 @@ use quorate::sentinel::{
 };
 use quorate::text::quoted;
 
+use super::calm::Calm;
 use super::config::SentinelConfig;
 use super::{Fact, SENTINEL_PORT, group_name, group_named, node_of};
 use crate::config::Config;
@@ -53,6 +54,8 @@ struct Life {
     peers: BTreeMap<u64, Peer>,
     /// What the operator was answered.
     answer: Option<Value>,
+    /// The names that are resolved at the next tick.
+    lookups: Vec<String>,
 }
 
 /// A sentinel with its disk.
@@ -65,6 +68,7 @@ pub(crate) struct Watcher {
     lines: Vec<String>,
     writing: VecDeque<(Ticket, Vec<String>)>,
     worst_disk: Option<WorstDisk>,
+    calm: Option<Calm>,
     /// The last epoch in which it announced a vote, by group.
     voted: BTreeMap<u64, u64>,
     lives: u64,
@@ -89,6 +93,7 @@ impl Watcher {
             lines: Vec::new(),
             writing: VecDeque::new(),
             worst_disk: config.setup.has_worst_driver().then(|| WorstDisk::new(config.seed, id)),
+            calm: None,
             voted: BTreeMap::new(),
             lives: 0,
             ahead_ms: 0,
@@ -198,7 +203,9 @@ impl Watcher {
             first: self.numbers.last,
             peers: BTreeMap::new(),
             answer: None,
+            lookups: Vec::new(),
         });
+        self.calm = Calm::new(self.config.down_after, now).filter(|_| self.lives == 1);
         self.settle(now, effects);
         Ok(())
     }
@@ -266,7 +273,12 @@ impl Watcher {
 
     pub(super) fn tick(&mut self, now: Time, effects: &mut Effects) {
         let clock = self.clock_ms(now);
+        self.calm.take_if(|calm| !calm.ticked(now) || self.ahead_ms != 0);
         if let Some(life) = &mut self.life {
+            for name in core::mem::take(&mut life.lookups) {
+                life.sentinel
+                    .resolved(&name, node_at(&name).map(host).as_deref(), clock);
+            }
             life.sentinel.tick(clock);
         }
         for ticket in self
@@ -316,6 +328,12 @@ impl Watcher {
             return;
         };
         let link: LinkId = connection.saturating_sub(life.first);
+        self.calm.take_if(|calm| match &payload.body {
+            Body::Reply(_, value) if value.is_error() => true,
+            Body::Accept | Body::Reply(..) => !calm.answered(link, now),
+            Body::Close => life.opened.get(link).is_some(),
+            _ => false,
+        });
         let mut result = Ok(());
         match payload.body {
             Body::Connect => {
@@ -398,6 +416,9 @@ impl Watcher {
         let Some(life) = &mut self.life else {
             return;
         };
+        if let (Some(calm), Output::Connect { link, .. } | Output::Send { link, .. }) = (&mut self.calm, &output) {
+            calm.sent(*link, now);
+        }
         match output {
             Output::Connect { link, address, .. } => match node_at(address.target()) {
                 Some(node) => {
@@ -420,6 +441,13 @@ impl Watcher {
             }
             Output::Send { link, argv } => {
                 if let Some(opened) = life.opened.get_mut(link) {
+                    if let [name, master, _] = &argv[..]
+                        && name.eq_ignore_ascii_case(b"SLAVEOF")
+                        && node_at(&text(master)).map(Address::Node) == Some(opened.to)
+                    {
+                        let text = alloc::format!("sentinel {} told {} to replicate itself", self.id, text(master));
+                        effects.sentinel.push(Fact::Broken(text));
+                    }
                     match opened.stands {
                         true => send(opened.to, life.first + link, Body::Command(argv), effects),
                         false => opened.waiting.push(argv),
@@ -441,6 +469,7 @@ impl Watcher {
             Output::Reply { client, value } => self.reply(client, value, effects),
             Output::Event(event) => self.tell(event, effects),
             Output::Exit { .. } => self.stop(effects),
+            Output::Resolve { host } if node_at(&host).is_some() => life.lookups.push(host),
             Output::Resolve { host } => life.sentinel.resolved(&host, None, clock_ms(now, self.ahead_ms)),
             _ => {}
         }
@@ -482,6 +511,15 @@ impl Watcher {
             kind, message, master, ..
         } = event;
         *self.told.entry(kind).or_insert(0) += 1;
+        // Another sentinel may have to wait for its own disk, and a replica's name may not resolve.
+        let is_false_alarm = kind == EventKind::Sdown && message.starts_with("master ");
+        if self.calm.take_if(|_| !Calm::expects(kind)).is_some() && is_false_alarm {
+            let text = alloc::format!(
+                "sentinel {} takes {message} for down, which has answered every request",
+                self.id
+            );
+            effects.sentinel.push(Fact::Broken(text));
+        }
         if kind == EventKind::VoteForLeader
             && let Some((leader, epoch)) = message.split_once(' ')
             && let (Some(group), Ok(epoch)) = (master.as_deref().and_then(group_named), epoch.parse())

@@ -1,5 +1,6 @@
 //! A `redis-server` as a machine of the world: its replication is [`quorate::replication::Server`], all else is here.
 
+mod config_set;
 mod greeting;
 mod pubsub;
 mod session;
@@ -69,6 +70,10 @@ struct Life {
     frozen: Shared,
     /// The pieces of one that is received.
     loading: Vec<u8>,
+    /// When a slow load of that snapshot ends.
+    load_ends: Option<Time>,
+    /// Whether the stream has applied a `MULTI` and not its `EXEC`.
+    in_transaction: bool,
     saved_at: Time,
     was_master: bool,
     /// Until when `CLIENT PAUSE` holds writes back.
@@ -139,6 +144,10 @@ pub(crate) struct Redis {
     numbers: Numbers,
     /// Where invariants know it to be.
     told: Option<History>,
+    /// `key-load-delay`: how long each key of a primary's snapshot takes to load.
+    key_load_delay: Time,
+    /// `stream-transactions`: whether each write reaches replicas between `MULTI` and `EXEC`.
+    wraps_writes: bool,
     /// How many writes it refused.
     pub(crate) refused: u64,
 }
@@ -166,6 +175,8 @@ impl Redis {
                 .cast_signed(),
             numbers: Numbers::of(Address::Node(id)),
             told: None,
+            key_load_delay: 0,
+            wraps_writes: false,
             refused: 0,
             settings,
         }
@@ -240,6 +251,8 @@ impl Redis {
             link: None,
             frozen: Shared::default(),
             loading: Vec::new(),
+            load_ends: None,
+            in_transaction: false,
             saved_at: now,
             paused_until: 0,
             holds: false,
@@ -315,6 +328,9 @@ impl Redis {
                 self.writing.push_back(Writing::Saved(self.data.clone(), stored));
                 effects.writes += 1;
             }
+        }
+        if life.load_ends.take_if(|ends| *ends <= now).is_some() {
+            self.load_snapshot(now, effects);
         }
         self.settle(now, effects);
     }
@@ -468,6 +484,10 @@ impl Redis {
         let requests = peer.requests.get_or_insert_default();
         requests.feed(bytes);
         effects.redis.push(Fact::Heard(connection));
+        // A replica that loads a snapshot sends empty lines, which the decoder skips.
+        if bytes.trim_ascii().is_empty() {
+            let _ = life.server.request(connection, &[], clock);
+        }
         loop {
             match requests.poll() {
                 Ok(Some(request)) => {
@@ -525,6 +545,9 @@ impl Redis {
 
     fn execute(&mut self, connection: u64, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let clock = self.clock_ms(now);
+        if self.life.as_ref().is_some_and(|life| life.load_ends.is_some()) && !runs_while_loading(argv) {
+            return error("LOADING Redis is loading the dataset in memory");
+        }
         if let [name, channel, message] = argv
             && name.eq_ignore_ascii_case(b"PUBLISH")
         {
@@ -625,8 +648,14 @@ impl Redis {
             return error("ERR down");
         };
         let args: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
-        #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
+        let is_wrapped = self.wraps_writes && life.server.check(Access::Write).is_ok();
+        if is_wrapped {
+            life.server.propagate(0, &[b"MULTI"], clock);
+        }
         let mut written = life.server.write(0, &args, clock);
+        if is_wrapped {
+            written = written.and(Ok(life.server.propagate(0, &[b"EXEC"], clock)));
+        }
         #[cfg(feature = "broken-rules")]
         if written == Err(ReplicationError::Refused(Refusal::NoReplicas)) && self.settings.ignores_lag {
             written = Ok(life.server.propagate(0, &args, clock));
@@ -673,31 +702,6 @@ impl Redis {
         match decoder.poll() {
             Ok(Some(view)) => view.to_value(),
             _ => error("ERR no role"),
-        }
-    }
-
-    fn set(&mut self, options: &[&str], clock: u64) -> Value {
-        let Some(life) = &mut self.life else {
-            return error("ERR down");
-        };
-        let mut config = life.server.config().clone();
-        for pair in options.chunks(2) {
-            let [name, value] = pair else {
-                return error("ERR wrong number of arguments for 'config|set' command");
-            };
-            let Ok(value) = value.parse::<u64>() else {
-                return error("ERR CONFIG SET failed: argument couldn't be parsed into an integer");
-            };
-            match name.to_ascii_lowercase().as_str() {
-                "min-replicas-to-write" => config.min_replicas_to_write = value,
-                "min-replicas-max-lag" => config.min_replicas_max_lag_s = value,
-                "replica-priority" => config.priority = value,
-                _ => return error("ERR Unknown option or number of arguments for CONFIG SET"),
-            }
-        }
-        match life.server.configure(config, clock) {
-            Ok(()) => ok(),
-            Err(refused) => error(&format!("ERR CONFIG SET failed: {refused}")),
         }
     }
 
@@ -753,6 +757,10 @@ impl Redis {
     fn replicate(&mut self, now: Time, effects: &mut Effects) {
         while let Some(output) = self.life.as_mut().and_then(|life| life.server.poll()) {
             self.carry_out(output, now, effects);
+        }
+        if self.life.as_ref().is_some_and(|life| life.in_transaction) {
+            let text = format!("the offset of node {} is inside a transaction", self.id);
+            effects.redis.push(Fact::Broken(text));
         }
         self.see_role(effects);
         let history = self.server().map(|server| *server.history());
@@ -849,29 +857,22 @@ impl Redis {
                     send(Address::Node(link.node), link.connection, Body::Stream(bytes), effects);
                 }
             }
-            Output::SnapshotBegins { .. } | Output::SnapshotAborted => life.loading.clear(),
-            Output::SnapshotBytes(bytes) => life.loading.extend(bytes),
-            Output::LoadSnapshot => {
-                #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
-                let mut data = Data::decode(&core::mem::take(&mut life.loading));
-                #[cfg(feature = "broken-rules")]
-                if self.settings.keeps_data {
-                    data.writes.extend(self.data.writes.clone());
-                }
-                self.keys_changed = true;
-                let before = core::mem::replace(&mut self.data, Arc::new(data));
-                effects.redis.push(Fact::Replaced(before));
-                let _ = life.server.snapshot_loaded(true, clock);
-                if self.saved.is_some() {
-                    // What it received is the file that it starts from the next time.
-                    self.saved = Some((self.data.clone(), life.server.stored()));
-                }
+            Output::SnapshotBegins { .. } | Output::SnapshotAborted => {
+                life.loading.clear();
+                life.load_ends = None;
             }
+            Output::SnapshotBytes(bytes) => life.loading.extend(bytes),
+            Output::LoadSnapshot if self.key_load_delay > 0 => {
+                let keys = Data::decode(&life.loading).keys().count() as u64;
+                life.load_ends = Some(now.saturating_add(self.key_load_delay.saturating_mul(keys)));
+            }
+            Output::LoadSnapshot => self.load_snapshot(now, effects),
             Output::Apply { args, .. } => {
                 let is = |word: &str| {
                     args.first()
                         .is_some_and(|name| name.eq_ignore_ascii_case(word.as_bytes()))
                 };
+                life.in_transaction = is("MULTI") || (life.in_transaction && !is("EXEC"));
                 if let [_, channel, message] = &args[..]
                     && is("PUBLISH")
                 {
@@ -885,6 +886,28 @@ impl Redis {
             }
             Output::HistoryChanged { history, cause } => effects.redis.push(Fact::Changed(history, cause)),
             _ => {}
+        }
+    }
+
+    /// Replaces the data by the snapshot that was received.
+    fn load_snapshot(&mut self, now: Time, effects: &mut Effects) {
+        let clock = self.clock_ms(now);
+        let Some(life) = &mut self.life else {
+            return;
+        };
+        #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
+        let mut data = Data::decode(&core::mem::take(&mut life.loading));
+        #[cfg(feature = "broken-rules")]
+        if self.settings.keeps_data {
+            data.writes.extend(self.data.writes.clone());
+        }
+        self.keys_changed = true;
+        let before = core::mem::replace(&mut self.data, Arc::new(data));
+        effects.redis.push(Fact::Replaced(before));
+        let _ = life.server.snapshot_loaded(true, clock);
+        if self.saved.is_some() {
+            // What it received is the file that it starts from the next time.
+            self.saved = Some((self.data.clone(), life.server.stored()));
         }
     }
 
@@ -915,6 +938,16 @@ impl Redis {
             crate::hash::hash(&self.data.encode())
         );
     }
+}
+
+/// Returns whether Redis runs a command while it loads a snapshot.
+fn runs_while_loading(argv: &[Bytes]) -> bool {
+    let allowed = ["INFO", "ROLE", "CONFIG", "CLIENT", "PUBLISH", "SUBSCRIBE"];
+    let is_name = |word: &&str| {
+        argv.first()
+            .is_some_and(|name| name.eq_ignore_ascii_case(word.as_bytes()))
+    };
+    allowed.iter().any(is_name)
 }
 
 /// As `ROLE` has it.

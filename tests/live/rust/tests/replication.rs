@@ -169,6 +169,9 @@ impl Ours {
             match socket.read(&mut bytes) {
                 Ok(count) if count > 0 => {
                     decoder.feed(&bytes[..count]);
+                    if bytes[..count].trim_ascii().is_empty() {
+                        self.server.request(name, &[], now_ms()).expect("it is known");
+                    }
                     while let Some(request) = decoder.poll().expect("requests") {
                         let args: Vec<&[u8]> = request.args().collect();
                         self.server
