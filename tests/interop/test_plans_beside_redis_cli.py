@@ -59,7 +59,9 @@ def damage(group, seed):
         steps, done = group.steps_of(slot, target, databases=1), dice.choice([1, 2, 2, 2, 4])
         group.run(steps[:done])
         if done == 2:
-            group.migrate_some(slot, source.address, target.address, dice.randint(1, KEYS_PER_SLOT))
+            # By name, because the twins list a slot's keys in different orders.
+            keys = [key for key in KEYS if key_slot(key) == slot][: dice.randint(1, KEYS_PER_SLOT)]
+            source.tell("MIGRATE", *target.address, "", 0, 60_000, "KEYS", *keys)
             if dice.random() < 0.3:
                 target.tell("CLUSTER", "SETSLOT", slot, "STABLE")
     if dice.random() < 0.4:
