@@ -3,10 +3,11 @@
     run_plan.py SLOT FROM_HOST:PORT TO_HOST:PORT    moves one slot
     run_plan.py fix HOST:PORT [--force]             repairs the cluster; --force gives up the keys of dead primaries
 
-Other programs import `Driver`, `create`, `fix` and `rebalance`.
+REDISCLI_AUTH holds the password, if there is one. Other programs import `Driver`, `create`, `fix` and `rebalance`.
 """
 
 import contextlib
+import os
 import socket
 import sys
 import time
@@ -26,7 +27,8 @@ KEYS_PER_MIGRATE = 10
 class Driver:
     """Runs steps in order. Raises `ReplyError` if a node refuses one, and `OSError` if a node does not answer in time."""
 
-    def __init__(self) -> None:
+    def __init__(self, password: str | None = None, username: str = "default") -> None:
+        self.login = [username, password] if password else []
         self.connections: dict[Address, tuple[socket.socket, Decoder]] = {}
 
     def close(self) -> None:
@@ -60,13 +62,18 @@ class Driver:
         try:
             self.call(node, argv)
         except ReplyError as error:
-            # A node that gave away its last slot becomes a replica. If the new owner is one, the move has failed.
-            if "SETSLOT only with" not in str(error) or self.call(node, ["CLUSTER", "MYID"]) in argv:
+            if "SETSLOT only with" not in str(error) or not self.follows_new_owner(node, argv):
                 raise
+
+    def follows_new_owner(self, node: Address, argv: Sequence[bytes]) -> bool:
+        """Returns whether a node refused `SETSLOT NODE` because it gave its last slot away, and not because of a failover."""
+        shards = (shard for shard in self.view(node).shards if any(replica.myself for replica in shard.replicas))
+        return any(shard.primary and list(argv[3:]) == [b"NODE", shard.primary.id.encode()] for shard in shards)
 
     def migrate_keys(self, slot: int, source: Address, target: Address, database: int) -> None:
         select: Command = ["SELECT", database]
-        migrate: Command = ["MIGRATE", target.host, target.port, "", database, TIMEOUT_SECONDS * 500]
+        login = ["AUTH2", *self.login] if self.login else []
+        migrate: Command = ["MIGRATE", target.host, target.port, "", database, TIMEOUT_SECONDS * 500, *login]
         while keys := self.call(source, select, ["CLUSTER", "GETKEYSINSLOT", slot, KEYS_PER_MIGRATE]):
             try:
                 self.call(source, [*migrate, "KEYS", *keys])
@@ -125,6 +132,8 @@ class Driver:
     def pipeline(self, node: Address, commands: Sequence[Command]) -> list[Any]:
         if node not in self.connections:
             self.connections[node] = socket.create_connection(node, TIMEOUT_SECONDS), Decoder()
+            if self.login:
+                self.call(node, ["AUTH", *self.login])
         # After a failure the connection may still owe replies, so it is put back only on success.
         connection, decoder = self.connections.pop(node)
         replies: list[Any] = []
@@ -153,11 +162,16 @@ def wait_until(condition: Callable[[], bool]) -> None:
 
 
 def create(driver: Driver, nodes: Sequence[Address], replicas: int = 0) -> None:
+    for node in nodes:
+        view = driver.view(node)
+        if len(view.nodes) > 1 or view.ranges() or b"keys=" in driver.call(node, ["INFO", "keyspace"]):
+            raise ValueError(f"{node} is not empty: it has keys or slots, or knows other nodes")
     [first] = driver.view(nodes[0]).nodes
     # The address that this connection reached is the resolved form of a host name.
     ip = driver.connections[nodes[0]][0].getpeername()[0]
     ids = [driver.id_of(node) for node in nodes]
     driver.run(planning.create(nodes, replicas).steps(nodes, ids, ip=ip, bus_port=first.bus_port))
+    wait_until(lambda: all(b"cluster_state:ok" in driver.call(node, ["CLUSTER", "INFO"]) for node in nodes))
 
 
 def read_maps(driver: Driver, entry: Address) -> dict[Address, SlotMap]:
@@ -188,26 +202,35 @@ def rebalance(driver: Driver, entry: Address, weights: dict[str, float], thresho
     driver.run(planning.move_slots(cluster, moves, driver.databases(entry)))
 
 
+def count_keys(driver: Driver, node: Address, database: int, peer: str, foreign: Sequence[int]) -> Counter[int]:
+    """Returns a node's keys by slot. It neither owns nor has open the `foreign` slots. `peer` is another primary's id."""
+    queries: list[Command] = [["CLUSTER", "COUNTKEYSINSLOT", slot] for slot in range(SLOTS)]
+    driver.call(node, ["SELECT", database])
+    if not driver.call(node, ["DBSIZE"]):
+        return Counter()
+    *counts, total = driver.call(node, ["MULTI"], *queries, ["DBSIZE"], ["EXEC"])
+    if total > sum(counts):
+        # Redis 8.8 counts the keys of a foreign slot only while it imports that slot.
+        probes: list[Command] = []
+        for slot in foreign:
+            probes += [["CLUSTER", "SETSLOT", slot, "IMPORTING", peer], queries[slot], ["CLUSTER", "SETSLOT", slot, "STABLE"]]
+        for slot, count in zip(foreign, driver.pipeline(node, probes)[1::3], strict=True):
+            counts[slot] = count
+    return Counter({slot: count for slot, count in enumerate(counts) if count})
+
+
 def survey(driver: Driver, maps: dict[Address, SlotMap], databases: int) -> list[planning.NodeSlots]:
-    """Returns what each primary says of itself, with its keys in the slots that are open or do not have exactly one owner."""
-    owned = {
-        node: [slot for one in view.ranges() if one.shard.primary and one.shard.primary.myself for slot in one.slots]
-        for node, view in maps.items()
-    }
-    owners = Counter(slot for slots in owned.values() for slot in slots)
-    opened = {one.slot for view in maps.values() for one in view.open_slots}
-    broken = [slot for slot in range(SLOTS) if slot in opened or owners[slot] != 1]
+    """Returns what each primary says of itself."""
     nodes = []
     for node, view in maps.items():
-        keys: Counter[int] = Counter()
-        for database in range(databases if broken else 0):
-            driver.call(node, ["SELECT", database])
-            counts = driver.pipeline(node, [["CLUSTER", "COUNTKEYSINSLOT", slot] for slot in broken])
-            keys.update({slot: count for slot, count in zip(broken, counts, strict=True) if count})
+        owned = [slot for one in view.ranges() if one.shard.primary and one.shard.primary.myself for slot in one.slots]
         migrating = [(one.slot, one.peer) for one in view.open_slots if one.way == "migrating"]
         importing = [(one.slot, one.peer) for one in view.open_slots if one.way == "importing"]
+        foreign = sorted(set(range(SLOTS)) - set(owned) - {one.slot for one in view.open_slots})
+        peer = next((one.id for one in view.nodes if one.role == "primary" and not one.myself), "")
+        keys = sum((count_keys(driver, node, database, peer, foreign) for database in range(databases)), Counter[int]())
         name, counted = driver.id_of(node), list(keys.items())
-        nodes.append(planning.NodeSlots(node, name, owned[node], migrating=migrating, importing=importing, keys=counted))
+        nodes.append(planning.NodeSlots(node, name, owned, migrating=migrating, importing=importing, keys=counted))
     return nodes
 
 
@@ -223,12 +246,13 @@ def parse_address(text: str) -> Address:
 
 
 if __name__ == "__main__":
+    driver = Driver(os.environ.get("REDISCLI_AUTH"))
     try:
         match sys.argv[1:]:
             case ["fix", entry, *flags] if flags in ([], ["--force"]):
-                fix(Driver(), parse_address(entry), force=bool(flags))
+                fix(driver, parse_address(entry), force=bool(flags))
             case [slot, source, target] if slot.isdigit():
-                move_slot(Driver(), int(slot), parse_address(source), parse_address(target))
+                move_slot(driver, int(slot), parse_address(source), parse_address(target))
             case _:
                 sys.exit(__doc__)
     except (planning.PlanningError, ReplyError, OSError) as error:

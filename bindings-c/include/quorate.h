@@ -419,7 +419,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_NOT_OWNER = -439,
     /**
-     * The nodes of a new cluster cannot be joined as they were given, for example by a host name.
+     * The nodes cannot do what a plan asks of them, such as meet at a host name.
      */
     QUORATE_ERR_INVALID_NODES = -440,
     /**
@@ -2204,8 +2204,8 @@ typedef enum quorate_cluster_step_kind {
     QUORATE_CLUSTER_STEP_UNLISTED = 0,
     /**
      * Send `wire` to `node`. The reply must be no error.
-     * One error is harmless: "Please use SETSLOT only with ...", from a node that the command does not name. That node gave away
-     * its last slot and became a replica. Go on with the next step.
+     * One error is harmless: "Please use SETSLOT only with ..." to SETSLOT ... NODE id, if the node is now a replica of that very id.
+     * It gave away its last slot. From any other replica it means a failover, and going on deletes keys.
      */
     QUORATE_CLUSTER_STEP_COMMAND = 1,
     /**
@@ -3250,7 +3250,7 @@ typedef struct quorate_cluster_node_slots {
     const struct quorate_cluster_map *map;
     /**
      * What it answered to CLUSTER COUNTKEYSINSLOT, in all databases together: QUORATE_CLUSTER_SLOTS numbers, one for each slot. Those of slots
-     * that are nobody's, open, or claimed twice matter.
+     * that are nobody's, open, or claimed twice matter, and those of keys on another node than the slot's owner.
      */
     const uint64_t *keys;
 } quorate_cluster_node_slots;
@@ -3954,6 +3954,13 @@ enum quorate_status quorate_cluster_steps_next(struct quorate_cluster_steps *ste
  */
 enum quorate_status quorate_cluster_steps_with_databases(struct quorate_cluster_steps *steps,
                                                          uint32_t databases);
+
+/**
+ * Adds two steps to each move of a slot, between its keys and the target's claim: a QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT of both nodes,
+ * and a command that fails unless the source still owns the slot. Without them, a failover of the source during the plan can delete the
+ * slot's keys. Call it on the steps of quorate_cluster_reshard, _rebalance or _move_slot, before the first quorate_cluster_steps_next.
+ */
+enum quorate_status quorate_cluster_steps_with_owner_checks(struct quorate_cluster_steps *steps);
 
 /**
  * In how many databases the latest step moves keys; 0 if it is no QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, and on misuse.

@@ -189,7 +189,7 @@ pub enum quorate_status {
     QUORATE_ERR_SLOT_OPEN = -438,
     /// A move names a source that does not own the slot.
     QUORATE_ERR_NOT_OWNER = -439,
-    /// The nodes of a new cluster cannot be joined as they were given, for example by a host name.
+    /// The nodes cannot do what a plan asks of them, such as meet at a host name.
     QUORATE_ERR_INVALID_NODES = -440,
     /// A setting is outside its range. Also of worlds.
     QUORATE_ERR_INVALID_CONFIG = -501,

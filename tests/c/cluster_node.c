@@ -306,6 +306,14 @@ static void reshard(network *net) {
     quorate_cluster_steps_free(steps);
     CHECK_STATUS(quorate_cluster_steps_with_databases(NULL, 1), QUORATE_ERR_NULL);
 
+    CHECK_STATUS(quorate_cluster_move_slot(map, 5461, ids[2], &steps, NULL, 0), QUORATE_OK);
+    CHECK_STATUS(quorate_cluster_steps_with_owner_checks(steps), QUORATE_OK);
+    for (at = 0; at < 4; at++) {
+        CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
+    }
+    CHECK(step.kind == QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT && step.node_count == 2);
+    quorate_cluster_steps_free(steps);
+
     /* As a whole, where servers can do that. */
     bool over = false;
     CHECK_STATUS(quorate_cluster_migrate(map, 5461, 5470, ids[2], QUORATE_CLUSTER_VALKEY, &steps, NULL, 0), QUORATE_OK);

@@ -2,7 +2,7 @@
 
 use quorate::cluster::planning::{
     Balance, FixOptions, Meeting, NodeSlots, PlanningError, Servers, SlotMove, Step, create, fix, migrate,
-    migration_over, move_slots, rebalance, reshard, try_fix, with_databases,
+    migration_over, move_slot, move_slots, rebalance, reshard, try_fix, with_databases, with_owner_checks,
 };
 use quorate::cluster::{Address, SlotMap, key_slot};
 use quorate::resp::Value;
@@ -155,7 +155,11 @@ fn fix_refuses_to_hide_the_keys_that_moved_to_a_dead_target() {
     let mut nodes = survey(&["a", "b"], &lines);
     nodes[0].migrating.push((7, "dead".into()));
     nodes[0].keys.push((7, 5));
-    assert_eq!(checked(&nodes, &map(&lines), false), unreachable("dead"));
+    let refusal = PlanningError::TargetUnreachable {
+        slot: 7,
+        node: "dead".into(),
+    };
+    assert_eq!(checked(&nodes, &map(&lines), false), Err(refusal));
     // Redis 8.8 would not count the keys of a replica that took the target's place.
     let forced = checked(&nodes, &map(&lines), true).expect("a plan");
     assert!(forced.contains(&"keys of 7: b -> a".into()), "{forced:?}");
@@ -203,8 +207,13 @@ fn fix_closes_a_primarys_last_slot_last_and_tells_it_first() {
     nodes[1].importing.extend([(0, "a".into()), (10, "c".into())]);
     let steps = checked(&nodes, &map(&lines), false).expect("a plan");
     assert_eq!(
-        steps[steps.len() - 3..],
-        ["a: SETSLOT 0 NODE b", "b: SETSLOT 0 NODE b", "c: SETSLOT 0 NODE b"]
+        steps[steps.len() - 4..],
+        [
+            "a: SETSLOT 0 MIGRATING b",
+            "a: SETSLOT 0 NODE b",
+            "b: SETSLOT 0 NODE b",
+            "c: SETSLOT 0 NODE b"
+        ]
     );
 
     // As a replica it would drop the keys that it has imported.
@@ -299,6 +308,8 @@ fn a_primary_gives_up_its_last_slot_first_and_gets_no_later_command() {
             "b: SETSLOT 0 IMPORTING a",
             "a: SETSLOT 0 MIGRATING b",
             "keys of 0: a -> b",
+            "agree 2",
+            "a: SETSLOT 0 MIGRATING b",
             "b: SETSLOT 0 IMPORTING a",
             "a: SETSLOT 0 NODE b",
             "b: SETSLOT 0 NODE b",
@@ -306,10 +317,51 @@ fn a_primary_gives_up_its_last_slot_first_and_gets_no_later_command() {
             "b: SETSLOT 10 IMPORTING c",
             "c: SETSLOT 10 MIGRATING b",
             "keys of 10: c -> b",
+            "agree 2",
+            "c: SETSLOT 10 MIGRATING b",
             "b: SETSLOT 10 NODE b",
             "c: SETSLOT 10 NODE b",
         ]
     );
+}
+
+#[test]
+fn owner_checks_are_added_once_and_in_either_order() {
+    let (a, b) = (Address::new("a", 1), Address::new("b", 1));
+    let plain = move_slot(5, (&a, "a"), (&b, "b"), &[]);
+    let checked = with_owner_checks(plain.clone());
+    assert_eq!(
+        Ok(&checked),
+        move_slots(&map(&[A, B]), &moves(&[(5, "a", "b")])).as_ref()
+    );
+    assert_eq!(with_owner_checks(checked.clone()), checked);
+    for databases in [1, 16] {
+        let later = with_owner_checks(with_databases(plain.clone(), databases));
+        assert_eq!(with_databases(checked.clone(), databases), later);
+    }
+}
+
+#[test]
+fn a_primary_that_has_become_a_replica_gets_no_slot() {
+    let map = map(&["a master connected 0", "b master connected 1-16383"]);
+    let (give, take) = ((0, "a", "b"), (1, "b", "a"));
+    for planned in [
+        move_slots(&map, &moves(&[give, take])),
+        migrate(&map, &moves(&[give, take]), Servers::Redis),
+    ] {
+        assert_eq!(planned.expect_err("refused").code(), "invalid_nodes");
+    }
+    assert!(move_slots(&map, &moves(&[take, give])).is_ok());
+}
+
+#[test]
+fn fix_returns_stranded_keys_to_the_owner_of_a_closed_slot() {
+    let mut nodes = survey(&["a", "b"], &[A, B]);
+    nodes[0].keys.extend([(7, 1), (8, 1)]);
+    nodes[1].keys.extend([(7, 8), (8, 0)]);
+    let steps = checked(&nodes, &map(&[A, B]), false).expect("a plan");
+    assert_eq!(steps[..3], ["wait", "b: SETSLOT 7 IMPORTING a", "keys of 7: b -> a"]);
+    assert!(steps[1..].iter().all(|step| step.contains(" 7")), "{steps:?}");
 }
 
 #[test]
@@ -362,7 +414,7 @@ fn valkeys_last_slot_moves_alone_and_is_awaited_in_its_map() {
         "a: MIGRATESLOTS SLOTSRANGE 0 1 NODE b",
         "a: MIGRATESLOTS SLOTSRANGE 2 2 NODE b",
     );
-    assert_eq!(words(&steps)[..5], [first, "wait", last, "wait", "agree 1"]);
+    assert_eq!(words(&steps)[..5], [first, "wait", last, "wait", "agree 2"]);
     assert!(matches!(&steps[3], Step::AwaitMigration { argv, .. } if argv[1] == b"NODES"));
     let over = |line: &str| {
         migration_over(&Value::bulk(format!(

@@ -468,7 +468,10 @@ test("a plan that could lose keys or fail halfway is refused", () => {
   assert.deepEqual(fix(nodes, 1, { maps: [map], force: true }).map(step).slice(2), ["10.0.0.1: CLUSTER SETSLOT 16383 NODE na", "await_epochs 1"]);
   assert.throws(() => fix(nodes, 1, { map }), ArgumentError);
 
-  assert.deepEqual(moveSlots(map, [{ slot: 7, from: "na", to: "nb" }], 1), moveSlot(7, { address: a, name: "na" }, { address: b, name: "nb" }, [], 1));
+  const one = moveSlot(7, { address: a, name: "na" }, { address: b, name: "nb" }, [], 1);
+  const checks = [{ kind: "await_agreement", nodes: [a, b] }, one[1]];
+  assert.deepEqual(moveSlots(map, [{ slot: 7, from: "na", to: "nb" }], 1), one.toSpliced(3, 0, ...checks));
+  assert.deepEqual(rebalance(map, { weights: new Map([["nb", 0]]) }), [{ slot: 16383, from: "nb", to: "na" }]);
   assert.throws(() => moveSlots(map, [{ slot: 7, from: "nb", to: "na" }]), code("not_owner"));
 
   const named = ["x", "y", "z"].map((host) => ({ host, port: 1 }));

@@ -153,7 +153,8 @@ def test_options_reach_the_plans() -> None:
     assert words(steps[6]) == "b:1 CLUSTER MEET 10.0.0.1 1 7"
     for databases in (0, 1, 16):
         one = planning.move_slot(5, (A, "aa"), (C, "cc"), [B], databases)
-        assert planning.move_slots(MAP, [SlotMove(5, "aa", "cc")], databases) == one
+        checks = [AwaitAgreement([A, C]), one[1]]
+        assert planning.move_slots(MAP, [SlotMove(5, "aa", "cc")], databases) == [*one[:3], *checks, *one[3:]]
     forced = planning.fix([NodeSlots(A, "aa", range(10000))], maps=[MAP], force=True)
     assert words(forced[2]) == "a:1 CLUSTER SETSLOT 10000 NODE aa"
 

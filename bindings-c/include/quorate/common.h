@@ -402,7 +402,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_NOT_OWNER = -439,
     /**
-     * The nodes of a new cluster cannot be joined as they were given, for example by a host name.
+     * The nodes cannot do what a plan asks of them, such as meet at a host name.
      */
     QUORATE_ERR_INVALID_NODES = -440,
     /**

@@ -37,8 +37,8 @@ pub enum quorate_cluster_step_kind {
     /// What a newer core knows and this header does not.
     QUORATE_CLUSTER_STEP_UNLISTED = 0,
     /// Send `wire` to `node`. The reply must be no error.
-    /// One error is harmless: "Please use SETSLOT only with ...", from a node that the command does not name. That node gave away
-    /// its last slot and became a replica. Go on with the next step.
+    /// One error is harmless: "Please use SETSLOT only with ..." to SETSLOT ... NODE id, if the node is now a replica of that very id.
+    /// It gave away its last slot. From any other replica it means a failover, and going on deletes keys.
     QUORATE_CLUSTER_STEP_COMMAND = 1,
     /// Move all keys of `slot` from `node` to `to`, in database 0: ask `node` for CLUSTER GETKEYSINSLOT slot 10, send it MIGRATE with them,
     /// until it has none left.
@@ -190,6 +190,19 @@ pub unsafe extern "C" fn quorate_cluster_steps_with_databases(
     boundary::status(|| unsafe {
         change(steps, |steps| {
             *steps = planning::with_databases(steps.collect(), databases).into_iter();
+        })
+    })
+}
+
+/// Adds two steps to each move of a slot, between its keys and the target's claim: a QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT of both nodes,
+/// and a command that fails unless the source still owns the slot. Without them, a failover of the source during the plan can delete the
+/// slot's keys. Call it on the steps of quorate_cluster_reshard, _rebalance or _move_slot, before the first quorate_cluster_steps_next.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_cluster_steps_with_owner_checks(steps: *mut quorate_cluster_steps) -> quorate_status {
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        change(steps, |steps| {
+            *steps = planning::with_owner_checks(steps.collect()).into_iter();
         })
     })
 }
@@ -420,7 +433,7 @@ pub struct quorate_cluster_node_slots {
     /// What it answered to CLUSTER NODES.
     pub map: *const quorate_cluster_map,
     /// What it answered to CLUSTER COUNTKEYSINSLOT, in all databases together: QUORATE_CLUSTER_SLOTS numbers, one for each slot. Those of slots
-    /// that are nobody's, open, or claimed twice matter.
+    /// that are nobody's, open, or claimed twice matter, and those of keys on another node than the slot's owner.
     pub keys: *const u64,
 }
 
@@ -486,5 +499,5 @@ pub unsafe extern "C" fn quorate_cluster_try_fix(
 }
 
 fn steps_of(map: &SlotMap, moves: &[SlotMove]) -> Result<std::vec::IntoIter<Step>, PlanningError> {
-    planning::move_slots(map, moves).map(Vec::into_iter)
+    planning::legacy_move_slots(map, moves).map(Vec::into_iter)
 }

@@ -17,8 +17,8 @@ export type Step =
       /**
        * Send a command to a node. Its reply must be no error.
        *
-       * One error is harmless: `Please use SETSLOT only with …`, from a node that the command does not name. That node gave away
-       * its last slot and became a replica. Go on with the next step. {@link moveSlots} avoids this error.
+       * One error is harmless: `Please use SETSLOT only with …` to `SETSLOT … NODE id`, if the node is now a replica of that very `id`. It gave
+       * away its last slot. From any other replica it means a failover, and going on deletes keys. {@link moveSlots} needs no exception.
        */
       readonly kind: "command";
       readonly node: Address;
@@ -113,7 +113,7 @@ export interface NodeSlots {
   readonly migrating?: Iterable<readonly [slot: number, name: string]> | undefined;
   /** The slots that it takes over, and who gives them. */
   readonly importing?: Iterable<readonly [slot: number, name: string]> | undefined;
-  /** How many keys it has of slots that are nobody's, open, or claimed twice (`CLUSTER COUNTKEYSINSLOT`), in all databases together. Default none. */
+  /** How many keys it has of slots that are nobody's, open, or claimed twice (`CLUSTER COUNTKEYSINSLOT`), in all databases together. With `maps`, keys of any other slot go back to its owner. Default none. */
   readonly keys?: Iterable<readonly [slot: number, keys: number]> | undefined;
 }
 
@@ -217,7 +217,7 @@ export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
   const known = rawMap(map);
   const { weights = {}, useEmpty = false, threshold = 2, ...rest } = balance;
   for (const name of Object.keys(rest)) throw new ArgumentError(`balance.${name} is no setting; there are weights, useEmpty, threshold`);
-  const pairs = list(pair(text, number))(Object.entries(weights), "balance.weights");
+  const pairs = list(pair(text, number))(weights instanceof Map ? weights : Object.entries(weights), "balance.weights");
   const json = `{"weights":${pairs},"use_empty":${flag(useEmpty, "balance.useEmpty")},"threshold":${number(threshold, "balance.threshold")}}`;
   call(() => raw.rebalance(known, toInbox(json)), clusterError);
   return left();
@@ -269,10 +269,10 @@ const slotMoves = list(object({ slot: slotOf, from: text, to: text }, ["slot", "
 
 /**
  * Returns the steps for `moves`, one slot after the other. Dead primaries are not told of the moves. A primary that gives away its last slot
- * becomes a replica, and gets no later commands.
+ * becomes a replica, and gets no later commands. Before each claim, the plan checks that the source has not failed over.
  *
  * @param databases As in {@link moveSlot}.
- * @throws {ClusterError} `no_such_primary`, `primary_unreachable`, `to_itself`, `not_owner`, `slot_unassigned`, `slot_open`
+ * @throws {ClusterError} `no_such_primary`, `primary_unreachable`, `to_itself`, `not_owner`, `slot_unassigned`, `slot_open`, `invalid_nodes`
  */
 export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases = 0): StepInDatabases[] {
   const known = rawMap(map);

@@ -432,7 +432,7 @@ class PlanningError(ClusterError, ValueError):
     """There is no plan for a cluster.
 
     Codes: ``too_few_primaries``, ``node_twice``, ``no_such_primary``, ``to_itself``, ``slot_unassigned``, ``no_slots``,
-    ``invalid_weight``.
+    ``invalid_weight``, ``migration_failed``, ``primary_unreachable``, ``slot_open``, ``not_owner``, ``invalid_nodes``.
     """
 
 

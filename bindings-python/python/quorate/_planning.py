@@ -13,8 +13,9 @@ from ._sentinel import Address
 class Command:
     """Send a command to a node. Its reply must be no error.
 
-    One error is harmless: ``Please use SETSLOT only with …``, from a node that the command does not name. That node gave away
-    its last slot and became a replica. Go on with the next step. `move_slots` avoids this error.
+    One error is harmless: ``Please use SETSLOT only with …`` to ``SETSLOT … NODE id``, if the node is now a replica of
+    that very ``id``. It gave away its last slot. From any other replica it means a failover, and going on deletes keys.
+    `move_slots` needs no exception.
     """
 
     node: Address
@@ -26,7 +27,7 @@ class Command:
 @dataclass(frozen=True, slots=True)
 class MigrateKeys:
     """Move all keys of a slot, in database 0: ask `from_` for ``CLUSTER GETKEYSINSLOT slot 10``, send it ``MIGRATE`` with them,
-    until it has none left.
+    until it has none left. If `to` needs a login, add ``AUTH`` or ``AUTH2`` to ``MIGRATE``.
 
     ``BUSYKEY`` means that an earlier ``MIGRATE`` timed out and left a key on both nodes. Keep the copy that clients see.
     Ask the sender ``EXISTS key``. On 1, migrate that key with ``REPLACE``. On ``MOVED``, send it ``ASKING`` and ``DEL key``.
@@ -147,4 +148,4 @@ class NodeSlots:
     """The slots that it takes over, and the name of who gives them."""
     keys: Sequence[tuple[int, int]] = field(default=(), kw_only=True)
     """How many keys it has of slots that are nobody's, open, or claimed twice (``CLUSTER COUNTKEYSINSLOT``), in all databases
-    together. Slots that are not named have none."""
+    together. Slots that are not named have none. With `maps`, `fix` also returns the keys of any other slot to its owner."""

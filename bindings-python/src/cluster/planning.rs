@@ -186,6 +186,8 @@ read_from_python!(Move, "quorate._planning", "SlotMove", |object| {
 /// Returns the steps for `moves`, one slot after the other. `databases` is as in `move_slot`.
 ///
 /// Dead primaries are not told of the moves. A primary that gives away its last slot becomes a replica, and gets no later commands.
+/// Before each claim, the plan checks that the source has not failed over.
+///
 /// Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between other nodes.
 #[pyfunction]
 #[pyo3(signature = (map, moves, databases=0))]

@@ -1,12 +1,13 @@
 """Plans on clusters with dead, new and leaving nodes."""
 
 import contextlib
+import signal
 import subprocess
 import sys
 import time
 
 import pytest
-from clusters import EXAMPLE, Member, StrictDriver, cluster, run_plan
+from clusters import EXAMPLE, Driver, Member, StrictDriver, cluster, run_plan
 from quorate.cluster import Address, planning, tag_for_slot
 from quorate.resp import ReplyError
 from sentinels import eventually, free_port, redis_server
@@ -93,7 +94,49 @@ def test_a_cluster_is_created_by_host_names_and_with_its_own_bus_ports(tmp_path,
         with pytest.raises(planning.PlanningError, match="resolve localhost"):
             planning.create(nodes).steps(nodes, [member.id for member in members])
         run_plan.create(driver, nodes)
+        assert all(b"cluster_state:ok" in member.tell("CLUSTER", "INFO") for member in members)
+        with pytest.raises(ValueError, match="is not empty"):
+            run_plan.create(driver, nodes)
         assert [(len(member.view().nodes), len(member.view().ranges())) for member in members] == [(3, 3)] * 3
+
+
+def test_fix_finds_the_keys_of_a_move_that_both_sides_forgot(group):
+    """Redis forgets a move in a failover. The cluster has a password, which MIGRATE needs too."""
+    source, target = group.owner(5), group.owner(12_000)
+    keys = fill(source, 5)
+    group.run(group.steps_of(5, target)[:2])
+    group.migrate_some(5, source.address, target.address, 4)
+    for member in (source, target):
+        member.tell("CLUSTER", "SETSLOT", 5, "STABLE")
+    for member in group.members:
+        member.tell("CONFIG", "SET", "requirepass", "secret")
+    with contextlib.closing(Driver("secret")) as driver:
+        run_plan.fix(driver, source.address)
+        assert driver.call(source.address, ["MGET", *keys]) == [b"kept"] * len(keys)
+        assert not run_plan.read_map(driver, source.address).open_slots
+
+
+def test_a_move_stops_if_its_source_was_replaced_during_a_stall(tmp_path, monkeypatch):
+    with cluster(tmp_path) as group, contextlib.closing(Driver()) as driver:
+        source, successor, target = group.owner(5), group.replica(5), group.owner(12_000)
+        eventually("the replica has synchronized", lambda: "master_link_status:up" in successor.tell("INFO", "replication"))
+        steps = planning.move_slots(source.view(), [planning.SlotMove(5, source.id, target.id)], 1)
+        # The source has opened the slot and has shown no keys.
+        driver.run(steps[:3])
+        source.stand_still()
+        eventually("the successor serves", lambda: successor.tell("SET", f"{{{tag_for_slot(5)}}}0", "kept"))
+        keys = fill(successor, 5)
+        source.process.send_signal(signal.SIGCONT)
+        eventually("the source is a replica", lambda: source.tell("ROLE")[0] == b"slave")
+        # A replica's refusal is harmless only if it follows the new owner.
+        for step in (steps[1], steps[6]):
+            with pytest.raises(ReplyError, match="SETSLOT only with"):
+                driver.run([step])
+        # An importer may keep the old owner in its map. Then the two never agree.
+        monkeypatch.setitem(run_plan.wait_until.__globals__, "TIMEOUT_SECONDS", 2)
+        with pytest.raises((ReplyError, TimeoutError)):
+            driver.run(steps[3:])
+        assert successor.tell("MGET", *keys) == [b"kept"] * len(keys)
 
 
 def begin_a_slow_migration(group, dialect):

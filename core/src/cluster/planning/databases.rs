@@ -36,12 +36,14 @@ pub fn with_databases(steps: Vec<Step>, databases: u32) -> Vec<Step> {
     }
 }
 
-/// Swaps the two `SETSLOT NODE` commands after each migration of keys, if the first goes to the old owner.
+/// Swaps the two `SETSLOT NODE` commands after each migration of keys or its owner check, if the first goes to the old owner.
 fn tell_new_owners_first(mut steps: Vec<Step>) -> Vec<Step> {
     for index in 0..steps.len() {
-        if let [Step::MigrateKeys { from, to, .. }, first, second, ..] = &mut steps[index..]
+        if let [before, first, second, ..] = &mut steps[index..]
             && let (Step::Command { node: old, argv }, Step::Command { node: new, argv: same }) = (&*first, &*second)
-            && (old, new, argv) == (&*from, &*to, same)
+            && argv == same
+            && (matches!(before, Step::MigrateKeys { from, to, .. } if (&*from, &*to) == (old, new))
+                || before.is_setslot(old, "MIGRATING"))
         {
             core::mem::swap(first, second);
         }

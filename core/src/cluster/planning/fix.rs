@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::survey::{NodeSlots, owners_by_slot, refuse_missing_primaries, without_replicas};
+use super::survey::{NodeSlots, holders_by_slot, owners_by_slot, refuse_missing_primaries, without_replicas};
 use super::{PlanningError, Step, refuse_duplicates, with_databases};
 use crate::cluster::{SLOTS, SlotMap};
 
@@ -27,8 +27,8 @@ pub struct FixOptions<'a> {
 /// Replicas among `nodes` are skipped. An unowned slot without keys goes back to the node that the maps name as its owner.
 ///
 /// # Errors
-/// - [`PlanningError::PrimaryUnreachable`], unless forced: a primary is missing, and a slot has no owner or was migrating to it.
-///   If that primary is gone for good, force the plan or remove the node with `CLUSTER FORGET`.
+/// - [`PlanningError::PrimaryUnreachable`], unless forced: a primary is missing, and a slot has no owner.
+/// - [`PlanningError::TargetUnreachable`], unless forced. A forced plan collects the moved keys from all primaries.
 /// - [`PlanningError::Twice`].
 pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step>, PlanningError> {
     refuse_duplicates(nodes.iter().map(|node| (&node.address, node.name.as_str())))?;
@@ -88,7 +88,7 @@ enum Databases {
 
 fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> Vec<Step> {
     let is_checked = options.force || !options.maps.is_empty();
-    let table = owners_by_slot(nodes);
+    let (table, holders) = (owners_by_slot(nodes), holders_by_slot(nodes));
     let is_suspect = !is_checked && table.iter().filter(|owners| owners.is_empty()).count() > FEW_SLOTS;
     let may_empty: Vec<bool> = nodes.iter().map(may_lose_all_slots).collect();
     let closing = Closing {
@@ -104,7 +104,13 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
     for (slot, owners) in (0..SLOTS).zip(&table) {
         let open = nodes.iter().any(|node| node.opens(slot));
         let target = match owners[..] {
-            [_] if !open => continue,
+            // A failover of both sides of a move leaves keys behind, and no open slot.
+            [owner] if !open => {
+                if is_checked && holders.get(&slot).is_some_and(|holders| *holders != [owner]) {
+                    moved.extend(closing.close(slot, owner, owner));
+                }
+                continue;
+            }
             [owner] => {
                 // A primary without slots becomes a replica, and drops the keys that it was importing.
                 let target = match may_empty[owner] && !nodes[owner].importing.is_empty() {
@@ -279,6 +285,11 @@ impl Closing<'_> {
                 from: node.address.clone(),
                 to: nodes[target].address.clone(),
             });
+        }
+        if self.is_checked && target != owner {
+            // The owner refuses this if it was replaced since the survey. The target's claim would then delete its successor's keys.
+            let words = ["CLUSTER", "SETSLOT", &text, "MIGRATING", &nodes[target].name];
+            steps.push(Step::command(&nodes[owner].address, &words));
         }
         let is_owner_first = target != owner && (self.databases == Databases::Any || self.may_empty[owner]);
         let first: &[usize] = if is_owner_first { &[owner, target] } else { &[target] };

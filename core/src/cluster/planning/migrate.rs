@@ -4,7 +4,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::moves::{CheckedMove, check_moves};
-use super::primaries::primaries;
+use super::primaries::{Primary, primaries};
 use super::{PlanningError, SlotMove, Step};
 use crate::cluster::map::SlotMap;
 use crate::cluster::topology::Reply;
@@ -45,23 +45,35 @@ pub enum Servers {
 /// ```
 pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Vec<Step>, PlanningError> {
     let primaries = primaries(map);
-    let mut pairs: Vec<(usize, usize, Vec<u16>)> = Vec::new();
-    for CheckedMove { slot, from, to } in check_moves(map, &primaries, moves)? {
-        match pairs.iter_mut().find(|pair| (pair.0, pair.1) == (from, to)) {
-            Some(pair) => pair.2.push(slot),
-            None => pairs.push((from, to, Vec::from([slot]))),
+    // Moves between the same primaries go together, and are checked in that order.
+    let mut groups: Vec<Vec<SlotMove>> = Vec::new();
+    for one in moves {
+        match groups
+            .iter_mut()
+            .find(|group| (&group[0].from, &group[0].to) == (&one.from, &one.to))
+        {
+            Some(group) => group.push(one.clone()),
+            None => groups.push(Vec::from([one.clone()])),
         }
     }
+    let moves = groups.concat();
+    let checked = check_moves(map, &primaries, &moves)?;
     // Servers refuse to move a slot as a whole while one is open.
     if let Some(open) = map.open_slots().first() {
         return Err(PlanningError::SlotOpen(open.slot));
     }
-    if pairs.is_empty() {
+    if checked.is_empty() {
         return Err(PlanningError::NoSlots);
     }
-    let mut counts: Vec<usize> = primaries.iter().map(|primary| primary.slots.len()).collect();
     let (mut steps, mut checks) = (Vec::new(), Vec::new());
-    for (from, to, slots) in pairs {
+    for group in checked.chunk_by(|one, next| (one.from, one.to) == (next.from, next.to)) {
+        let CheckedMove {
+            from,
+            to,
+            empties_source,
+            ..
+        } = group[group.len() - 1];
+        let slots: Vec<u16> = group.iter().map(|one| one.slot).collect();
         let (source, target, name) = (
             primaries[from].reachable()?,
             primaries[to].reachable()?,
@@ -77,8 +89,6 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
         if let Some(Ok(key)) = slots.iter().rfind(stays).map(|slot| tag_for_slot(*slot)) {
             checks.push(Step::command(target, &["EXISTS", &key]));
         }
-        counts[from] = counts[from].saturating_sub(slots.len());
-        counts[to] += slots.len();
         let export = |slots: &[u16], question| {
             migration(
                 source,
@@ -101,7 +111,7 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
                 ));
             }
             // Without slots, Valkey becomes a replica and forgets its migrations. Only its map shows that the last slot has left.
-            (Servers::Valkey, Some((last, rest))) if counts[from] == 0 => {
+            (Servers::Valkey, Some((last, rest))) if empties_source => {
                 if !rest.is_empty() {
                     steps.extend(export(rest, STATUS));
                 }
@@ -110,16 +120,8 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
             (Servers::Valkey, _) => steps.extend(export(&slots, STATUS)),
         }
     }
-    // An emptied primary may be loading its new primary's data.
-    let remaining = primaries
-        .iter()
-        .zip(counts)
-        .filter(|(primary, count)| *count > 0 || primary.slots.is_empty());
     steps.push(Step::AwaitAgreement {
-        nodes: remaining
-            .filter_map(|(primary, _)| primary.connected())
-            .cloned()
-            .collect(),
+        nodes: primaries.iter().filter_map(Primary::connected).cloned().collect(),
     });
     steps.append(&mut checks);
     Ok(steps)

@@ -20,7 +20,7 @@ pub use create::{Creation, Meeting, create};
 pub use databases::with_databases;
 pub use fix::{FixOptions, fix, fix_with_databases, try_fix};
 pub use migrate::{Servers, migrate, migration_over};
-pub use moves::{SlotMove, move_slot, move_slots};
+pub use moves::{SlotMove, legacy_move_slots, move_slot, move_slots, with_owner_checks};
 pub use rebalance::{Balance, rebalance};
 pub use reshard::{legacy_reshard, reshard};
 pub use survey::NodeSlots;
@@ -32,8 +32,8 @@ pub use survey::NodeSlots;
 pub enum Step {
     /// Send a command to a node. Its reply must be no error.
     ///
-    /// One error is harmless: `Please use SETSLOT only with …`, from a node that the command does not name. That node gave away
-    /// its last slot and became a replica. Go on with the next step. [`move_slots`] avoids this error.
+    /// One error is harmless: `Please use SETSLOT only with …` to `SETSLOT … NODE id`, if the node is now a replica of that very `id`.
+    /// It gave away its last slot. From any other replica it means a failover, and going on deletes keys. [`move_slots`] needs no exception.
     Command {
         /// Who gets it.
         node: Address,
@@ -89,6 +89,11 @@ pub enum Step {
 }
 
 impl Step {
+    /// Returns whether this is `CLUSTER SETSLOT slot action …` to that node.
+    fn is_setslot(&self, to: &Address, action: &str) -> bool {
+        matches!(self, Self::Command { node, argv } if node == to && argv.get(3).is_some_and(|word| word == action.as_bytes()))
+    }
+
     pub(super) fn command(node: &Address, words: &[&str]) -> Self {
         Self::Command {
             node: node.clone(),
@@ -135,6 +140,16 @@ pub enum PlanningError {
     /// A primary that the plan depends on is down, or is missing from the input of [`try_fix`].
     #[error("primary {0} is unreachable, and the plan could lose its keys; wait for its return or its failover")]
     PrimaryUnreachable(String),
+    /// A slot was migrating to a primary that is missing from the input of [`try_fix`], and no other node shows the moved keys.
+    #[error(
+        "slot {slot} was migrating to the unreachable primary {node}; wait for its return, or force the plan if a replica has replaced it"
+    )]
+    TargetUnreachable {
+        /// The slot.
+        slot: u16,
+        /// The name of the target.
+        node: String,
+    },
     /// A slot is being migrated. Run [`fix`] first.
     #[error("slot {0} is open (migrating or importing); fix the cluster first")]
     SlotOpen(u16),
@@ -146,7 +161,7 @@ pub enum PlanningError {
         /// The name of the source.
         node: String,
     },
-    /// The nodes of a new cluster cannot be joined as they were given. The text says why.
+    /// The nodes cannot do what is asked of them, such as meet at a host name. The text says why.
     #[error("{0}")]
     InvalidNodes(String),
 }
@@ -163,7 +178,7 @@ impl PlanningError {
             Self::NoSlots => "no_slots",
             Self::InvalidWeight => "invalid_weight",
             Self::MigrationFailed(_) => "migration_failed",
-            Self::PrimaryUnreachable(_) => "primary_unreachable",
+            Self::PrimaryUnreachable(_) | Self::TargetUnreachable { .. } => "primary_unreachable",
             Self::SlotOpen(_) => "slot_open",
             Self::NotOwner { .. } => "not_owner",
             Self::InvalidNodes(_) => "invalid_nodes",

@@ -1,6 +1,7 @@
 //! The steps that move slots key by key.
 
 use alloc::collections::BTreeMap;
+use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
@@ -49,27 +50,63 @@ pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others
 /// Returns the steps for `moves`, one slot after the other, as in [`move_slot`]. Pass them to [`with_databases`](super::with_databases).
 ///
 /// Dead primaries are not told of the moves. A primary gives up its last slot before the new owner claims it, and gets no later commands,
-/// because it becomes a replica. A move that was interrupted may be planned again.
+/// because it becomes a replica. Each move has the checks of [`with_owner_checks`]. A move that was interrupted may be planned again.
 ///
 /// # Errors
 /// - [`PlanningError::NoSuchPrimary`], [`PlanningError::PrimaryUnreachable`], [`PlanningError::ToItself`]: about a source or a target.
 /// - [`PlanningError::SlotUnassigned`], [`PlanningError::NotOwner`]: the map gives the slot to another node than the source, or to none.
 /// - [`PlanningError::SlotOpen`]: the slot is open between other nodes.
+/// - [`PlanningError::InvalidNodes`]: a primary gives away its last slot before it receives one.
 pub fn move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>, PlanningError> {
+    legacy_move_slots(map, moves).map(with_owner_checks)
+}
+
+/// Adds two steps to each move, between its keys and the target's claim: both nodes must agree on all owners, and the source must still
+/// own the slot.
+///
+/// A source that was replaced during a stall accepts `MIGRATING` until it hears of that. Without the checks the target then claims the
+/// slot, and the source's successor deletes its keys. `redis-cli` has that fault. A failover after the checks still causes it.
+pub fn with_owner_checks(steps: Vec<Step>) -> Vec<Step> {
+    let mut checked: Vec<Step> = Vec::with_capacity(steps.len());
+    let mut steps = steps.into_iter().peekable();
+    while let Some(step) = steps.next() {
+        let checks = match (&step, checked.last()) {
+            (Step::MigrateKeys { from, to, .. } | Step::MigrateKeysInDatabases { from, to, .. }, Some(before))
+                if before.is_setslot(from, "MIGRATING")
+                    && !matches!(steps.peek(), Some(Step::AwaitAgreement { .. })) =>
+            {
+                let nodes = Vec::from([from.clone(), to.clone()]);
+                Vec::from([Step::AwaitAgreement { nodes }, before.clone()])
+            }
+            _ => Vec::new(),
+        };
+        checked.push(step);
+        checked.extend(checks);
+    }
+    checked
+}
+
+/// As [`move_slots`], without [`with_owner_checks`]. Drivers written for the C library's released functions expect no waits in a move.
+#[doc(hidden)]
+pub fn legacy_move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>, PlanningError> {
     let primaries = primaries(map);
-    let mut counts: Vec<usize> = primaries.iter().map(|primary| primary.slots.len()).collect();
+    let mut is_emptied = alloc::vec![false; primaries.len()];
     let mut steps = Vec::new();
-    for CheckedMove { slot, from, to } in check_moves(map, &primaries, moves)? {
-        counts[from] = counts[from].saturating_sub(1);
-        counts[to] += 1;
-        let is_emptied = |index: usize| counts[index] == 0 && !primaries[index].slots.is_empty();
+    for CheckedMove {
+        slot,
+        from,
+        to,
+        empties_source,
+    } in check_moves(map, &primaries, moves)?
+    {
+        is_emptied[from] = empties_source;
         let others: Vec<Address> = (0..primaries.len())
-            .filter(|index| ![from, to].contains(index) && !is_emptied(*index))
+            .filter(|index| ![from, to].contains(index) && !is_emptied[*index])
             .filter_map(|index| primaries[index].connected().cloned())
             .collect();
         let named = |index: usize| Ok((primaries[index].reachable()?, primaries[index].name.as_str()));
         let mut planned = move_slot(slot, named(from)?, named(to)?, &others);
-        if counts[from] == 0 {
+        if empties_source {
             // Repeating IMPORTING shows that the target is still a primary before the source turns into its replica. It also keeps
             // `with_databases` from telling the target first, after which the source would refuse its SETSLOT.
             planned.insert(3, planned[0].clone());
@@ -84,6 +121,7 @@ pub(super) struct CheckedMove {
     pub(super) slot: u16,
     pub(super) from: usize,
     pub(super) to: usize,
+    pub(super) empties_source: bool,
 }
 
 /// Checks each move against the map as the earlier moves leave it.
@@ -94,6 +132,8 @@ pub(super) fn check_moves(
 ) -> Result<Vec<CheckedMove>, PlanningError> {
     let mut moved: BTreeMap<u16, usize> = BTreeMap::new();
     let mut checked = Vec::with_capacity(moves.len());
+    let mut counts: Vec<usize> = primaries.iter().map(|primary| primary.slots.len()).collect();
+    let mut is_emptied = alloc::vec![false; primaries.len()];
     for one in moves {
         let (slot, from, to) = (one.slot, find(primaries, &one.from)?, find(primaries, &one.to)?);
         if from == to {
@@ -109,7 +149,22 @@ pub(super) fn check_moves(
             let node = one.from.clone();
             return Err(PlanningError::NotOwner { slot, node });
         }
-        checked.push(CheckedMove { slot, from, to });
+        if is_emptied[to] {
+            let reason = format!(
+                "{} becomes a replica before it gets slot {slot}: let it give away its last slot later",
+                one.to
+            );
+            return Err(PlanningError::InvalidNodes(reason));
+        }
+        counts[from] = counts[from].saturating_sub(1);
+        counts[to] += 1;
+        is_emptied[from] = counts[from] == 0;
+        checked.push(CheckedMove {
+            slot,
+            from,
+            to,
+            empties_source: is_emptied[from],
+        });
     }
     for open in map.open_slots() {
         let is_another_move = |one: &SlotMove| match open.way {

@@ -1,6 +1,6 @@
 //! The input of a repair: what each primary says of its slots, and whether a primary is missing.
 
-use alloc::collections::BTreeSet;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -23,7 +23,7 @@ pub struct NodeSlots {
     /// The slots that it takes over, and the name of who gives them.
     pub importing: Vec<(u16, String)>,
     /// How many keys it has of slots that are nobody's, open, or claimed twice (`CLUSTER COUNTKEYSINSLOT`), in all databases together. Slots
-    /// that are not named have none.
+    /// that are not named have none. With maps, [`try_fix`](super::try_fix) also returns the keys of any other slot to its owner.
     pub keys: Vec<(u16, u64)>,
 }
 
@@ -85,6 +85,17 @@ pub(super) fn owners_by_slot(nodes: &[NodeSlots]) -> Vec<Vec<usize>> {
     table
 }
 
+/// Returns, for each slot with keys, the indexes of the nodes that have some.
+pub(super) fn holders_by_slot(nodes: &[NodeSlots]) -> BTreeMap<u16, Vec<usize>> {
+    let mut holders = BTreeMap::<u16, Vec<usize>>::new();
+    for (index, node) in nodes.iter().enumerate() {
+        for (slot, _) in node.keys.iter().filter(|(_, count)| *count > 0) {
+            holders.entry(*slot).or_default().push(index);
+        }
+    }
+    holders
+}
+
 /// Returns the nodes without the replicas among them. A map may be older than a promotion, so a node that claims slots stays.
 pub(super) fn without_replicas(nodes: &[NodeSlots], maps: &[SlotMap]) -> Vec<NodeSlots> {
     let is_replica = |name: &str| {
@@ -107,8 +118,13 @@ pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) ->
     let owners = owners_by_slot(nodes);
     let is_unowned = |slot: u16| owners.get(usize::from(slot)).is_some_and(Vec::is_empty);
     let listed = maps.iter().flat_map(SlotMap::nodes);
+    // A stale map still lists a primary that has been demoted. Its own map lists its successor.
+    let demoted = listed
+        .clone()
+        .filter(|node| node.myself && node.role == NodeRole::Replica);
+    let demoted: BTreeSet<&String> = demoted.map(|node| &node.id).collect();
     let missing: BTreeSet<String> = listed
-        .filter(|node| node.role == NodeRole::Primary && is_missing(&node.name()))
+        .filter(|node| node.role == NodeRole::Primary && is_missing(&node.name()) && !demoted.contains(&node.id))
         .map(ClusterNode::name)
         .collect();
     // As in redis-cli, any missing primary counts: the others may not have heard of its latest claims.
@@ -132,7 +148,8 @@ pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) ->
             let is_successor =
                 |other: &NodeSlots| other.name != node.name && (other.imports(*slot) || other.keys_in(*slot) > 0);
             if !nodes.iter().any(is_successor) {
-                return refuse(target);
+                let (slot, node) = (*slot, target.clone());
+                return Err(PlanningError::TargetUnreachable { slot, node });
             }
         }
     }
