@@ -124,6 +124,8 @@ def test_a_move_stops_if_its_source_was_replaced_during_a_stall(tmp_path, monkey
         # The source has opened the slot and has shown no keys.
         driver.run(steps[:3])
         source.stand_still()
+        # Valkey's successor inherits the open slot. Redis' does not.
+        eventually("the successor is a primary", lambda: successor.tell("CLUSTER", "SETSLOT", 5, "STABLE"))
         eventually("the successor serves", lambda: successor.tell("SET", f"{{{tag_for_slot(5)}}}0", "kept"))
         keys = fill(successor, 5)
         source.process.send_signal(signal.SIGCONT)
@@ -142,6 +144,7 @@ def test_a_move_stops_if_its_source_was_replaced_during_a_stall(tmp_path, monkey
 def begin_a_slow_migration(group, dialect):
     source, target = group.owner(5), group.owner(12_000)
     keys = fill(source, 5)
+    source.tell("SAVE")
     source.tell("CONFIG", "SET", "rdb-key-save-delay", 300_000)
     steps = planning.migrate(source.view(), [planning.SlotMove(5, source.id, target.id)], dialect)
     group.run(steps[:1])
@@ -164,8 +167,7 @@ def test_a_migration_whose_node_restarts_is_no_success(group, dialect):
 @pytest.mark.server("Redis server v=8")
 def test_a_plan_waits_while_redis_retries_an_import(group):
     source, target, keys, steps = begin_a_slow_migration(group, "redis")
-    source.tell("CONFIG", "SET", "rdb-key-save-delay", 0)
-    source.save_and_kill()
+    source.kill()
     eventually("the import has failed", lambda: b"failed" in target.tell(*steps[0].argv)[0])
     assert not planning.migration_over(target.tell(*steps[0].argv))
     source.start()
