@@ -133,7 +133,11 @@ class Driver:
         if node not in self.connections:
             self.connections[node] = socket.create_connection(node, TIMEOUT_SECONDS), Decoder()
             if self.login:
-                self.call(node, ["AUTH", *self.login])
+                try:
+                    self.call(node, ["AUTH", *self.login])
+                except ReplyError:
+                    self.connections.pop(node)[0].close()
+                    raise
         # After a failure the connection may still owe replies, so it is put back only on success.
         connection, decoder = self.connections.pop(node)
         replies: list[Any] = []

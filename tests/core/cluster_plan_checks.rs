@@ -120,6 +120,25 @@ fn fix_ignores_a_dead_primary_that_was_replaced() {
     assert!(checked(&nodes, &map(&lines), false).is_ok_and(|steps| !steps.is_empty()));
 }
 
+/// A new primary dies while it is being filled. It has few slots, but an open slot still names it.
+#[test]
+fn fix_without_a_map_lets_the_servers_refuse_the_slots_of_a_missing_peer() {
+    let lines = ["a master connected 3-8191", "b master connected 8192-16383"];
+    let claims = |nodes: &[NodeSlots]| {
+        let steps = words(&fix(nodes));
+        steps.iter().filter(|step| step.contains("ADDSLOTS")).count()
+    };
+    let mut nodes = survey(&["a", "b"], &lines);
+    assert_eq!(claims(&nodes), 0);
+    nodes[0].migrating.push((3, "dead".into()));
+    assert_eq!(claims(&nodes), 3);
+
+    // It dies while it is being drained, and has keys of the open slot too.
+    let mut nodes = survey(&["a", "b"], &lines);
+    nodes[1].importing.push((0, "dead".into()));
+    assert_eq!(claims(&nodes), 3);
+}
+
 #[test]
 fn fix_without_a_map_lets_the_servers_refuse_many_slots() {
     let nodes = survey(

@@ -129,7 +129,7 @@ export interface Meeting {
 export interface FixOptions {
   /**
    * The `CLUSTER NODES` of every node in the input. They show which primaries are missing. Without them, a primary that is down keeps its slots
-   * only if more than 64 have no owner: the plan then stops with `Slot … is already busy`.
+   * only if it has more than 64, or an open slot names it: the plan then stops with `Slot … is already busy`.
    */
   readonly maps?: Iterable<SlotMap> | undefined;
   /** Whether to give up the keys of missing primaries. Default false. */

@@ -3553,7 +3553,7 @@ def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0, *,
 
     **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could lose their
     keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without `maps`, a primary that is down
-    keeps its slots only if more than 64 have no owner: the plan then stops with ``Slot … is already busy``.
+    keeps its slots only if it has more than 64, or an open slot names it: the plan then stops with ``Slot … is already busy``.
     """
 
 def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:

@@ -56,9 +56,9 @@ pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step
 /// is told first: it refuses while it has keys. Keys in other databases stay where they are if their node is not the slot's only owner.
 /// [`fix_with_databases`] moves those as well.
 ///
-/// **Prefer [`try_fix`] with maps.** `nodes` alone do not show whether a slot is unowned or its primary is down. Where more than 64 slots
-/// are affected, this plan claims them with `ADDSLOTS`, and so stops with `Slot … is already busy` if the servers know of an owner.
-/// A dead primary with fewer slots loses them, and its keys.
+/// **`nodes` must be all primaries; if one may be down, use [`try_fix`] with maps.** `nodes` alone do not show whether a slot is unowned
+/// or its primary is down. If more than 64 slots have no owner, or an open slot names a missing node, this plan claims slots with
+/// `ADDSLOTS`, and so stops with `Slot … is already busy` if the servers know of an owner. Otherwise a missing primary loses its keys.
 pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
     fix_with_databases(nodes, 0)
 }
@@ -89,7 +89,15 @@ enum Databases {
 fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> Vec<Step> {
     let is_checked = options.force || !options.maps.is_empty();
     let (table, holders) = (owners_by_slot(nodes), holders_by_slot(nodes));
-    let is_suspect = !is_checked && table.iter().filter(|owners| owners.is_empty()).count() > FEW_SLOTS;
+    let names_missing_peer = |slot: Option<u16>| {
+        let open = nodes
+            .iter()
+            .flat_map(|node| node.migrating.iter().chain(&node.importing));
+        open.filter(|(open, _)| slot.is_none_or(|slot| slot == *open))
+            .any(|(_, peer)| nodes.iter().all(|node| node.name != *peer))
+    };
+    let unowned = table.iter().filter(|owners| owners.is_empty()).count();
+    let is_suspect = !is_checked && (unowned > FEW_SLOTS || names_missing_peer(None));
     let may_empty: Vec<bool> = nodes.iter().map(may_lose_all_slots).collect();
     let closing = Closing {
         nodes,
@@ -154,7 +162,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
         };
         let Some(target) = target else { continue };
         counts[target] += usize::from(!owners.contains(&target));
-        let is_probed = is_suspect && owners.is_empty() && !open;
+        let is_probed = is_suspect && owners.is_empty() && (!open || names_missing_peer(Some(slot)));
         claimed
             .entry(target)
             .or_default()
