@@ -12,6 +12,8 @@
 // The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
 // one hides a variant that exists.
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
+// A field without a comment inherits the core's in the header. The header generator refuses one that is left with none.
+#![allow(missing_docs)]
 // The names are C's.
 #![allow(non_camel_case_types)]
 // The rules that a caller keeps are said once, at the top of the header, and where one function has its own.

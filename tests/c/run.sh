@@ -102,6 +102,10 @@ for page in "$prefix"/include/quorate/*.h; do
     check "header-page-$name" bash -c "$cc -std=c99 $warnings -I'$prefix/include' -x c -c '$page' -o '$out/page.o' &&
         $cc -std=c99 $warnings -I'$prefix/include' -c '$out/page.c' -o '$out/page.o'"
 done
+# Copied alone into another project.
+mkdir -p "$out/alone" && cp "$prefix/include/quorate.h" "$out/alone"
+# shellcheck disable=SC2086
+check header-single-file $cc -std=c99 $warnings -I"$out/alone" -c "$out/header.c" -o "$out/header.o"
 check header-cxx17 $cxx -std=c++17 -x c++ $warnings -I"$prefix/include" -c "$out/header.c" -o "$out/header.o"
 
 # The library: its name for the loader, and that nothing else is exported.
@@ -129,6 +133,10 @@ if have pkg-config; then
         \"\$(sed -n 's/^#define QUORATE_VERSION \"\(.*\)\"/\1/p' '$prefix/include/quorate.h')\""
 
     mode c99 "$cc" "-std=c99 $include" "$shared"
+    programs="client decoder encoder request cluster" mode client-only "$cc" "-std=c99 $include" \
+        "$(pkg-config --libs quorate-client) -Wl,-rpath,$prefix/lib"
+    check client-only-exports bash -c "nm -D --defined-only '$prefix/lib/libquorate-client.so' >'$out/client-exports' &&
+        ! grep -E ' quorate_(sentinel|replication|raft|revision|sim)_' '$out/client-exports'"
     mode c99-static "$cc" "-std=c99 $include" "$static"
     # shellcheck disable=SC2086
     check wholly-static bash -c "$cc -std=c99 -static $include '$here/decoder.c' -o '$out/wholly-static' $static -lm && '$out/wholly-static'"

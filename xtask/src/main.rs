@@ -15,12 +15,11 @@ mod server;
 mod step;
 mod steps;
 mod table;
-mod wasm;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use args::Args;
+use pico_args::Arguments;
 
 const USAGE: &str = "usage: cargo xtask COMMAND
 
@@ -67,8 +66,8 @@ fn run() -> Result<bool, String> {
     let root = root()?;
     let here = std::env::current_dir().map_err(|error| format!("cannot tell where we are: {error}"))?;
     std::env::set_current_dir(&root).map_err(|error| format!("cannot enter {}: {error}", root.display()))?;
-    let mut args = Args::new(std::env::args().skip(1));
-    match args.word().as_deref() {
+    let mut args = Arguments::from_env();
+    match args.subcommand().map_err(|error| error.to_string())?.as_deref() {
         Some("demo") => steps::demo::demo(args),
         Some("test") => steps::test::test(args),
         Some("interop") => steps::test::interop(args),
@@ -78,7 +77,7 @@ fn run() -> Result<bool, String> {
         Some("conformance") => steps::conformance::conformance(&here, args),
         Some("soak") => steps::soak::soak(args),
         Some("record") => {
-            args.end()?;
+            args::end(args)?;
             steps::record::record(&root).map(|()| true)
         }
         Some("help") | None => {

@@ -37,9 +37,9 @@
 #ifndef QUORATE_CLIENT_H
 #define QUORATE_CLIENT_H
 
-#include <quorate/common.h>
-#include <quorate/cluster.h>
-#include <quorate/resp.h>
+#include "common.h"
+#include "cluster.h"
+#include "resp.h"
 /**
  * What an output of a client is, and which member of `as` it is in.
  */

@@ -206,8 +206,8 @@
 #ifndef QUORATE_CLUSTER_H
 #define QUORATE_CLUSTER_H
 
-#include <quorate/common.h>
-#include <quorate/resp.h>
+#include "common.h"
+#include "resp.h"
 /**
  * Room for the name of every host, with its NUL.
  */

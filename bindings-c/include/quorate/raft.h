@@ -156,7 +156,7 @@
 #ifndef QUORATE_RAFT_H
 #define QUORATE_RAFT_H
 
-#include <quorate/common.h>
+#include "common.h"
 /**
  * No member.
  */

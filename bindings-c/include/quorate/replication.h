@@ -115,7 +115,7 @@
 #ifndef QUORATE_REPLICATION_H
 #define QUORATE_REPLICATION_H
 
-#include <quorate/common.h>
+#include "common.h"
 /**
  * How an acknowledged write stands.
  */

@@ -150,7 +150,7 @@
 #ifndef QUORATE_RESP_H
 #define QUORATE_RESP_H
 
-#include <quorate/common.h>
+#include "common.h"
 /**
  * Switches a bound off.
  */

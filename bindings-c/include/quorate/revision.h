@@ -187,7 +187,7 @@
 #ifndef QUORATE_REVISION_H
 #define QUORATE_REVISION_H
 
-#include <quorate/common.h>
+#include "common.h"
 /**
  * What a store says.
  */

@@ -109,8 +109,8 @@
 #ifndef QUORATE_SENTINEL_H
 #define QUORATE_SENTINEL_H
 
-#include <quorate/common.h>
-#include <quorate/resp.h>
+#include "common.h"
+#include "resp.h"
 /**
  * What an output is, and which member of `as` it is in.
  */

@@ -51,7 +51,7 @@
 #ifndef QUORATE_SIM_H
 #define QUORATE_SIM_H
 
-#include <quorate/common.h>
+#include "common.h"
 /**
  * A microsecond: times of a world are whole numbers of it.
  */

@@ -1,4 +1,4 @@
-# A consumer by CMake: both libraries, from C and from C++.
+# A consumer by CMake: each library, from C and from C++.
 cmake_minimum_required(VERSION 3.16)
 project(quorate_consumer LANGUAGES C CXX)
 
@@ -16,6 +16,8 @@ add_executable(shared_c ../api.c)
 target_link_libraries(shared_c PRIVATE quorate::quorate)
 add_executable(static_c ../api.c)
 target_link_libraries(static_c PRIVATE quorate::static)
+add_executable(client_c ../client.c)
+target_link_libraries(client_c PRIVATE quorate::client)
 add_executable(shared_cxx ${CMAKE_CURRENT_BINARY_DIR}/api.cpp)
 target_link_libraries(shared_cxx PRIVATE quorate::quorate)
 target_include_directories(shared_cxx PRIVATE ..)
@@ -23,6 +25,6 @@ set_target_properties(shared_c static_c PROPERTIES C_STANDARD 99 C_EXTENSIONS OF
 set_target_properties(shared_cxx PROPERTIES CXX_STANDARD 17 CXX_EXTENSIONS OFF)
 
 enable_testing()
-foreach(name shared_c static_c shared_cxx)
+foreach(name shared_c static_c client_c shared_cxx)
     add_test(NAME ${name} COMMAND ${name})
 endforeach()

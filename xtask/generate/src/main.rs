@@ -7,6 +7,8 @@ use std::error::Error;
 use std::path::Path;
 use std::process::ExitCode;
 
+use quorate_docs::{Api, File, Language};
+
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let words: Vec<&str> = args.iter().map(String::as_str).collect();
@@ -40,7 +42,12 @@ fn header(source: &Path, folder: &Path) -> Result<(), Box<dyn Error>> {
         .generate()?;
     let mut text = Vec::new();
     bindings.write(&mut text);
-    for (path, text) in pages::pages(std::str::from_utf8(&text)?, source)? {
+    let file = File {
+        name: "quorate.h".into(),
+        text: String::from_utf8(text)?,
+    };
+    let header = quorate_docs::expand(&Api::load(Path::new("."))?, Language::C, &[file])?.concat();
+    for (path, text) in pages::pages(&header, source)? {
         let path = folder.join(path);
         std::fs::create_dir_all(path.parent().unwrap_or(folder))?;
         std::fs::write(path, text)?;

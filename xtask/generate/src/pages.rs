@@ -1,5 +1,4 @@
-//! The C header as pages: one for each module of the crate, each with its contents, and `quorate.h`, which holds them all. That is no list of
-//! `#include`s, so that it goes on working for those who copied this one file into their project.
+//! Splits the C header into pages, one for each module of the crate, and `quorate.h`, which includes them all.
 //!
 //! What cbindgen writes is one text, sorted by kind. The crate's files say what belongs together: a folder is a page, a file is a section of it,
 //! and the first sentence of a file's own text is its title.
@@ -49,14 +48,7 @@ pub(crate) fn pages(header: &str, source: &Path) -> Result<Vec<Page>, Box<dyn Er
     look(&source.join("src"), None, &mut places, &mut titles)?;
 
     let mut pages = Vec::new();
-    let about: String = PAGES
-        .iter()
-        .filter_map(|page| Some(format!(" *     <quorate/{page}.h>  {}\n", titles.get(page)?)))
-        .collect();
-    let mut whole = format!(
-        "{}\n/*\n * The pages, each also a file of its own, which begins with its contents:\n{about} */\n\n#ifndef QUORATE_H\n#define QUORATE_H\n",
-        rules.trim_end()
-    );
+    let mut whole = format!("{}\n\n#ifndef QUORATE_H\n#define QUORATE_H\n", rules.trim_end());
     let mut defined: BTreeMap<&str, &str> = BTreeMap::new();
     for page in PAGES {
         let of_page = |item: &&Item<'_>| places.get(item.name).map_or("common", |(page, _)| page) == page;
@@ -75,7 +67,7 @@ pub(crate) fn pages(header: &str, source: &Path) -> Result<Vec<Page>, Box<dyn Er
         let includes: String = std::iter::once(&"common")
             .filter(|_| page != "common")
             .chain(needs.iter().filter(|&&other| other != "common"))
-            .map(|other| format!("\n#include <quorate/{other}.h>"))
+            .map(|other| format!("\n#include \"{other}.h\""))
             .collect();
         let contents = contents(&items, &places);
         let about = match page {
@@ -88,9 +80,7 @@ pub(crate) fn pages(header: &str, source: &Path) -> Result<Vec<Page>, Box<dyn Er
             format!("quorate/{page}.h"),
             format!("{about}\n#ifndef {guard}\n#define {guard}\n{includes}\n{body}\n#endif /* {guard} */\n"),
         ));
-        whole.push_str(&format!(
-            "\n/* ======== quorate/{page}.h: {title} ======== */\n\n#ifndef {guard}\n#define {guard}\n\n{body}\n#endif /* {guard} */\n"
-        ));
+        whole.push_str(&format!("\n/* {title} */\n#include \"quorate/{page}.h\"\n"));
     }
     whole.push_str("\n#endif /* QUORATE_H */\n");
     pages.push(("quorate.h".into(), whole));

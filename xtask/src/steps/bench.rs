@@ -7,10 +7,12 @@ use std::time::Duration;
 
 use serde_json::Value;
 
+use pico_args::Arguments;
+
 use super::consumer::{C_TOOLS, c_program, run_c};
 use super::packages::{C_LIBRARY, Purpose, VISUALIZER, npm_tools, visualizer};
 use super::{target, test};
-use crate::args::Args;
+use crate::args;
 use crate::board::Progress;
 use crate::cmd::cmd;
 use crate::env::Tool;
@@ -46,10 +48,10 @@ const FIELDS: [&str; 8] = [
     "suite", "workload", "language", "peer", "unit", "ours_ns", "peer_ns", "ratio",
 ];
 
-pub(crate) fn bench(mut args: Args) -> Result<bool, String> {
-    let json = args.flag("--json");
-    let suite = args.word();
-    args.end()?;
+pub(crate) fn bench(mut args: Arguments) -> Result<bool, String> {
+    let json = args.contains("--json");
+    let suite = args.subcommand().map_err(|error| error.to_string())?;
+    args::end(args)?;
     let known: Vec<&str> = SUITES.iter().map(|(name, _)| *name).collect();
     let suites = match suite.as_deref() {
         None => known,

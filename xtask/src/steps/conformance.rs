@@ -2,13 +2,15 @@
 
 use std::path::Path;
 
-use crate::args::Args;
+use pico_args::Arguments;
+
+use crate::args;
 use crate::cmd::cmd;
 
 /// Runs the scripts. Paths are as they were typed `here`. Whether all went well.
-pub(crate) fn conformance(here: &Path, args: Args) -> Result<bool, String> {
+pub(crate) fn conformance(here: &Path, args: Arguments) -> Result<bool, String> {
     let mut line = cmd("cargo run --quiet --package quorate-conformance --");
-    for word in args.rest() {
+    for word in args::rest(args)? {
         let path = here.join(&word);
         line = line.arg(match path.exists() {
             true => path.display().to_string(),

@@ -5,19 +5,25 @@
 
 use std::fs;
 
+use pico_args::Arguments;
+
 use super::packages::{
     C_LIBRARY, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, packages, python_tools, visualizer, wheels,
 };
 use super::{manual, test};
-use crate::args::Args;
+use crate::args;
 use crate::board::Progress;
 use crate::plan::{self, Outcome};
 
-pub(crate) fn dist(mut args: Args) -> Result<bool, String> {
-    let only = args.choice("--only", &["python", "js", "c", "visualizer", "reference", "wheels"])?;
-    let lab_alone = args.flag("--lab");
-    let check = args.flag("--check");
-    args.end()?;
+pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
+    let only = args::choice(
+        &mut args,
+        "--only",
+        &["python", "js", "c", "visualizer", "reference", "wheels"],
+    )?;
+    let lab_alone = args.contains("--lab");
+    let check = args.contains("--check");
+    args::end(args)?;
     if check && (only.is_some() || lab_alone) {
         return Err("--check tests all packages together: leave out --only and --lab".into());
     }

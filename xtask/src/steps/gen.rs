@@ -1,9 +1,13 @@
-//! `cargo xtask gen`: writes the files that are generated and committed: the C header and the Python stubs.
+//! `cargo xtask gen`: writes the files that are generated and committed: the C header, the Python stubs and the tagged docstrings.
 //! With `--check`, and in `cargo xtask test`, compares them instead.
 
-use super::packages::{Purpose, generate, generator, maturin, python_tools};
+use pico_args::Arguments;
+
+use super::packages::{
+    DOCS_GENERATOR, Purpose, docs_generator, expand_docs, generate, generator, maturin, python_tools,
+};
 use super::target;
-use crate::args::Args;
+use crate::args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
 use crate::plan;
@@ -15,10 +19,10 @@ const HEADERS: &str = "bindings-c/include";
 const PACKAGES: &str = "bindings-python/python";
 const STUBS: &str = "quorate/_quorate.pyi";
 
-pub(crate) fn r#gen(mut args: Args) -> Result<bool, String> {
-    let check = args.flag("--check");
-    args.end()?;
-    let mut steps = vec![generator(), python_tools()];
+pub(crate) fn r#gen(mut args: Arguments) -> Result<bool, String> {
+    let check = args.contains("--check");
+    args::end(args)?;
+    let mut steps = vec![generator(), docs_generator(), python_tools()];
     steps.extend(if check { checks() } else { writes() });
     Ok(plan::run(steps, Progress::Stdout).is_whole())
 }
@@ -30,10 +34,13 @@ fn writes() -> Vec<Step> {
             .after(&["python tools"])
             .alone_in(Purpose::Trial.alone())
             .run(stubs(PACKAGES)),
+        Step::build(Language::Python, "docstrings")
+            .after(&[DOCS_GENERATOR, "stubs"])
+            .run(expand_docs(&format!("python {PACKAGES}"))),
     ]
 }
 
-/// The steps that compare; each is one test. They need those of [`generator`] and [`python_tools`] in the plan.
+/// The steps that compare; each is one test. They need those of [`generator`], [`docs_generator`] and [`python_tools`] in the plan.
 pub(crate) fn checks() -> Vec<Step> {
     let folder = target("gen");
     let fresh = format!("{folder}/include");
@@ -43,8 +50,11 @@ pub(crate) fn checks() -> Vec<Step> {
         Step::new(Language::Rust, "generator and xtask tests", Count::Cargo)
             .after(&["generator"])
             .alone_in("target/xtask")
-            .run(cmd("cargo test --package quorate-generate --target-dir").arg(target("xtask")))
+            .run(cmd("cargo test --package quorate-generate --package quorate-docs --target-dir").arg(target("xtask")))
             .run(cmd("cargo test --package xtask --target-dir").arg(target("xtask"))),
+        Step::new(Language::Python, "docstrings are up to date", Count::One)
+            .after(&[DOCS_GENERATOR])
+            .run(expand_docs(&format!("python {PACKAGES} --check"))),
         // It is built as the wheel is.
         Step::new(Language::Python, "stubs are up to date", Count::One)
             .after(&["python tools"])

@@ -1,12 +1,14 @@
 //! `cargo xtask soak`: storms of the simulator or the client's torture test, for as long as one likes.
 
+use pico_args::Arguments;
+
 use super::{target, torture};
-use crate::args::Args;
+use crate::args;
 use crate::cmd::cmd;
 
 /// Runs them. Whether all held.
-pub(crate) fn soak(args: Args) -> Result<bool, String> {
-    let words = args.rest();
+pub(crate) fn soak(args: Arguments) -> Result<bool, String> {
+    let words = args::rest(args)?;
     if let Some((_, arguments)) = words.split_first().filter(|(first, _)| *first == "client") {
         return torture::soak(arguments.to_vec());
     }

@@ -1,7 +1,8 @@
 //! `cargo xtask test` and `interop`. Each step below tests a built artifact as its consumer would.
 
-use std::fs;
 use std::time::Duration;
+
+use pico_args::Arguments;
 
 use super::consumer::{self, C_TOOLS};
 use super::packages::{
@@ -9,22 +10,21 @@ use super::packages::{
     install, install_wheel, packages, visualizer,
 };
 use super::{VERSION, demo, r#gen, lint, manual, target, torture};
-use crate::args::Args;
+use crate::args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
 use crate::plan;
 use crate::report::Count;
 use crate::step::{Language, Step};
-use crate::wasm;
 
-pub(crate) fn test(mut args: Args) -> Result<bool, String> {
-    let only = args.choice("--only", &["rust", "python", "js", "c", "live"])?;
+pub(crate) fn test(mut args: Arguments) -> Result<bool, String> {
+    let only = args::choice(&mut args, "--only", &["rust", "python", "js", "c", "live"])?;
     let steps = steps();
     let names: Vec<&str> = steps.iter().map(|step| step.name).collect();
     let named: Vec<String> =
-        std::iter::from_fn(|| args.choice("--step", &names).transpose()).collect::<Result<_, _>>()?;
-    args.end()?;
+        std::iter::from_fn(|| args::choice(&mut args, "--step", &names).transpose()).collect::<Result<_, _>>()?;
+    args::end(args)?;
     let language = match only.as_deref() {
         Some("rust") => Some(Language::Rust),
         Some("python") => Some(Language::Python),
@@ -42,8 +42,8 @@ pub(crate) fn test(mut args: Args) -> Result<bool, String> {
 }
 
 /// `cargo xtask interop`: the tests that would make `test` too long, or an outside suite.
-pub(crate) fn interop(args: Args) -> Result<bool, String> {
-    match &args.rest()[..] {
+pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
+    match &args::rest(args)?[..] {
         [] => Ok(run(plan::select(steps(), |step| step.is_interop))),
         [suite, source] if suite == "sentinel" => Ok(run(sentinel_suite(source))),
         _ => Err("interop takes nothing, or `sentinel` and the source tree of Redis or Valkey".into()),
@@ -237,20 +237,13 @@ fn rust() -> Vec<Step> {
             .uses(&[Tool::Etcd])
             .run(live("--no-fail-fast")),
         Step::new(Language::Rust, "core without a host", Count::One)
-            .needs(&[Tool::Wasm])
+            .needs(&[Tool::Wasm, Tool::Node])
             .alone_in(BUILD)
             .run(
                 cmd("cargo build --profile demo --package quorate-bare --target wasm32-unknown-unknown --target-dir")
                     .arg(build_folder()),
             )
-            .act(format!("look for imports in {bare}"), move |_| {
-                let bytes = fs::read(&bare).map_err(|error| format!("cannot read {bare}: {error}"))?;
-                let imports = wasm::imports(&bytes)?;
-                match imports.is_empty() {
-                    true => Ok(String::new()),
-                    false => Err(format!("the core imports {} from its host", imports.join(", "))),
-                }
-            }),
+            .run(cmd("node tests/packaging/no-imports.mjs").arg(bare)),
     ]
 }
 

@@ -9,10 +9,12 @@ use results::{Comparison, Run};
 use serve::{LabServer, SERVE};
 use stories::STORIES;
 
+use pico_args::Arguments;
+
 use super::consumer::{self, C_TOOLS, c_program, node_folder, python_path, run_c};
 use super::packages::{C_LIBRARY, DEMO_PAGE, Purpose, demo_page, glue_generator, packages, visualizer_tools};
 use super::target;
-use crate::args::Args;
+use crate::args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
@@ -36,14 +38,14 @@ enum Replies {
     Live,
 }
 
-pub(crate) fn demo(mut args: Args) -> Result<bool, String> {
-    let (replies, client) = match args.flag("--live") {
+pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
+    let (replies, client) = match args.contains("--live") {
         true => (Replies::Live, "replies of a live server"),
         false => (Replies::Recorded, "recorded replies"),
     };
-    let server = (!args.flag("--no-serve")).then(LabServer::default);
-    let verbose = args.flag("--verbose");
-    args.end()?;
+    let server = (!args.contains("--no-serve")).then(LabServer::default);
+    let verbose = args.contains("--verbose");
+    args::end(args)?;
 
     let mut steps = steps(replies, server.as_ref());
     if verbose {

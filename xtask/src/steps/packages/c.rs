@@ -1,6 +1,7 @@
 //! The C library: shared and static, with the files by which pkg-config and CMake find it.
 
 use std::fs;
+use std::path::Path;
 
 use super::{Purpose, VERSION};
 use crate::cmd::cmd;
@@ -15,15 +16,18 @@ pub(crate) const C_LIBRARY: &str = "c library";
 const OWN_NAMES: &str = "--strip-debug --remove-section=.llvmbc --remove-section=.llvmcmd \
      --redefine-sym DW.ref.rust_eh_personality=quorate_eh_personality_ref --wildcard --keep-global-symbol=quorate_*";
 
+/// Linker flags that keep only the functions which a Redis client needs.
+const CLIENT_ONLY: &str = "-Wl,--version-script=bindings-c/client.map -Wl,--gc-sections -Wl,--no-undefined";
+
 pub(crate) fn c(purpose: Purpose) -> Step {
     let prefix = purpose.c_prefix();
     let lib = format!("{prefix}/lib");
+    let header = format!("{prefix}/include/quorate.h");
     let major = VERSION.split('.').next().unwrap_or(VERSION);
-    let soname = format!("libquorate.so.{major}");
     let built = format!("{}/libquorate_c", purpose.built());
     // The linker leaves a sixth of the library as names that no program looks for.
     let strip = if purpose == Purpose::Release { "-s " } else { "" };
-    Step::build(Language::C, C_LIBRARY)
+    let step = Step::build(Language::C, C_LIBRARY)
         .needs(&[Tool::Cc])
         .alone_in(purpose.alone())
         // Both from one build.
@@ -35,6 +39,9 @@ pub(crate) fn c(purpose: Purpose) -> Step {
         .run(cmd(format!("rm -rf {prefix}")))
         .run(cmd(format!("mkdir -p {prefix}")))
         .run(cmd(format!("cp -r bindings-c/include {prefix}/include")))
+        .act(format!("make {header} a single file"), move |_| {
+            inline_includes(&header)
+        })
         // What has the interface of others is written by hand.
         .run(cmd(format!("cp -r bindings-c/compat/. {prefix}/include/quorate")))
         .run(cmd(format!(
@@ -44,12 +51,41 @@ pub(crate) fn c(purpose: Purpose) -> Step {
         .run(cmd(format!("ld -r -o {built}.o --whole-archive {built}.a")))
         .run(cmd(format!("objcopy {OWN_NAMES} {built}.o")))
         .run(cmd(format!("ar rcs {lib}/libquorate.a {built}.o")))
-        .run(cmd(format!("ln -s libquorate.so.{VERSION} {lib}/{soname}")))
-        .run(cmd(format!("ln -s {soname} {lib}/libquorate.so")))
+        .run(cmd(format!(
+            "cc -shared {strip}{CLIENT_ONLY} -Wl,-soname,libquorate-client.so.{major} -o {lib}/libquorate-client.so.{VERSION} {built}.o -lpthread -lm -ldl"
+        )));
+    let link_names = |step: Step, name: &str| {
+        step.run(cmd(format!("ln -s {name}.so.{VERSION} {lib}/{name}.so.{major}")))
+            .run(cmd(format!("ln -s {name}.so.{major} {lib}/{name}.so")))
+    };
+    ["libquorate", "libquorate-client"]
+        .into_iter()
+        .fold(step, link_names)
         .act(
             format!("fill in bindings-c/quorate.pc.in and bindings-c/cmake, into {lib}"),
             move |printed| fill_templates(printed, &lib),
         )
+}
+
+/// Replaces each `#include` of a part by the part, for users who copy `quorate.h` alone and for tools that parse it.
+fn inline_includes(header: &str) -> Result<String, String> {
+    let read =
+        |path: &Path| fs::read_to_string(path).map_err(|error| format!("cannot read {}: {error}", path.display()));
+    let mut single = String::new();
+    for line in read(Path::new(header))?.split_inclusive('\n') {
+        let Some(part) = line.strip_prefix("#include \"") else {
+            single.push_str(line);
+            continue;
+        };
+        let part = read(&Path::new(header).with_file_name(part.trim_end().trim_end_matches('"')))?;
+        // The parts come in the order of their dependencies, and their opening comments repeat the header's.
+        let lines = part
+            .split_inclusive('\n')
+            .skip_while(|line| !line.starts_with("#ifndef"));
+        single.extend(lines.filter(|line| !line.starts_with("#include \"")));
+    }
+    fs::write(header, single).map_err(|error| format!("cannot write {header}: {error}"))?;
+    Ok(String::new())
 }
 
 /// Writes the files by which pkg-config and CMake find the library. The tree may be moved: its prefix is said from where

@@ -12,6 +12,9 @@ pub(crate) const NPM_PACKAGE: &str = "npm package";
 /// The step that builds `quorate-glue`.
 pub(super) const GLUE_GENERATOR: &str = "glue generator";
 
+/// The step that builds `quorate-docs`.
+pub(crate) const DOCS_GENERATOR: &str = "docs generator";
+
 /// A WebAssembly module.
 #[derive(Clone, Copy)]
 pub(super) struct Module {
@@ -67,7 +70,7 @@ pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
         .needs(&[Tool::Wasm])
         .alone_in(BUILD);
     let package = Step::build(Language::JavaScript, NPM_PACKAGE)
-        .after(&[GLUE_GENERATOR, "wasm", "npm tools"])
+        .after(&[GLUE_GENERATOR, DOCS_GENERATOR, "wasm", "npm tools"])
         .needs(&[Tool::Node]);
     let mut modules = MODULES.to_vec();
     let package = if purpose == Purpose::Demo {
@@ -88,12 +91,14 @@ pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
     let dist = absolute(&purpose.dist());
     vec![
         glue_generator(),
+        docs_generator(),
         modules
             .into_iter()
             .fold(wasm, |step, module| compile(step, module, purpose)),
         npm_tools("npm tools", "bindings-js"),
         package
             .run(purpose.tell(cmd("npm run build").dir("bindings-js")))
+            .run(expand_docs("typescript bindings-js/dist"))
             .run(cmd("mkdir -p").arg(&dist))
             .run(cmd("npm pack --pack-destination").arg(&dist).dir("bindings-js")),
     ]
@@ -104,6 +109,18 @@ pub(crate) fn glue_generator() -> Step {
     Step::build(Language::JavaScript, GLUE_GENERATOR)
         .alone_in("target/xtask")
         .run(cmd("cargo build --package quorate-glue --target-dir").arg(target("xtask")))
+}
+
+/// Builds the program that copies the core's doc comments into the bindings.
+pub(crate) fn docs_generator() -> Step {
+    Step::build(Language::Rust, DOCS_GENERATOR)
+        .alone_in("target/xtask")
+        .run(cmd("cargo build --package quorate-docs --target-dir").arg(target("xtask")))
+}
+
+/// Returns a call of [`docs_generator`]'s program.
+pub(crate) fn expand_docs(words: &str) -> Cmd {
+    cmd(format!("{}/debug/quorate-docs {words}", target("xtask")))
 }
 
 /// Builds the generator of the C header.

@@ -11,7 +11,10 @@ use crate::cmd::{Cmd, cmd};
 use crate::step::Step;
 
 pub(crate) use c::{C_LIBRARY, c};
-pub(crate) use javascript::{NPM_PACKAGE, generate, generator, glue_generator, javascript, npm_tools};
+pub(crate) use javascript::{
+    DOCS_GENERATOR, NPM_PACKAGE, docs_generator, expand_docs, generate, generator, glue_generator, javascript,
+    npm_tools,
+};
 pub(crate) use python::{PYTHON, REQUIREMENTS, WHEEL, install, install_wheel, maturin, python_tools, wheel};
 pub(crate) use visualizer::{DEMO_PAGE, LAB, VISUALIZER, demo_page, visualizer, visualizer_tools};
 pub(crate) use wheels::wheels;
@@ -69,11 +72,7 @@ impl Purpose {
 
     /// A call of cargo that builds for this machine. Those for tests share the folder, and what is compiled there, with the tests of the core.
     pub(crate) fn cargo(self, words: &str) -> Cmd {
-        let cargo = cmd(format!("cargo {words}"));
-        let cargo = match self {
-            Self::Release => cargo,
-            Self::Demo | Self::Trial => ONE_CORE.split(' ').fold(cargo, Cmd::arg),
-        };
+        let cargo = cmd(format!("cargo {words} {ONE_CORE}"));
         self.flags().into_iter().fold(cargo, Cmd::arg)
     }
 
@@ -134,7 +133,7 @@ pub(crate) fn build_folder() -> String {
 }
 
 /// Words for cargo by which each crate gets the features that it has in the wheel, and is compiled once.
-pub(crate) const ONE_CORE: &str = "-p quorate-whole";
+const ONE_CORE: &str = "-p quorate-whole";
 
 /// A path by which a program finds a file from any folder.
 pub(crate) fn absolute(path: &str) -> String {
