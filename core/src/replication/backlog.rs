@@ -1,4 +1,4 @@
-//! The backlog: the last bytes of the stream, for replicas that come back.
+//! The replication backlog, from which reconnecting replicas catch up.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -6,24 +6,25 @@ use core::fmt;
 
 use crate::hash::{Pinned, Text, serde_names};
 
-/// The last bytes of the stream, each known by its offset. The first byte that a history ever has is at offset 1.
+/// The replication backlog: the most recent bytes of the stream, addressed by offset. The first byte of a history has
+/// offset 1.
 ///
-/// It holds at most as many bytes as its size says, and grows as bytes come. A server of version 7 keeps its backlog in blocks of
-/// 16 KiB and more, and forgets whole blocks: there, up to one block more may still be had.
+/// It grows as bytes arrive, up to its size. Redis 7 stores its backlog in blocks of 16 KiB or more and drops whole
+/// blocks, so a real server may keep up to one block more.
 #[serde_names("Backlog size first bytes digest")]
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Backlog {
     size: u64,
-    /// The offset of the first byte that is kept, or would be.
+    /// The offset of the oldest byte, or of the next byte if the backlog is empty.
     first: u64,
     bytes: VecDeque<u8>,
-    /// Of all bytes that were ever pushed, so that a hash of the state costs nothing by the byte.
+    /// A running hash of all bytes ever pushed, so that the state hash need not read the bytes.
     digest: u64,
 }
 
 impl Backlog {
-    /// Makes an empty backlog of at most `size` bytes, behind the byte at `offset`.
+    /// Creates an empty backlog of at most `size` bytes, which starts after the byte at `offset`.
     pub fn new(size: u64, offset: u64) -> Self {
         Self {
             size,
@@ -33,7 +34,7 @@ impl Backlog {
         }
     }
 
-    /// Appends `bytes`, and forgets as many of the oldest as are too many.
+    /// Appends `bytes`, and drops the oldest bytes that exceed the size.
     ///
     /// # Complexity
     /// Linear in `bytes`.
@@ -45,7 +46,7 @@ impl Backlog {
         self.trim();
     }
 
-    /// Changes the size. What is kept and still fits stays.
+    /// Sets the maximum size in bytes, and drops the oldest bytes that exceed it.
     pub fn resize(&mut self, size: u64) {
         self.size = size;
         self.trim();
@@ -53,38 +54,38 @@ impl Backlog {
 
     fn trim(&mut self) {
         let surplus = (self.bytes.len() as u64).saturating_sub(self.size);
-        // No more than there are bytes, so it fits.
+        // `surplus` is at most the length, so it fits in `usize`.
         self.bytes.drain(..surplus as usize);
         self.first = self.first.saturating_add(surplus);
     }
 
-    /// The most bytes that are kept.
+    /// Returns the maximum size, in bytes.
     pub fn size(&self) -> u64 {
         self.size
     }
 
-    /// The offset of the first byte that is kept; of the next that comes, if none is.
+    /// Returns the offset of the oldest byte, or of the next byte if the backlog is empty.
     pub fn first(&self) -> u64 {
         self.first
     }
 
-    /// The offset of the next byte that comes.
+    /// Returns the offset that the next appended byte will have.
     pub fn next(&self) -> u64 {
         self.first.saturating_add(self.bytes.len() as u64)
     }
 
-    /// How many bytes are kept.
+    /// Returns the number of bytes in the backlog.
     pub fn len(&self) -> u64 {
         self.bytes.len() as u64
     }
 
-    /// Whether no byte is kept.
+    /// Returns whether the backlog is empty.
     pub fn is_empty(&self) -> bool {
         self.bytes.is_empty()
     }
 
-    /// The bytes from `offset` to the end, or `None` if one of them is not kept. At [`next`](Self::next) there are none, and that is
-    /// all of them.
+    /// Returns the bytes from `offset` to the end, or `None` if `offset` is outside the backlog. At
+    /// [`next`](Self::next) the result is an empty vector.
     pub fn from(&self, offset: u64) -> Option<Vec<u8>> {
         let skipped = offset
             .checked_sub(self.first)
@@ -137,7 +138,7 @@ mod tests {
     }
 
     proptest! {
-        /// It answers as one would that forgets nothing, for the bytes that it says it keeps.
+        /// Compares the retained bytes with a model that never drops any.
         #[test]
         fn it_keeps_the_last_bytes(
             size in 0u64..20,

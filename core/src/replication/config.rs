@@ -1,4 +1,4 @@
-//! What a server is told before it starts.
+//! The replication settings of a server.
 
 use alloc::string::String;
 
@@ -6,56 +6,60 @@ use super::error::ConfigError;
 use crate::hash::pinned;
 use crate::secrets::debug_without_secrets;
 
-/// Settings of a [`Server`](super::Server). Names and defaults are those of `redis.conf` of version 7.0. An empty text is the same as none.
+/// The settings of a replication [`Server`](super::Server). Names and defaults follow `redis.conf` of Redis 7.0. An
+/// empty string counts as unset.
 #[pinned]
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Config {
-    /// Where the server listens, as it tells its primary. Default 6379.
+    /// The port on which the server listens, which it reports to its primary. Default 6379.
     pub port: u16,
-    /// `replica-announce-ip`: the address by which others are to know it. Default: the one that its connection comes from.
+    /// `replica-announce-ip`: the address that this replica announces. Default: the source address of its connection.
     pub announce_ip: Option<String>,
-    /// `replica-announce-port`: the port by which others are to know it. Default: `port`.
+    /// `replica-announce-port`: the port that this replica announces. Default: `port`.
     pub announce_port: Option<u16>,
-    /// `masteruser`: who it is to its primary. Default: the default user.
+    /// `masteruser`: the user name for authenticating to the primary. Default: the default user.
     pub primary_user: Option<String>,
-    /// `masterauth`: its password there. Default: none is asked for.
+    /// `masterauth`: the password for authenticating to the primary. Default: no authentication.
     pub primary_password: Option<String>,
-    /// `repl-backlog-size`, in bytes. Default 1 MiB; at least 16 KiB.
+    /// `repl-backlog-size`: the size of the replication backlog, in bytes. Default 1 MiB; at least 16 KiB.
     pub backlog_size: u64,
-    /// `repl-backlog-ttl`: seconds without a replica after which a primary forgets its backlog and its history. Default 3,600; 0
-    /// is never.
+    /// `repl-backlog-ttl`: the seconds without a replica after which a primary frees its backlog and changes its
+    /// replication ID. Default 3,600; 0 means never.
     pub backlog_ttl_s: u64,
-    /// `repl-timeout`: seconds of silence after which either side gives the other up. Default 60; at least 1.
+    /// `repl-timeout`: the seconds of silence after which either side closes the link. Default 60; at least 1.
     pub timeout_s: u64,
-    /// `repl-ping-replica-period`: seconds between two pings in the stream. Default 10; at least 1.
+    /// `repl-ping-replica-period`: the seconds between pings in the replication stream. Default 10; at least 1.
     pub ping_period_s: u64,
-    /// `min-replicas-to-write`: how many good replicas a primary must have to be written to. Default 0: none.
+    /// `min-replicas-to-write`: the number of good replicas that a primary needs to accept writes. Default 0: none.
     pub min_replicas_to_write: u64,
-    /// `min-replicas-max-lag`: for how many whole seconds without a word a replica is good. Default 10; 0 switches the rule off.
+    /// `min-replicas-max-lag`: the whole seconds since its last acknowledgement for which a replica counts as good.
+    /// Default 10; 0 disables the check.
     pub min_replicas_max_lag_s: u64,
-    /// `repl-diskless-sync`: whether snapshots go to replicas without a detour over the disk. Default true.
+    /// `repl-diskless-sync`: whether snapshots are streamed to replicas without being written to disk. Default true.
     pub diskless: bool,
-    /// `repl-diskless-sync-delay`: seconds that such a snapshot waits for further replicas. Default 5.
+    /// `repl-diskless-sync-delay`: the seconds that a diskless snapshot waits for more replicas. Default 5.
     pub diskless_delay_s: u64,
-    /// `repl-diskless-sync-max-replicas`: as soon as so many wait, it starts. Default 0: it always waits.
+    /// `repl-diskless-sync-max-replicas`: the number of waiting replicas at which a diskless snapshot starts early.
+    /// Default 0: always wait for the full delay.
     pub diskless_max_replicas: u64,
-    /// The hard limit of `client-output-buffer-limit replica`, in bytes: how much of the stream is held for one replica while it is
-    /// sent a snapshot. Default 256 MiB.
+    /// The hard limit of `client-output-buffer-limit replica`: the maximum bytes of the stream buffered for one replica
+    /// while it receives a snapshot. Default 256 MiB.
     pub held_limit: u64,
-    /// `replica-priority`: the lower, the sooner it is promoted; 0 is never. Default 100.
+    /// `replica-priority`: Sentinel prefers to promote replicas with a lower value, and never one with 0. Default 100.
     pub priority: u64,
-    /// `replica-announced`: whether a sentinel tells of it. Default true.
+    /// `replica-announced`: whether Sentinel reports this replica to clients. Default true.
     pub announced: bool,
-    /// `replica-read-only`. Default true.
+    /// `replica-read-only`: whether a replica rejects client writes. Default true.
     pub read_only: bool,
-    /// `replica-serve-stale-data`: whether it answers while its primary is away. Default true.
+    /// `replica-serve-stale-data`: whether a replica serves clients while its link to the primary is down. Default
+    /// true.
     pub serve_stale: bool,
-    /// The most connections of replicas at once. Default 10,000 (`maxclients`).
+    /// The maximum number of replica connections. Default 10,000 (`maxclients`).
     pub max_replicas: usize,
-    /// From which replication ids are drawn.
+    /// The seed from which replication IDs are generated.
     pub seed: u64,
-    /// Whether to say why things happen ([`Output::Trace`](super::Output::Trace)). Default false.
+    /// Whether to emit [`Output::Trace`](super::Output::Trace) events. Default false.
     pub trace: bool,
 }
 
@@ -116,7 +120,8 @@ impl Config {
         }
     }
 
-    /// Both options must be there for the rule to hold (`refreshGoodSlavesCount`).
+    /// Returns whether good replicas are counted, which requires both `min-replicas` settings
+    /// (`refreshGoodSlavesCount`).
     pub(super) fn counts_replicas(&self) -> bool {
         self.min_replicas_to_write > 0 && self.min_replicas_max_lag_s > 0
     }

@@ -1,70 +1,70 @@
-//! Why an input was refused.
+//! Replication errors.
 
 use alloc::string::String;
 
 use super::{ClientId, ReplicaId};
 use crate::hash::pinned;
 
-/// Why an input was refused. The state is as it was before.
+/// The reason why a replication server rejected an input. The state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
     /// A setting is outside its range.
     #[error("{0}")]
     Config(ConfigError),
-    /// No server counts so far: offsets are below 2^63.
-    #[error("what was stored is at offset {0}, which no server reaches")]
+    /// The stored replication offset is out of range: offsets are below 2^63.
+    #[error("stored offset must be below 2^63, found {0}")]
     Stored(u64),
-    /// A connection of that name is known already.
-    #[error("connection {0} is known already")]
+    /// A replica connection with this ID already exists.
+    #[error("connection {0} already exists")]
     DuplicateReplica(ReplicaId),
-    /// No connection of that name is known.
-    #[error("connection {0} is not known")]
+    /// No replica connection has this ID.
+    #[error("connection {0} is unknown")]
     UnknownReplica(ReplicaId),
-    /// One more connection than the config allows.
-    #[error("{0} connections are known already, the most that the config allows")]
+    /// Another replica connection would exceed the configured maximum.
+    #[error("max_replicas reached: {0} connections are open")]
     TooManyReplicas(usize),
-    /// The command is none of replication's: the server itself answers it.
+    /// The command is not a replication command, so the caller must handle it.
     #[error("expected PING, REPLCONF, PSYNC or SYNC, found {0:?}")]
     NotReplication(String),
-    /// Nobody asked for a snapshot, or it was given already.
-    #[error("no snapshot was asked for")]
+    /// No snapshot was requested, or it was already reported as taken.
+    #[error("no snapshot was requested")]
     NoSnapshotWanted,
-    /// That replica is not being sent a snapshot.
+    /// No snapshot is being sent to this replica.
     #[error("connection {0} is not being sent a snapshot")]
     NotSending(ReplicaId),
-    /// That attempt to reach the primary is over, so that what is said of it is of no use.
-    #[error("attempt {found} is not under way, {}", attempt(.current))]
+    /// The event belongs to a connection attempt to the primary that is no longer current.
+    #[error("attempt {found} is stale; the current one is {}", attempt(.current))]
     StaleAttempt {
-        /// What was named.
+        /// The attempt number that the caller passed.
         found: u64,
-        /// The one that is under way.
+        /// The number of the current attempt, if there is one.
         current: Option<u64>,
     },
     /// No snapshot is waiting to be loaded.
     #[error("no snapshot is waiting to be loaded")]
     NotLoading,
-    /// A replica does not take `WAIT`.
+    /// `WAIT` was called on a replica.
     #[error("{WAIT_ON_REPLICA}")]
     WaitOnReplica,
-    /// The client is waiting already.
-    #[error("client {0} is waiting already")]
+    /// The client is already blocked in `WAIT`.
+    #[error("client {0} is already waiting")]
     DuplicateWait(ClientId),
-    /// The client is not waiting.
+    /// The client is not blocked in `WAIT`.
     #[error("client {0} is not waiting")]
     UnknownWait(ClientId),
-    /// Something is written to a server that may not be written to.
+    /// The server does not accept writes at the moment.
     #[error("{0}")]
     Refused(Refusal),
-    /// `FAILOVER` is refused, in the words that a server has behind `ERR`.
+    /// `FAILOVER` was rejected. The text is the server's error reply, without the prefix `ERR`.
     #[error("{0}")]
     Failover(&'static str),
 }
 
 fn attempt(current: &Option<u64>) -> String {
     match current {
-        Some(current) => alloc::format!("{current} is"),
-        None => "none is".into(),
+        Some(current) => alloc::format!("{current}"),
+        None => "none".into(),
     }
 }
 
@@ -73,7 +73,7 @@ const WAIT_ON_REPLICA: &str = "WAIT cannot be used with replica instances. Pleas
                                are not propagated.";
 
 impl Error {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Config(_) => "invalid_config",
@@ -95,22 +95,22 @@ impl Error {
     }
 }
 
-/// Why a client's command is refused for reasons of replication. [`reply`](Self::reply) is what the server answers.
+/// The reason why replication rejects a client's command. [`reply`](Self::reply) returns the server's error reply.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Refusal {
-    /// Fewer replicas were heard of lately than `min-replicas-to-write` asks for.
+    /// The primary has fewer good replicas than `min-replicas-to-write` requires.
     NoReplicas,
-    /// A replica is not written to.
+    /// The server is a read-only replica.
     ReadOnly,
-    /// A replica that has lost its primary does not answer with old data (`replica-serve-stale-data no`).
+    /// The replica's link to its primary is down, and it does not serve stale data (`replica-serve-stale-data no`).
     MasterDown,
 }
 
 impl Refusal {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(self) -> &'static str {
         match self {
             Self::NoReplicas => "no_replicas",
@@ -119,7 +119,7 @@ impl Refusal {
         }
     }
 
-    /// The error that the server answers, as it stands on the wire behind the `-`.
+    /// Returns the server's error reply, without the leading `-`.
     pub fn reply(self) -> &'static str {
         match self {
             Self::NoReplicas => "NOREPLICAS Not enough good replicas to write.",
@@ -139,13 +139,13 @@ impl core::fmt::Display for Refusal {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ConfigError {
-    /// The server allows no backlog below 16 KiB (`CONFIG_REPL_BACKLOG_MIN_SIZE`).
+    /// The backlog size is below the server's minimum of 16 KiB (`CONFIG_REPL_BACKLOG_MIN_SIZE`).
     #[error("backlog_size must be at least 16384, found {0}")]
     BacklogSize(u64),
-    /// A period of 0 seconds.
+    /// The ping period is 0 seconds.
     #[error("ping_period_s must be at least 1, found 0")]
     PingPeriod,
-    /// A timeout of 0 seconds.
+    /// The replication timeout is 0 seconds.
     #[error("timeout_s must be at least 1, found 0")]
     Timeout,
 }

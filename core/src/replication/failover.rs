@@ -1,4 +1,4 @@
-//! `FAILOVER`: a primary stops its writers, waits until a replica has everything, and changes places with it (`failoverCommand`,
+//! `FAILOVER`: a primary pauses writes, waits for a replica to catch up, and swaps roles with it (`failoverCommand`,
 //! `updateFailoverStatus`).
 
 use alloc::string::String;
@@ -10,26 +10,27 @@ use super::server::Server;
 use crate::hash::pinned;
 use crate::host::same_host;
 
-/// A failover that is under way.
+/// A failover in progress.
 #[pinned("Failover to until_ms force")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Failover {
-    /// `None` for whichever replica has everything first.
+    /// The target replica, or `None` for the first one that catches up.
     to: Option<PrimaryAddress>,
     until_ms: Option<u64>,
-    /// Whether the places are changed at that time, whatever is lost.
+    /// Whether to swap roles at the deadline even if that loses writes.
     force: bool,
 }
 
 impl Server {
-    /// `FAILOVER [TO host port [FORCE]] [TIMEOUT ms]` or `FAILOVER ABORT`, its name included.
+    /// Executes `FAILOVER [TO host port [FORCE]] [TIMEOUT ms]` or `FAILOVER ABORT`. `args` includes the command name.
     ///
-    /// While [`is_failing_over`](Self::is_failing_over), the caller holds back what would be replicated, as `CLIENT PAUSE WRITE` does, and refuses
-    /// `REPLICAOF`. Afterwards this server is a replica, or, if the time ran out or the other refused, a primary as before.
+    /// While [`is_failing_over`](Self::is_failing_over) is true, the caller must hold back commands that would be
+    /// replicated, as `CLIENT PAUSE WRITE` does, and reject `REPLICAOF`. Afterwards this server is a replica. It stays
+    /// a primary if the failover timed out or the target refused.
     ///
     /// # Errors
-    /// [`Error::Failover`].
+    /// [`Error::Failover`] if the arguments are invalid or a failover is not possible now.
     pub fn failover(&mut self, args: &[&[u8]], now_ms: u64) -> Result<(), Error> {
         let done = match args {
             [_, word] if word.eq_ignore_ascii_case(b"ABORT") => match self.is_failing_over() {
@@ -48,12 +49,12 @@ impl Server {
         Ok(())
     }
 
-    /// Whether a [`failover`](Self::failover) is under way.
+    /// Returns whether a [`failover`](Self::failover) is in progress.
     pub fn is_failing_over(&self) -> bool {
         self.failover.is_some()
     }
 
-    /// `master_failover_state` of INFO.
+    /// Returns the `master_failover_state` field of `INFO`.
     pub(super) fn failover_state(&self) -> &'static str {
         match *self.failover {
             None => "no-failover",
@@ -80,7 +81,7 @@ impl Server {
         })
     }
 
-    /// Steps down as soon as the replica has everything. It takes over when it reads `PSYNC … FAILOVER`.
+    /// Steps down once the target has caught up. The target takes over when it receives `PSYNC … FAILOVER`.
     pub(super) fn advance_failover(&mut self) {
         let Some(wish) = self.failover.as_ref().filter(|_| self.is_primary()) else {
             return;
@@ -100,7 +101,7 @@ impl Server {
         }
     }
 
-    /// `abortFailover`: one that has stepped down is a primary again.
+    /// Cancels the failover, and promotes this server again if it has stepped down (`abortFailover`).
     pub(super) fn abort_failover(&mut self) {
         if self.failover.take().is_some() {
             self.promote(self.now_ms);

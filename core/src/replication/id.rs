@@ -1,4 +1,4 @@
-//! Replication ids: each names one history of writes.
+//! Replication IDs, each of which identifies one history of writes.
 
 use alloc::string::String;
 use core::fmt;
@@ -7,17 +7,19 @@ use core::str::FromStr;
 use crate::hash::{Pinned, Text};
 use crate::random::Random;
 
-/// How many hexadecimal digits an id has.
+/// The number of hexadecimal digits in an ID.
 const DIGITS: usize = 40;
 
-/// Names one history of writes. Two servers with the same id and the same offset hold the same data.
+/// A replication ID, which identifies one history of writes. Two servers with the same ID and offset hold the same
+/// data.
 ///
 /// It is written as 40 hexadecimal digits, in lower case.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ReplicationId([u8; DIGITS / 2]);
 
 impl ReplicationId {
-    /// Reads 40 hexadecimal digits of either case, as the server compares ids (`strcasecmp`).
+    /// Parses 40 hexadecimal digits, or returns `None`. Case is ignored, as when the server compares IDs
+    /// (`strcasecmp`).
     pub fn parse(digits: &[u8]) -> Option<Self> {
         if digits.len() != DIGITS {
             return None;
@@ -62,13 +64,13 @@ impl FromStr for ReplicationId {
     }
 }
 
-/// A text that is no replication id.
+/// The error for a string that is not a valid replication ID.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expected 40 hexadecimal digits, found {0:?}")]
 pub struct InvalidId(String);
 
 impl InvalidId {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "invalid_replication_id"
     }
@@ -89,7 +91,7 @@ impl<'de> serde::Deserialize<'de> for ReplicationId {
     }
 }
 
-/// Draws an id.
+/// Generates a random ID.
 pub(super) fn draw(random: &mut Random) -> ReplicationId {
     let mut bytes = [0; DIGITS / 2];
     for chunk in bytes.chunks_mut(8) {

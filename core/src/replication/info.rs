@@ -1,4 +1,4 @@
-//! What a server says of its replication: `ROLE`, and the section `Replication` of `INFO`.
+//! The replies to `ROLE` and `INFO replication`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,32 +7,33 @@ use core::fmt::Write;
 use super::primary::Replica;
 use super::server::Server;
 
-/// The answer to `ROLE`.
+/// The reply to `ROLE`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum RoleReply {
-    /// `["master", offset, [[ip, port, offset], ..]]`.
+    /// A primary's reply: `["master", offset, [[ip, port, offset], ..]]`.
     Primary {
-        /// How many bytes of the stream are behind the data.
+        /// The primary's replication offset, in bytes.
         offset: u64,
-        /// The replicas that are online: address, port, and the offset that they said they have.
+        /// The online replicas, each with its address, port and acknowledged offset.
         replicas: Vec<(String, i64, u64)>,
     },
-    /// `["slave", host, port, state, offset]`.
+    /// A replica's reply: `["slave", host, port, state, offset]`.
     Replica {
-        /// The primary's address or name.
+        /// The primary's IP address or hostname.
         host: String,
         /// The primary's port.
         port: u16,
-        /// How far the connection to it is: [`LinkState::as_str`](super::LinkState::as_str).
+        /// The state of the link to the primary, such as `connected`. See
+        /// [`LinkState::as_str`](super::LinkState::as_str).
         state: String,
-        /// How many bytes of the stream are behind the data, or -1 while there is no connection.
+        /// The replica's replication offset in bytes, or -1 while the link is down.
         offset: i64,
     },
 }
 
 impl RoleReply {
-    /// The reply's bytes, which are the same in RESP2 and RESP3.
+    /// Returns the encoded reply, which is the same in RESP2 and RESP3.
     pub fn encode(&self) -> Vec<u8> {
         let mut out = Vec::new();
         let bulk = |out: &mut Vec<u8>, text: &str| {
@@ -69,7 +70,7 @@ impl RoleReply {
 }
 
 impl Server {
-    /// What `ROLE` answers (`roleCommand`).
+    /// Returns the reply to `ROLE` (`roleCommand`).
     pub fn role(&self) -> RoleReply {
         match self.primary() {
             None => RoleReply::Primary {
@@ -92,18 +93,18 @@ impl Server {
         }
     }
 
-    /// The lines of `INFO replication`, `name:value`, in the order and with the names of version 7.0, each ended by CR LF
-    /// (`genRedisInfoString`).
+    /// Returns the text of `INFO replication`: `name:value` lines that end in CR LF, with the names and order of Redis
+    /// 7.0 (`genRedisInfoString`).
     pub fn info(&self) -> String {
         let mut info = String::new();
         for (name, value) in self.info_fields() {
-            // A String takes all.
+            // Writing to a `String` cannot fail.
             let _ = write!(info, "{name}:{value}\r\n");
         }
         info
     }
 
-    /// The fields of `INFO replication`, in their order.
+    /// Returns the fields of `INFO replication` as names and values, in order.
     pub fn info_fields(&self) -> Vec<(String, String)> {
         let mut fields = Fields(Vec::new());
         match self.primary() {
@@ -144,7 +145,7 @@ impl Server {
     fn link_fields(&self, fields: &mut Fields) {
         let up = self.link_is_up();
         let silent_s = self.link_silent_s().unwrap_or(-1);
-        // Without data of any history the server says 1.
+        // Without a cached primary, the server reports 1.
         let offset = if up || self.link.cached { self.history.offset } else { 1 };
         let transfers = self.link_state() == super::LinkState::Transfer;
         fields.add("master_link_status", if up { "up" } else { "down" });

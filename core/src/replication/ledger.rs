@@ -8,102 +8,104 @@ use super::output::HistoryCause;
 use super::psync::History;
 use crate::hash::{self, pinned};
 
-/// What a server is called by whoever keeps the ledger.
+/// The ID of a server in a ledger. The caller chooses it.
 pub type ServerId = u64;
 
-/// What a write is called by whoever keeps the ledger.
+/// The ID of a write in a ledger. The caller chooses it.
 pub type WriteId = u64;
 
-/// How an acknowledged write stands.
+/// The durability of an acknowledged write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum WriteStatus {
-    /// More than one server has it, and none is in a history that left its own before it.
+    /// More than one server has the write, and no server's history forked off before it.
     Replicated {
-        /// How many servers have it.
+        /// The number of servers that have the write.
         servers: u64,
     },
-    /// It is there, but not safe.
+    /// The write still exists, but could be lost.
     AtRisk(Risk),
-    /// No server has it any more.
+    /// No server has the write any more.
     Lost {
-        /// When the last copy went.
+        /// The time when the last copy was lost, in milliseconds.
         at_ms: u64,
     },
 }
 
-/// Why a write that is there is not safe.
+/// The reason why an acknowledged write could still be lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Risk {
-    /// One server has it.
+    /// Only one server has the write.
     OneCopy,
-    /// A server is in a history that left the write's before it, as one is that was promoted without it: who follows that one loses
-    /// the write, however many have it now.
+    /// A server's history forked off before the write, for example because it was promoted without it. Every server
+    /// that replicates that one loses the write, however many copies exist now.
     Forked,
 }
 
-/// Writes that were lost at one moment, all of one history.
+/// A group of acknowledged writes of one history that were lost at the same moment.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Loss {
-    /// The history that they were in.
+    /// The replication ID under which the writes were made.
     pub history: ReplicationId,
-    /// The server that had the last copy, if one had and it was not told late.
+    /// The server that had the last copy. Absent if the write was already lost when its acknowledgement was recorded.
     pub server: Option<ServerId>,
-    /// How many writes.
+    /// The number of lost writes.
     pub writes: u64,
-    /// The offset of the first of them.
+    /// The replication offset of the first lost write.
     pub first_offset: u64,
-    /// The offset of the last.
+    /// The replication offset of the last lost write.
     pub last_offset: u64,
-    /// When the first of them was acknowledged.
+    /// The time when the first lost write was acknowledged, in milliseconds.
     pub first_ack_ms: u64,
-    /// When the last was.
+    /// The time when the last lost write was acknowledged, in milliseconds.
     pub last_ack_ms: u64,
-    /// When they were lost.
+    /// The time when the writes were lost, in milliseconds.
     pub lost_at_ms: u64,
 }
 
 impl Loss {
-    /// For how long clients were promised what was not kept: from the first lost write's acknowledgement to the last's.
+    /// Returns the data loss window: the milliseconds between the acknowledgements of the first and the last lost
+    /// write.
     pub fn window_ms(&self) -> u64 {
         self.last_ack_ms.saturating_sub(self.first_ack_ms)
     }
 }
 
-/// How many writes stand how.
+/// The number of acknowledged writes, by status.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Counts {
-    /// All that were told of.
+    /// The total number of acknowledged writes.
     pub acknowledged: u64,
-    /// Those that are [`WriteStatus::Replicated`].
+    /// The number of writes that are safely replicated ([`WriteStatus::Replicated`]).
     pub replicated: u64,
-    /// Those that are [`WriteStatus::AtRisk`].
+    /// The number of writes that could still be lost ([`WriteStatus::AtRisk`]).
     pub at_risk: u64,
-    /// Those that are [`WriteStatus::Lost`].
+    /// The number of writes that no server has any more ([`WriteStatus::Lost`]).
     pub lost: u64,
 }
 
-/// A write that is told of twice.
+/// The error for a write ID that is recorded twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("write {0} was acknowledged before")]
+#[error("write {0} was already acknowledged")]
 pub struct DuplicateWrite(pub WriteId);
 
 impl DuplicateWrite {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "duplicate_write"
     }
 }
 
-/// Says of every acknowledged write whether it is replicated, at risk or lost.
+/// A record of acknowledged writes, which classifies each as replicated, at risk or lost.
 ///
-/// It stands outside of the servers, and is told what clients were promised ([`acknowledged`](Self::acknowledged)) and where each
-/// server's data is ([`at`](Self::at), [`changed`](Self::changed), [`gone`](Self::gone)). A write is where its offset in its history
-/// is: a server has it if its own history is that one, or grew out of it behind it. Times are of one clock, the teller's.
+/// The ledger observes the servers from outside. Report each acknowledged write ([`acknowledged`](Self::acknowledged))
+/// and each server's position ([`at`](Self::at), [`changed`](Self::changed), [`gone`](Self::gone)). A write is located
+/// by its replication ID and offset. A server has the write if it reached that offset in the same history, or in one
+/// that forked off after the write. All times come from one clock, the caller's.
 ///
 /// ```
 /// use quorate::replication::{History, Ledger, ReplicationId, Risk, WriteStatus};
@@ -113,11 +115,11 @@ impl DuplicateWrite {
 /// let mut ledger = Ledger::default();
 /// ledger.at(1, &at(old, 100), 0);
 /// ledger.at(2, &at(old, 100), 0);
-/// ledger.acknowledged(7, 1, old, 142, 10)?;                     // 42 bytes that the replica does not have yet
+/// ledger.acknowledged(7, 1, old, 142, 10)?;                     // The replica lacks these 42 bytes.
 /// assert_eq!(ledger.status(7), Some(WriteStatus::AtRisk(Risk::OneCopy)));
-/// ledger.at(2, &at(old, 100).fork(new), 3_000);                 // it is promoted without them
+/// ledger.at(2, &at(old, 100).fork(new), 3_000);                 // It is promoted without them.
 /// assert_eq!(ledger.status(7), Some(WriteStatus::AtRisk(Risk::Forked)));
-/// ledger.gone(1, 13_000);                                       // and the old primary throws its data away
+/// ledger.gone(1, 13_000);                                       // The old primary discards its data.
 /// assert_eq!(ledger.status(7), Some(WriteStatus::Lost { at_ms: 13_000 }));
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
@@ -127,7 +129,7 @@ impl DuplicateWrite {
 pub struct Ledger {
     servers: BTreeMap<ServerId, Position>,
     forks: BTreeMap<ReplicationId, Fork>,
-    /// In the order of their offsets.
+    /// The writes of each history, sorted by offset.
     writes: BTreeMap<ReplicationId, Vec<Entry>>,
     places: BTreeMap<WriteId, (ReplicationId, u64)>,
     losses: Vec<Loss>,
@@ -141,7 +143,7 @@ struct Position {
     offset: u64,
 }
 
-/// Where a history grew out of another.
+/// The point at which a history forked from its parent.
 #[pinned("Fork parent shared")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -162,18 +164,18 @@ struct Entry {
 }
 
 impl Ledger {
-    /// Makes an empty ledger.
+    /// Creates an empty ledger.
     pub fn new() -> Self {
         Self::default()
     }
 
     // ---- inputs
 
-    /// A client was told that its write is done: by `server`, in the history `id`, at `offset`, which is what
-    /// [`Server::write`](super::Server::write) answered.
+    /// Records that `server` acknowledged a write to a client, under the replication ID `id`. `offset` is the result of
+    /// [`Server::write`](super::Server::write).
     ///
     /// # Errors
-    /// [`DuplicateWrite`].
+    /// [`DuplicateWrite`] if `write` is already recorded.
     pub fn acknowledged(
         &mut self,
         write: WriteId,
@@ -186,7 +188,7 @@ impl Ledger {
             return Err(DuplicateWrite(write));
         }
         self.places.insert(write, (id, offset));
-        // Who acknowledges has it, unless it has moved on since.
+        // The acknowledging server has the write, unless its history has changed since.
         let position = self.servers.entry(server).or_insert(Position { id, offset });
         if position.id == id {
             position.offset = position.offset.max(offset);
@@ -208,9 +210,9 @@ impl Ledger {
         Ok(())
     }
 
-    /// A server's data is the result of that history now. What it had and has no more may be lost.
+    /// Records a server's current replication ID and offset. Writes that it no longer has may become lost.
     ///
-    /// A server that went back, as one does that starts again from an old snapshot on its disk, is told of so too.
+    /// Also call this when a server's offset goes back, as after a restart from an old snapshot.
     pub fn at(&mut self, server: ServerId, history: &History, now_ms: u64) {
         if let Some(second) = history.second {
             self.learn(history.id, second.id, second.offset.saturating_sub(1));
@@ -225,7 +227,8 @@ impl Ledger {
         }
     }
 
-    /// A server's history has another name, for that reason: what [`Output::HistoryChanged`](super::Output::HistoryChanged) says.
+    /// Records that a server's replication ID changed. Call this for each
+    /// [`Output::HistoryChanged`](super::Output::HistoryChanged).
     pub fn changed(&mut self, server: ServerId, history: &History, cause: HistoryCause, now_ms: u64) {
         if cause == HistoryCause::Renewed
             && let Some(before) = self.servers.get(&server).copied()
@@ -236,17 +239,18 @@ impl Ledger {
         self.at(server, history, now_ms);
     }
 
-    /// A server's data is gone: it started again without any, or threw it away for its primary's
-    /// ([`Output::LoadSnapshot`](super::Output::LoadSnapshot)). One that is down and comes back with its data is not gone.
+    /// Records that a server lost its data: it restarted empty, or discarded the data to load its primary's snapshot
+    /// ([`Output::LoadSnapshot`](super::Output::LoadSnapshot)). Do not call this for a server that is down but will
+    /// return with its data.
     pub fn gone(&mut self, server: ServerId, now_ms: u64) {
         if self.servers.remove(&server).is_some() {
             self.lose(Some(server), now_ms);
         }
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// How a write stands, or `None` if it was never told of.
+    /// Returns the status of a write, or `None` if it was never recorded.
     pub fn status(&self, write: WriteId) -> Option<WriteStatus> {
         let &(id, offset) = self.places.get(&write)?;
         let entries = self.writes.get(&id)?;
@@ -255,10 +259,10 @@ impl Ledger {
         Some(self.judge(id, entry, self.fork_limit(id)))
     }
 
-    /// How many writes stand how.
+    /// Returns the number of writes in each status.
     ///
     /// # Complexity
-    /// Linear in the writes, times the servers.
+    /// Proportional to the number of writes times the number of servers.
     pub fn counts(&self) -> Counts {
         let mut counts = Counts::default();
         for (&id, entries) in &self.writes {
@@ -275,31 +279,32 @@ impl Ledger {
         counts
     }
 
-    /// What was lost, in the order in which it was.
+    /// Returns all losses, oldest first.
     pub fn losses(&self) -> &[Loss] {
         &self.losses
     }
 
-    /// The writes that are lost, by history, in the order of their offsets.
+    /// Iterates over the IDs of the lost writes, sorted by replication ID and then by offset.
     pub fn lost(&self) -> impl Iterator<Item = WriteId> {
         let entries = self.writes.values().flatten();
         entries.filter(|entry| entry.lost_ms.is_some()).map(|entry| entry.write)
     }
 
-    /// How many servers have what is at `offset` of that history.
+    /// Returns the number of servers that have the history `id` up to `offset`.
     pub fn copies(&self, id: ReplicationId, offset: u64) -> u64 {
         let has = |position: &&Position| self.contains(**position, Position { id, offset });
         self.servers.values().filter(has).count() as u64
     }
 
-    /// A hash of everything that the ledger knows, the same on every platform and in every language.
+    /// Returns a hash of the ledger's whole state, the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
 
     // ---- histories
 
-    /// Replicas that follow a promoted one learn of its history at an earlier offset than it forked at: the latest is the true one.
+    /// Records a fork. Replicas of a promoted server can learn its new ID at an offset before the fork, so the highest
+    /// reported offset is the true one.
     fn learn(&mut self, id: ReplicationId, parent: ReplicationId, shared: u64) {
         let fork = self.forks.entry(id).or_insert(Fork { parent, shared });
         if fork.parent == parent {
@@ -307,10 +312,10 @@ impl Ledger {
         }
     }
 
-    /// Up to which offset of `id` that position has everything, or `None` if the two histories have nothing in common.
+    /// Returns the offset up to which `position` contains the history `id`, or `None` if it does not descend from `id`.
     fn project(&self, position: Position, id: ReplicationId) -> Option<u64> {
         let Position { id: mut at, mut offset } = position;
-        // No more steps than there are forks, so that contradictory names cannot lead in a circle.
+        // Limit the steps to the number of forks, so that contradictory IDs cannot cause an endless loop.
         for _ in 0..=self.forks.len() {
             if at == id {
                 return Some(offset);
@@ -327,16 +332,16 @@ impl Ledger {
             .is_some_and(|offset| offset >= what.offset)
     }
 
-    /// Up to which offset of `id` some server has everything.
+    /// Returns the highest offset of the history `id` that any server has.
     fn reach(&self, id: ReplicationId) -> Option<u64> {
         let projections = self.servers.values().filter_map(|&position| self.project(position, id));
         projections.max()
     }
 
-    /// Behind which offset of `id` some server is in a history that left it.
+    /// Returns the lowest offset at which any server's history forked from `id`, or `u64::MAX` if none did.
     fn fork_limit(&self, id: ReplicationId) -> u64 {
         let left = self.servers.values().filter(|position| position.id != id);
-        // Only the fork counts: a replica that lags in the new history will still get what came before it.
+        // Only the fork point counts: a replica that lags in the new history will still receive the writes before it.
         left.filter_map(|&position| {
             self.project(
                 Position {
@@ -364,7 +369,7 @@ impl Ledger {
         }
     }
 
-    /// Marks what no server has. What is marked once stays so.
+    /// Marks the writes that no server has as lost. The mark is permanent.
     fn lose(&mut self, server: Option<ServerId>, now_ms: u64) {
         let ids: Vec<ReplicationId> = self.writes.keys().copied().collect();
         for id in ids {

@@ -1,22 +1,26 @@
-//! Replication between Redis servers: offsets, histories, who may go on and who starts anew, and what is lost.
+//! Redis replication: offsets, replication IDs, partial and full resynchronization, and lost writes.
 //!
 //! # Contract
 //!
-//! A [`Server`] is the replication of one `redis-server`, be it a primary, a replica, or a replica with replicas of its own. It is a
-//! plain value: tell it what happened with its input methods; after each, drain [`Server::poll`] until it returns `None`, and do
-//! what the outputs say, in order. It holds no data and opens no connection: the caller executes commands, freezes and loads
-//! snapshots, and carries bytes. Time comes in as milliseconds of Unix time, of the server's own clock, which may jump.
+//! A [`Server`] is the replication logic of one `redis-server`: a primary, a replica, or a replica with replicas of its
+//! own. It is a plain value. Report events with its input methods. After each, call [`Server::poll`] until it returns
+//! `None`, and carry out the outputs in order. It holds no data and opens no connection: the caller executes commands,
+//! takes and loads snapshots, and transfers bytes. Times are milliseconds of Unix time on the server's own clock, which
+//! may jump.
 //!
 //! ```
 //! use quorate::replication::{Config, Output, Server};
 //!
-//! let mut primary = Server::new(Config { port: 6379, seed: 1, diskless_delay_s: 0, ..Config::default() }, 0)?;   // 1. make them
+//! // 1. Create the servers.
+//! let mut primary = Server::new(Config { port: 6379, seed: 1, diskless_delay_s: 0, ..Config::default() }, 0)?;
 //! let mut replica = Server::new(Config { port: 6380, seed: 2, ..Config::default() }, 0)?;
-//! primary.accept(7, "10.0.0.2", 0)?;                                        // 2. tell them what happened
+//! // 2. Report events.
+//! primary.accept(7, "10.0.0.2", 0)?;
 //! replica.replicate_from("10.0.0.1", 6379, 0);
 //!
 //! let mut requests = quorate::resp::RequestDecoder::default();
-//! loop {                                                                    // 3. do what they say
+//! // 3. Carry out the outputs.
+//! loop {
 //!     let Some(output) = replica.poll().or_else(|| primary.poll()) else { break };
 //!     match output {
 //!         Output::Connect { attempt, .. } => replica.connected(attempt, 0)?,
@@ -45,24 +49,25 @@
 //!
 //! # Offsets and histories
 //!
-//! Every byte of the stream of commands has an offset, from 1 on. A [`ReplicationId`] names one history of bytes: two servers of one
-//! id and offset hold the same data. A replica that is promoted begins a history of another name, and remembers the one that it
-//! grew out of, and up to where ([`History::fork`]). Whoever comes back asks to go on in its history behind its offset, and
-//! [`decide`] says whether it may, or what it loses if it may not.
+//! Every byte of the replication stream has an offset, starting at 1. A [`ReplicationId`] identifies one history of
+//! that stream: two servers with the same ID and offset hold the same data. A promoted replica starts a history with a
+//! new ID, and remembers the previous ID and the offset of the fork ([`History::fork`]). A replica that reconnects asks
+//! to continue its history after its offset. [`decide`] returns whether it can, or how much data it loses if it cannot.
 //!
 //! # The ledger
 //!
-//! Replication is asynchronous: a write that is acknowledged may yet be lost. A [`Ledger`] is told what clients were promised and
-//! where each server is, and says of every write whether it is replicated, at risk or lost.
+//! Replication is asynchronous, so an acknowledged write can still be lost. A [`Ledger`] records the acknowledged
+//! writes and each server's position, and classifies every write as replicated, at risk or lost.
 //!
-//! # What it does not do
+//! # Out of scope
 //!
-//! It does not execute commands, take or load snapshots, know clients, or ask who may replicate; `SYNC` without `PSYNC`, which
-//! servers before 2.8 need, is answered and never asked; filtered and RDB-only replicas are left out.
+//! This module does not execute commands, take or load snapshots, track clients, or authorize replicas. It answers
+//! `SYNC`, which servers before 2.8 use instead of `PSYNC`, but never sends it. Filtered and RDB-only replicas are not
+//! supported.
 //!
 //! # Sources
 //!
-//! `replication.c` of Redis 7.0.15, whose functions the code names where a rule comes from.
+//! `replication.c` of Redis 7.0.15. The code cites the server function that each rule comes from.
 
 mod backlog;
 mod config;
@@ -93,8 +98,8 @@ pub use replica::{LinkState, PrimaryAddress};
 pub use server::{Access, Server, Stored};
 pub use trace::Trace;
 
-/// What a connection of a replica is called by its caller. Unique within one server.
+/// The ID of a replica's connection. The caller chooses it, and it must be unique within one server.
 pub type ReplicaId = u64;
 
-/// What a client is called by its caller. Unique within one server.
+/// The ID of a client. The caller chooses it, and it must be unique within one server.
 pub type ClientId = u64;

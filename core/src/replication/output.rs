@@ -1,4 +1,4 @@
-//! What a server asks of its caller.
+//! The actions and events that a server emits.
 
 use alloc::collections::VecDeque;
 use alloc::string::String;
@@ -9,144 +9,147 @@ use super::trace::Trace;
 use super::{ClientId, ReplicaId};
 use crate::hash::pinned;
 
-/// What the caller must do, or may want to know.
+/// An action that the caller must carry out for a replication server, or an event that it may observe.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     // ---- towards this server's replicas
-    /// Send these bytes on the replica's connection, behind what was sent before.
+    /// Send these bytes on a replica's connection, after all bytes sent before.
     Send {
-        /// Whose connection.
+        /// The ID of the replica's connection.
         replica: ReplicaId,
-        /// An answer, or a piece of the stream.
+        /// A reply, or a part of the replication stream.
         bytes: Vec<u8>,
     },
-    /// Close the replica's connection. It is forgotten already: there is no need to say that it closed.
+    /// Close a replica's connection. The server has already removed it, so there is no need to report that it closed.
     Close {
-        /// Whose connection.
+        /// The ID of the replica's connection.
         replica: ReplicaId,
     },
-    /// Freeze the data as it is now, then call [`Server::snapshot_taken`](super::Server::snapshot_taken).
+    /// Take a snapshot of the data as it is now, then call [`Server::snapshot_taken`](super::Server::snapshot_taken).
     TakeSnapshot {
-        /// How many bytes of the stream are behind this data. They and [`Server::history`](super::Server::history)'s id belong into
-        /// the snapshot, so that whoever starts from it can go on from there. So does
-        /// [`Server::stream_database`](super::Server::stream_database).
+        /// The replication offset of the data. Store it in the snapshot, with the ID from
+        /// [`Server::history`](super::Server::history) and with
+        /// [`Server::stream_database`](super::Server::stream_database), so that a server that loads the snapshot can
+        /// continue replicating from there.
         offset: u64,
     },
-    /// Send the frozen data on the replica's connection, framed so, then call
-    /// [`Server::snapshot_sent`](super::Server::snapshot_sent). Nothing else is to be sent there meanwhile.
+    /// Send the snapshot on a replica's connection with the given framing, then call
+    /// [`Server::snapshot_sent`](super::Server::snapshot_sent). Send nothing else on that connection in the meantime.
     SendSnapshot {
-        /// Whose connection.
+        /// The ID of the replica's connection.
         replica: ReplicaId,
-        /// What stands around it.
+        /// The framing to send before and after the snapshot.
         framing: Framing,
     },
 
     // ---- towards this server's primary
     /// Open a connection to the primary, then call [`Server::connected`](super::Server::connected) or
-    /// [`Server::closed`](super::Server::closed). Any earlier connection to a primary is closed already.
+    /// [`Server::closed`](super::Server::closed). Any earlier connection to a primary is already closed.
     Connect {
-        /// What the connection is called from now on.
+        /// The attempt number, which identifies the new connection.
         attempt: u64,
-        /// The primary's address or name.
+        /// The primary's IP address or hostname.
         host: String,
         /// The primary's port.
         port: u16,
     },
-    /// Close that connection. There is no need to say that it closed.
+    /// Close the connection to the primary. There is no need to report that it closed.
     Disconnect {
-        /// Which connection.
+        /// The attempt number of the connection.
         attempt: u64,
     },
-    /// Send these bytes on that connection.
+    /// Send these bytes to the primary.
     SendToPrimary {
-        /// Which connection.
+        /// The attempt number of the connection.
         attempt: u64,
-        /// One or more commands.
+        /// The encoded commands, or a newline as a keepalive.
         bytes: Vec<u8>,
     },
-    /// A snapshot begins: keep the pieces that follow, apart from the data.
+    /// A snapshot transfer from the primary begins. Store the chunks that follow separately from the current data.
     SnapshotBegins {
-        /// How long it is in bytes, if the primary says so. Nothing may be reserved by it.
+        /// The snapshot's length in bytes, if the primary announced it. It is untrusted: do not allocate from it.
         size: Option<u64>,
     },
-    /// The next piece of the snapshot.
+    /// The next chunk of the snapshot that the primary is sending.
     SnapshotBytes(Vec<u8>),
-    /// The snapshot is whole. Throw away all data, load the snapshot in its place, then call
+    /// The snapshot is complete. Discard all data, load the snapshot, then call
     /// [`Server::snapshot_loaded`](super::Server::snapshot_loaded).
     LoadSnapshot,
-    /// The snapshot that began will not come to its end: throw its pieces away.
+    /// The snapshot transfer failed. Discard the chunks received so far.
     SnapshotAborted,
-    /// Apply this command of the primary's to the data.
+    /// Apply this command from the primary to the data.
     Apply {
         /// The command's name and arguments.
         args: Vec<Vec<u8>>,
-        /// How many bytes of the stream are behind the data then.
+        /// The replication offset after the command.
         offset: u64,
     },
 
     // ---- towards clients and observers
-    /// `WAIT` is over for that client: answer it with the number.
+    /// A client's `WAIT` has completed. Reply with the number of replicas.
     Waited {
-        /// Who waited.
+        /// The ID of the waiting client.
         client: ClientId,
-        /// How many replicas have what it wrote.
+        /// The number of replicas that acknowledged the client's writes.
         replicas: u64,
-        /// Whether the time ran out.
+        /// Whether the timeout expired before enough replicas acknowledged.
         timed_out: bool,
     },
-    /// The server became a replica while that client waited: answer with the error `UNBLOCKED` and close its connection.
+    /// The server became a replica while a client was blocked in `WAIT`. Reply with the error `UNBLOCKED`, and close
+    /// the client's connection.
     WaitBroken {
-        /// Who waited.
+        /// The ID of the waiting client.
         client: ClientId,
     },
-    /// The server's history has another name, or is another one.
+    /// The server's replication ID changed, or it loaded a snapshot.
     HistoryChanged {
-        /// What the data is the result of now.
+        /// The new replication IDs and offset.
         history: History,
-        /// How that came to be.
+        /// The reason for the change.
         cause: HistoryCause,
     },
     /// The link to the primary came up or went down (`master_link_status`).
     LinkChanged {
-        /// Whether it is up.
+        /// Whether the link is up now.
         up: bool,
     },
-    /// Why something happened, or did not. Only with [`Config::trace`](super::Config::trace).
+    /// A diagnostic event that explains a decision. Emitted only with [`Config::trace`](super::Config::trace).
     Trace(Trace),
 }
 
-/// Why a server's history has another name.
+/// The reason why a server's replication ID changed.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum HistoryCause {
-    /// It was promoted: the data stays, and the history grew out of the one before.
+    /// The server was promoted. It keeps its data, and the new history forks from the old one.
     Promoted,
-    /// Its primary goes on under another name, and so does it: likewise.
+    /// The replica adopted its primary's new ID. It keeps its data, and the new history forks from the old one.
     Continued,
-    /// It is a primary that did not count what was written to it, for it had no replicas. The data stays, and nobody can go on from the
-    /// name before.
+    /// The primary created or freed its backlog; without one, writes do not advance the offset. It keeps its data, but
+    /// no replica can continue from the old ID.
     Renewed,
-    /// It loaded its primary's snapshot: the data before is gone since [`Output::LoadSnapshot`].
+    /// The replica loaded its primary's snapshot. Its previous data was discarded at [`Output::LoadSnapshot`].
     Loaded,
 }
 
-/// What stands around a snapshot on the wire.
+/// The framing of a snapshot on the wire.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Framing {
-    /// `$`, its length in digits, CR LF; then the snapshot.
+    /// A length prefix: `$`, the length in decimal and CR LF, followed by the snapshot.
     Length,
-    /// `$EOF:`, these 40 bytes, CR LF; then the snapshot; then these 40 bytes again. For data whose length is not known ahead.
+    /// An end marker, for a snapshot of unknown length: `$EOF:`, these 40 bytes and CR LF, followed by the snapshot and
+    /// the same 40 bytes again.
     Mark(String),
 }
 
 impl Framing {
-    /// What is sent before a snapshot of `length` bytes.
+    /// Returns the bytes to send before a snapshot of `length` bytes.
     pub fn head(&self, length: u64) -> Vec<u8> {
         match self {
             Self::Length => alloc::format!("${length}\r\n").into_bytes(),
@@ -154,7 +157,7 @@ impl Framing {
         }
     }
 
-    /// What is sent behind it.
+    /// Returns the bytes to send after the snapshot.
     pub fn tail(&self) -> &[u8] {
         match self {
             Self::Length => &[],
@@ -163,7 +166,7 @@ impl Framing {
     }
 }
 
-/// Keeps what there is to say until it is asked for.
+/// The queue of outputs that are not polled yet.
 #[pinned("Outbox trace queue")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -189,7 +192,7 @@ impl Outbox {
         if bytes.is_empty() {
             return;
         }
-        // Pieces of the stream join while nothing stands between them.
+        // Merge consecutive sends to the same replica.
         if let Some(Output::Send {
             replica: last,
             bytes: before,
@@ -202,7 +205,7 @@ impl Outbox {
         self.push(Output::Send { replica, bytes });
     }
 
-    /// Costs a branch while traces are off.
+    /// Queues a trace event. Costs only a branch while tracing is off.
     #[inline]
     pub(super) fn trace(&mut self, event: impl FnOnce() -> Trace) {
         if self.trace {

@@ -1,4 +1,4 @@
-//! What a server does for its replicas, be it a primary or a replica that has some of its own.
+//! The primary's side of replication. A replica with replicas of its own uses it too.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -14,25 +14,25 @@ use crate::added::Added;
 use crate::hash::pinned;
 use crate::resp::encode_command;
 
-/// How a replica stands with the server that it is attached to.
+/// The synchronization state of a replica, as its primary sees it.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReplicaState {
-    /// It has not asked for the data yet, and may be an ordinary client.
+    /// The connection has not sent `PSYNC` or `SYNC` yet, and may be an ordinary client.
     Handshake,
-    /// It waits for a snapshot to begin.
+    /// The replica is waiting for a snapshot to start.
     WaitSnapshotStart,
-    /// It waits for its snapshot to be taken; or is sent one that is not on the disk.
+    /// The replica is waiting for its snapshot to be taken, or is receiving a diskless snapshot.
     WaitSnapshotEnd,
-    /// It is sent a snapshot from the disk.
+    /// The replica is receiving a snapshot from disk.
     SendSnapshot,
-    /// It has the data, and gets the stream.
+    /// The replica is synchronized, and receives the replication stream.
     Online,
 }
 
 impl ReplicaState {
-    /// What `INFO` says.
+    /// Returns the name of the state in `INFO replication`.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Handshake => "handshake",
@@ -43,42 +43,44 @@ impl ReplicaState {
     }
 }
 
-/// A replica, as the server that it is attached to knows it.
+/// A connected replica, as its primary sees it.
 #[pinned("Replica id ip port eof psync2 state ack_offset ack_s held snapshot_offset starts_on_ack heard_s used_sync")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Replica {
-    /// Its connection.
+    /// The ID of the replica's connection.
     pub id: ReplicaId,
-    /// The address that it goes by: what it said itself, or where its connection comes from.
+    /// The replica's address: the one that it announced, or else the source address of its connection.
     pub ip: String,
-    /// The port at which it says that it listens, or 0.
+    /// The listening port that the replica announced, or 0.
     pub port: i64,
-    /// Whether it reads snapshots of unknown length (`capa eof`).
+    /// Whether the replica supports snapshots of unknown length (`capa eof`).
     pub eof: bool,
-    /// Whether its history may change its name (`capa psync2`).
+    /// Whether the replica supports a change of replication ID in a partial resynchronization (`capa psync2`).
     pub psync2: bool,
-    /// How it stands.
+    /// The replica's synchronization state.
     pub state: ReplicaState,
-    /// How far it said that it is.
+    /// The highest replication offset that the replica has acknowledged.
     pub ack_offset: u64,
-    /// When it was last heard to say so, in seconds of Unix time.
+    /// The time of the replica's last acknowledgement, in seconds of Unix time.
     pub ack_s: i64,
-    /// The stream from its snapshot on, while it cannot be sent.
+    /// The stream since the replica's snapshot, buffered until it can be sent.
     held: Vec<u8>,
-    /// The offset of its snapshot.
+    /// The replication offset of the replica's snapshot.
     snapshot_offset: u64,
-    /// It has its data, but must say so before the stream begins, which else might be taken for a part of the snapshot.
+    /// Whether the stream starts only at the next acknowledgement. Sent earlier, it could be mistaken for part of the
+    /// diskless snapshot.
     starts_on_ack: bool,
-    /// When it last sent a command, in seconds.
+    /// The time of the replica's last command, in seconds.
     heard_s: i64,
-    /// It sent `SYNC`, so it knows neither `+FULLRESYNC` nor acknowledgements (`CLIENT_PRE_PSYNC`).
+    /// Whether the replica sent `SYNC`, and so supports neither `+FULLRESYNC` nor acknowledgements
+    /// (`CLIENT_PRE_PSYNC`).
     #[cfg_attr(feature = "serde", serde(default))]
     used_sync: Added<bool, 4>,
 }
 
 impl Replica {
-    /// Whether it gets the stream.
+    /// Returns whether the replica is synchronized and receives the replication stream.
     pub fn is_online(&self) -> bool {
         self.state == ReplicaState::Online
     }
@@ -95,17 +97,18 @@ impl Replica {
 pub(super) struct Replicas {
     /// In the order in which they were attached.
     list: Vec<Replica>,
-    /// How many are good, as it was counted last (`repl_good_slaves_count`): that number, not the present lag, decides.
+    /// The number of good replicas at the last count (`repl_good_slaves_count`). Writes depend on this number, not on
+    /// the current lag.
     pub(super) good: u64,
     snapshot: Option<Snapshot>,
-    /// The database that the stream is in (`slaveseldb`).
+    /// The database that the stream has selected (`slaveseldb`).
     pub(super) selected: Option<u32>,
-    /// When the last replica went, in seconds.
+    /// The time when the last replica disconnected, in seconds.
     pub(super) none_since_s: i64,
     loops: u64,
 }
 
-/// The snapshot that is under way: there is one at a time.
+/// The snapshot in progress. There is at most one at a time.
 #[pinned("Snapshot diskless taken")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -126,7 +129,7 @@ impl Replicas {
         }
     }
 
-    /// Those that asked for the data.
+    /// Iterates over the replicas that have sent `PSYNC` or `SYNC`.
     pub(super) fn attached(&self) -> impl Iterator<Item = &Replica> {
         self.list.iter().filter(|replica| replica.is_attached())
     }
@@ -144,11 +147,11 @@ impl Replicas {
 impl Server {
     // ---- inputs
 
-    /// A connection was opened that comes from `ip` and speaks of replication. It may be told of as soon as it is open, or with its
-    /// first `REPLCONF`, `PSYNC` or `SYNC`.
+    /// Registers a replica connection from `ip` under the ID `replica`. Call this when the connection opens, or at the
+    /// latest before passing on its first `REPLCONF`, `PSYNC` or `SYNC`.
     ///
     /// # Errors
-    /// [`Error::DuplicateReplica`], [`Error::TooManyReplicas`].
+    /// [`Error::DuplicateReplica`] if the ID is in use, or [`Error::TooManyReplicas`] at the connection limit.
     pub fn accept(&mut self, replica: ReplicaId, ip: &str, now_ms: u64) -> Result<(), Error> {
         if self.replicas.position(replica).is_ok() {
             return Err(Error::DuplicateReplica(replica));
@@ -175,13 +178,14 @@ impl Server {
         Ok(())
     }
 
-    /// A command came on a replica's connection. `PING`, `REPLCONF`, `PSYNC` and `SYNC` are answered here; who may use them, and
-    /// every other command, is the server's matter.
+    /// Handles a `PING`, `REPLCONF`, `PSYNC` or `SYNC` received on a replica's connection. Authorization and all other
+    /// commands are up to the caller.
     ///
-    /// Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+    /// Pass empty `args` when bytes arrive that contain no command. A replica sends empty lines while it loads a
+    /// snapshot, and would otherwise time out.
     ///
     /// # Errors
-    /// [`Error::UnknownReplica`], [`Error::NotReplication`].
+    /// [`Error::UnknownReplica`] if the connection is not registered, or [`Error::NotReplication`] for another command.
     pub fn request(&mut self, replica: ReplicaId, args: &[&[u8]], now_ms: u64) -> Result<(), Error> {
         let at = self.replicas.position(replica)?;
         let Some(&name) = args.first() else {
@@ -210,10 +214,10 @@ impl Server {
         Ok(())
     }
 
-    /// A replica's connection closed.
+    /// Call this when a replica's connection closes.
     ///
     /// # Errors
-    /// [`Error::UnknownReplica`].
+    /// [`Error::UnknownReplica`] if the connection is not registered.
     pub fn replica_closed(&mut self, replica: ReplicaId, now_ms: u64) -> Result<(), Error> {
         let at = self.replicas.position(replica)?;
         self.now_ms = now_ms;
@@ -222,10 +226,10 @@ impl Server {
         Ok(())
     }
 
-    /// The data is frozen as [`Output::TakeSnapshot`] asked, or could not be (`ok`).
+    /// Call this when the snapshot requested by [`Output::TakeSnapshot`] is taken, or with `ok` false if that failed.
     ///
     /// # Errors
-    /// [`Error::NoSnapshotWanted`].
+    /// [`Error::NoSnapshotWanted`] if no request is pending.
     pub fn snapshot_taken(&mut self, ok: bool, now_ms: u64) -> Result<(), Error> {
         let Some(snapshot) = self.replicas.snapshot.as_mut().filter(|snapshot| !snapshot.taken) else {
             return Err(Error::NoSnapshotWanted);
@@ -259,10 +263,10 @@ impl Server {
         Ok(())
     }
 
-    /// The snapshot was sent to that replica, to its last byte, or could not be (`ok`).
+    /// Call this when the last byte of the snapshot is sent to `replica`, or with `ok` false if the transfer failed.
     ///
     /// # Errors
-    /// [`Error::UnknownReplica`], [`Error::NotSending`].
+    /// [`Error::UnknownReplica`] if the connection is not registered, or [`Error::NotSending`] if it has no transfer.
     pub fn snapshot_sent(&mut self, replica: ReplicaId, ok: bool, now_ms: u64) -> Result<(), Error> {
         let at = self.replicas.position(replica)?;
         let streamed = self
@@ -290,22 +294,23 @@ impl Server {
         Ok(())
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// The replicas that asked for the data, in the order in which they came.
+    /// Iterates over the replicas that have sent `PSYNC` or `SYNC`, in the order in which they did.
     pub fn replicas(&self) -> impl Iterator<Item = &Replica> {
         self.replicas.attached()
     }
 
-    /// How many replicas were good when they were last counted: once a second, and whenever one comes or goes
-    /// (`min_slaves_good_slaves`). Not counted, and 0, unless both options are set.
+    /// Returns the number of good replicas at the last count (`min_slaves_good_slaves`). They are counted once a
+    /// second, and whenever one comes online or disconnects. They are not counted, and the number starts at 0, unless
+    /// both `min-replicas` settings are non-zero.
     pub fn good_replicas(&self) -> u64 {
         self.replicas.good
     }
 
     // ---- handshake
 
-    /// The answer, if there is one (`replconfCommand`).
+    /// Executes `REPLCONF`, and returns the reply if there is one (`replconfCommand`).
     fn replconf(&mut self, at: usize, options: &[&[u8]]) -> Option<Vec<u8>> {
         if !options.len().is_multiple_of(2) {
             return Some(b"-ERR syntax error\r\n".to_vec());
@@ -354,7 +359,8 @@ impl Server {
         Some(b"+OK\r\n".to_vec())
     }
 
-    /// Any word of it makes a replica good, however far behind it is: what is counted is how long ago it spoke, not what it lacks.
+    /// Handles `REPLCONF ACK`. Any acknowledgement makes a replica good: lag is the time since the last one, not the
+    /// number of missing bytes.
     fn acknowledged(&mut self, at: usize, value: &[u8]) {
         let now_s = self.now_s();
         let replica = &mut self.replicas.list[at];
@@ -389,7 +395,8 @@ impl Server {
                 } else if super::ReplicationId::parse(name) != Some(self.history.id) {
                     Some("ERR PSYNC FAILOVER replid must match my replid.")
                 } else {
-                    // Its primary has stepped down in its favour. Those that were attached go, so places change.
+                    // Our primary has stepped down in our favour. Promotion disconnects the attached replicas, which
+                    // shifts the indices.
                     self.promote(self.now_ms);
                     if let Ok(at) = self.replicas.position(id) {
                         self.sync(at, &args[..3]);
@@ -439,7 +446,7 @@ impl Server {
             request,
             resync,
         });
-        // Attached from now on, behind all others.
+        // The replica is attached now, so move it to the end of the list.
         let mut replica = self.replicas.list.remove(at);
         *replica.used_sync = is_sync;
         self.replicas.list.push(replica);
@@ -475,7 +482,7 @@ impl Server {
     fn start_anew(&mut self, at: usize) {
         self.replicas.list[at].state = ReplicaState::WaitSnapshotStart;
         if self.backlog.is_none() {
-            // What was written until now was not counted, so that the old name would promise what it cannot keep.
+            // Writes without a backlog did not advance the offset, so the old ID no longer identifies the data.
             self.renew_history();
             self.create_backlog();
         }
@@ -490,7 +497,7 @@ impl Server {
         }
     }
 
-    /// A snapshot that goes to the disk serves whoever comes before it is done, with the stream that was held for another.
+    /// Lets a replica join a disk snapshot in progress, by copying another replica's buffered stream.
     fn share_snapshot(&mut self, at: usize, snapshot: Snapshot) {
         let (id, eof, psync2) = {
             let replica = &self.replicas.list[at];
@@ -531,7 +538,7 @@ impl Server {
         let replica = &mut self.replicas.list[at];
         replica.snapshot_offset = offset;
         replica.state = ReplicaState::WaitSnapshotEnd;
-        // The new replica does not know which database the stream is in.
+        // The new replica does not know which database is selected, so force a `SELECT`.
         self.replicas.selected = None;
         if !*replica.used_sync {
             let answer = alloc::format!("+FULLRESYNC {} {offset}\r\n", self.history.id);
@@ -539,7 +546,7 @@ impl Server {
         }
     }
 
-    /// Another can be taken once nobody is waiting for this one.
+    /// Ends the current snapshot once no replica is waiting for it, so that another can start.
     fn end_snapshot(&mut self) {
         if let Some(snapshot) = self.replicas.snapshot
             && snapshot.taken
@@ -576,7 +583,8 @@ impl Server {
 
     // ---- the stream
 
-    /// Encodes a command into the stream of a primary. Without a database it is one that is the same in all (`replicationFeedSlaves`).
+    /// Appends a command to a primary's stream. `database` is `None` for a command that needs no `SELECT`
+    /// (`replicationFeedSlaves`).
     pub(super) fn propagate_command(&mut self, database: Option<u32>, command: &[&[u8]]) {
         if !self.is_primary() || self.backlog.is_none() {
             return;
@@ -618,7 +626,7 @@ impl Server {
         }
     }
 
-    // ---- replicas that go
+    // ---- disconnection
 
     pub(super) fn disconnect_replicas(&mut self) {
         let ids: Vec<ReplicaId> = self.replicas.attached().map(|replica| replica.id).collect();
@@ -634,7 +642,7 @@ impl Server {
         }
     }
 
-    /// `freeClient`, which counts anew at once.
+    /// Removes a replica, and recounts the good ones at once (`freeClient`).
     fn forget_replica(&mut self, at: usize) {
         let replica = self.replicas.list.remove(at);
         if replica.is_attached() {
@@ -685,7 +693,7 @@ impl Server {
         self.count_good_replicas();
     }
 
-    /// A line break is not an answer, but shows that the connection lives.
+    /// Sends a newline as a keepalive to replicas that are waiting for a snapshot.
     fn keep_waiting_replicas_awake(&mut self) {
         let streamed = self.replicas.snapshot.is_some_and(|snapshot| snapshot.diskless);
         for replica in &self.replicas.list {
@@ -712,7 +720,7 @@ impl Server {
         }
     }
 
-    /// What is written from then on is not counted, so that the history cannot keep its name.
+    /// Frees the backlog after its TTL. Later writes do not advance the offset, so the replication ID must change.
     fn drop_unused_backlog(&mut self) {
         let idle_s = self.now_s() - self.replicas.none_since_s;
         let long_enough = self.config.backlog_ttl_s > 0
@@ -746,7 +754,7 @@ impl Server {
     }
 }
 
-/// A decimal number as the server reads one: no plus sign, no leading zeros.
+/// Parses a decimal integer as the server does: no plus sign, no leading zeros.
 pub(super) fn integer(text: &[u8]) -> Option<i64> {
     let digits = text.strip_prefix(b"-").unwrap_or(text);
     let plain = match digits {

@@ -1,4 +1,4 @@
-//! Whether a replica that comes back can go on where it was, or starts anew, and what it loses then.
+//! The `PSYNC` decision: partial or full resynchronization, and the data that a full one discards.
 
 use alloc::vec::Vec;
 
@@ -6,32 +6,32 @@ use super::backlog::Backlog;
 use super::id::ReplicationId;
 use crate::hash::pinned;
 
-/// What a server's data is the result of.
+/// A server's position in the replication history: its replication IDs and offset.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct History {
-    /// The history that the server is in (`master_replid`).
+    /// The current replication ID (`master_replid`).
     pub id: ReplicationId,
-    /// How many bytes of the stream are behind it (`master_repl_offset`).
+    /// The replication offset, in bytes (`master_repl_offset`).
     pub offset: u64,
-    /// The history that this one grew out of, if it is known.
+    /// The previous replication ID, from which this history forked, if known.
     pub second: Option<SecondId>,
 }
 
-/// A history that another grew out of.
+/// A server's previous replication ID, and the offset at which the current history forked from it.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SecondId {
-    /// What it is called (`master_replid2`).
+    /// The previous replication ID (`master_replid2`).
     pub id: ReplicationId,
-    /// The first offset at which the two differ (`second_repl_offset`).
+    /// The first offset at which the two histories differ (`second_repl_offset`).
     pub offset: u64,
 }
 
 impl History {
-    /// Begins a history of another name, which has all of this one up to here: what a server that is promoted does
+    /// Returns a history with the new ID `id` that forks from this one at the current offset, as in a promotion
     /// (`shiftReplicationId`).
     #[must_use]
     pub fn fork(self, id: ReplicationId) -> Self {
@@ -46,22 +46,22 @@ impl History {
     }
 }
 
-/// What a replica asks for: `PSYNC id offset`.
+/// The arguments of a replica's `PSYNC id offset` command.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PsyncRequest {
-    /// The history that it is in, or `None` (`?`) to start anew.
+    /// The replica's replication ID. Absent (`?`) to request a full resynchronization.
     pub id: Option<ReplicationId>,
-    /// The first byte that it lacks. -1 goes with `?`.
+    /// The offset of the first byte that the replica needs, or -1 with the ID `?`.
     pub offset: i64,
 }
 
 impl PsyncRequest {
-    /// Asks to start anew.
+    /// The request for a full resynchronization: `PSYNC ? -1`.
     pub const ANEW: Self = Self { id: None, offset: -1 };
 
-    /// Asks to go on behind `offset`.
+    /// Creates a request to continue the history `id` after the byte at `offset`.
     pub fn after(id: ReplicationId, offset: u64) -> Self {
         Self {
             id: Some(id),
@@ -69,12 +69,12 @@ impl PsyncRequest {
         }
     }
 
-    /// How many bytes of the stream the replica has. 0 if it has none or does not say.
+    /// Returns the replica's replication offset, or 0 if it has no data or gave no offset.
     pub fn has(&self) -> u64 {
         u64::try_from(self.offset).map_or(0, |offset| offset.saturating_sub(1))
     }
 
-    /// The arguments of the command.
+    /// Returns the command's name and arguments.
     pub fn to_args(&self) -> Vec<Vec<u8>> {
         let id = self.id.map_or_else(|| "?".into(), |id| alloc::format!("{id}"));
         [
@@ -88,74 +88,74 @@ impl PsyncRequest {
     }
 }
 
-/// How a replica comes up to date.
+/// The way in which a replica is resynchronized.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Resync {
-    /// It is sent what it lacks.
+    /// A partial resynchronization: the replica receives the missing bytes from the backlog.
     Partial {
-        /// The first byte that it is sent.
+        /// The offset of the first byte to send.
         from: u64,
-        /// How many bytes of the backlog it is sent.
+        /// The number of backlog bytes to send.
         bytes: u64,
     },
-    /// It throws its data away and is sent everything.
+    /// A full resynchronization: the replica discards its data and receives a snapshot.
     Full {
-        /// Why it cannot go on.
+        /// The reason why a partial resynchronization is impossible.
         reason: FullReason,
-        /// What of its data nobody sends it again.
+        /// The part of the replica's history that the primary does not have, and that is lost.
         discards: Discarded,
     },
 }
 
-/// Why a replica cannot go on where it was.
+/// The reason why a replica needs a full resynchronization.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
-    reason = "fields are named after what they hold; each variant says what happened"
+    reason = "the field names and the variant's comment describe the fields"
 )]
 pub enum FullReason {
-    /// It asked to start anew, or named no history.
+    /// The replica requested a full resynchronization, or sent no valid replication ID.
     Requested,
-    /// It is in a history that this server knows nothing of.
+    /// The replica's replication ID is unknown to this server.
     UnknownId { id: ReplicationId },
-    /// It is in the history that ours grew out of, and went on in it after ours had left.
+    /// The replica has this server's previous replication ID, but its offset is past the fork.
     AfterFork { asked: i64, up_to: u64 },
-    /// There is no backlog.
+    /// This server has no backlog.
     NoBacklog,
-    /// What it lacks is no longer kept.
+    /// The bytes that the replica needs are no longer in the backlog.
     BeforeBacklog { asked: i64, first: u64 },
-    /// It has more of our history than we have: our end was lost.
+    /// The replica is ahead of this server in the same history: this server has lost its latest writes.
     AfterBacklog { asked: i64, next: u64 },
 }
 
-/// What is lost of a replica's data when it starts anew: the bytes that are in its history and not in ours.
+/// The data that a replica loses in a full resynchronization: the bytes in its history that the primary does not have.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Discarded {
-    /// It had no data, or all of it is in our history.
+    /// The replica loses nothing: it had no data, or the primary has all of it.
     Nothing,
-    /// Everything behind the byte at `after`.
+    /// The replica loses the bytes after the offset `after`.
     Tail {
-        /// The last byte that the two histories share.
+        /// The offset of the last byte that both histories share.
         after: u64,
-        /// How many bytes follow it.
+        /// The number of lost bytes.
         bytes: u64,
     },
-    /// The histories have nothing in common that is known of.
+    /// The replica loses all its data, because the histories have no known common part.
     All {
-        /// How many bytes it had.
+        /// The number of lost bytes: the replica's offset.
         bytes: u64,
     },
 }
 
 impl Discarded {
-    /// How many bytes of history are lost.
+    /// Returns the number of bytes of the replication stream that are lost.
     pub fn bytes(&self) -> u64 {
         match *self {
             Self::Nothing => 0,
@@ -164,7 +164,8 @@ impl Discarded {
     }
 }
 
-/// Decides for a server of that history and backlog (`masterTryPartialResynchronization`).
+/// Decides between a partial and a full resynchronization, for a server with the history `ours` and the given backlog
+/// (`masterTryPartialResynchronization`).
 pub fn decide(ours: &History, backlog: Option<&Backlog>, request: &PsyncRequest) -> Resync {
     match refuse(ours, backlog, request) {
         None => {

@@ -1,4 +1,4 @@
-//! A replica's way to its primary: connect, shake hands, ask, load, follow, and begin again when it breaks.
+//! The replica's side of replication: connect, handshake, `PSYNC`, load the snapshot, apply the stream, reconnect.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -14,52 +14,52 @@ use crate::added::{Added, Unhashed};
 use crate::hash::pinned;
 use crate::resp::encode_command;
 
-/// The longest line that a primary answers a step of the handshake with, and announces a snapshot with.
+/// The maximum length of a handshake reply or a snapshot header, in bytes.
 const MAX_LINE: usize = 1_024;
 
-/// Where a primary is.
+/// The address of a primary.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PrimaryAddress {
-    /// Its address or name.
+    /// The primary's IP address or hostname.
     pub host: String,
-    /// Its port.
+    /// The primary's port.
     pub port: u16,
 }
 
-/// How far a replica's connection to its primary is (`repl_state`).
+/// The state of a replica's link to its primary (`repl_state`).
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum LinkState {
-    /// There is no primary.
+    /// The server has no primary.
     #[default]
     None,
-    /// There is no connection. The next cron opens one.
+    /// The replica is disconnected, and connects in the next cron run.
     Connect,
-    /// A connection is being opened.
+    /// The connection to the primary is being established.
     Connecting,
-    /// `PING` is not answered yet.
+    /// The replica is waiting for the reply to `PING`.
     Ping,
-    /// `AUTH` is not answered yet.
+    /// The replica is waiting for the reply to `AUTH`.
     Auth,
-    /// `REPLCONF listening-port` is not answered yet.
+    /// The replica is waiting for the reply to `REPLCONF listening-port`.
     Port,
-    /// `REPLCONF ip-address` is not answered yet.
+    /// The replica is waiting for the reply to `REPLCONF ip-address`.
     Ip,
-    /// `REPLCONF capa` is not answered yet.
+    /// The replica is waiting for the reply to `REPLCONF capa`.
     Capa,
-    /// `PSYNC` is not answered yet.
+    /// The replica is waiting for the reply to `PSYNC`.
     Psync,
     /// A snapshot is being received or loaded.
     Transfer,
-    /// The stream comes in.
+    /// The link is up, and the replica receives the replication stream.
     Connected,
 }
 
 impl LinkState {
-    /// What `ROLE` says.
+    /// Returns the name of the state in the reply to `ROLE`.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::None => "none",
@@ -76,28 +76,28 @@ impl LinkState {
     }
 }
 
-/// The way to the primary.
+/// A replica's link to its primary.
 #[pinned("Link primary state attempt line transfer_s heard_s transfer stream cached down_since_s closed database")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
     pub(super) primary: Option<PrimaryAddress>,
     pub(super) state: LinkState,
-    /// Names the connections, one after the other.
+    /// The number of the latest connection attempt.
     attempt: u64,
-    /// The answer that is coming in.
+    /// The partially received reply line.
     line: Vec<u8>,
-    /// When something of the handshake or the snapshot came last, in seconds.
+    /// The time when handshake or snapshot data last arrived, in seconds.
     pub(super) transfer_s: i64,
-    /// When something of the stream came last, in seconds.
+    /// The time when stream data last arrived, in seconds.
     pub(super) heard_s: i64,
     pub(super) transfer: Transfer,
     stream: Stream,
-    /// Without a connection: whether the data is still what the history says, so that it can be gone on from.
+    /// While disconnected: whether the data still matches the history, so that a partial resynchronization is possible.
     pub(super) cached: bool,
-    /// Since when there is no connection that was there, in seconds.
+    /// The time when a link that had been up went down, in seconds.
     pub(super) down_since_s: Option<i64>,
-    /// The connection closed while its snapshot was being loaded, which was not looked at.
+    /// Whether the connection closed while the snapshot was loading. That is handled after the load.
     closed: bool,
     /// The database that the primary's stream has selected.
     #[cfg_attr(feature = "serde", serde(default))]
@@ -105,7 +105,7 @@ pub(super) struct Link {
 }
 
 impl Link {
-    /// How many bytes of the stream came in and are not executed.
+    /// Returns the number of stream bytes that are received but not applied yet.
     pub(super) fn pending(&self) -> u64 {
         self.stream.pending()
     }
@@ -114,10 +114,10 @@ impl Link {
 impl Server {
     // ---- inputs
 
-    /// The connection to the primary is open.
+    /// Call this when the connection to the primary, requested by [`Output::Connect`], is established.
     ///
     /// # Errors
-    /// [`Error::StaleAttempt`].
+    /// [`Error::StaleAttempt`] if `attempt` is not the current attempt, or is already connected.
     pub fn connected(&mut self, attempt: u64, now_ms: u64) -> Result<(), Error> {
         self.check_attempt(attempt)?;
         if self.link.state != LinkState::Connecting {
@@ -129,10 +129,10 @@ impl Server {
         Ok(())
     }
 
-    /// The connection to the primary could not be opened, or closed.
+    /// Call this when the connection to the primary closes, or could not be established.
     ///
     /// # Errors
-    /// [`Error::StaleAttempt`].
+    /// [`Error::StaleAttempt`] if `attempt` is not the current attempt.
     pub fn closed(&mut self, attempt: u64, now_ms: u64) -> Result<(), Error> {
         self.check_attempt(attempt)?;
         self.now_ms = now_ms;
@@ -149,18 +149,17 @@ impl Server {
         Ok(())
     }
 
-    /// Bytes came from the primary, in whatever pieces.
+    /// Processes bytes received from the primary. They may be split at any point.
     ///
-    /// What cannot be read ends the connection ([`Output::Disconnect`]), and another attempt follows: that is no error of the
-    /// caller's.
+    /// Invalid input is not returned as an error: the server emits [`Output::Disconnect`] and connects again.
     ///
     /// # Errors
-    /// [`Error::StaleAttempt`].
+    /// [`Error::StaleAttempt`] if `attempt` is not the current attempt.
     pub fn received(&mut self, attempt: u64, bytes: &[u8], now_ms: u64) -> Result<(), Error> {
         self.check_attempt(attempt)?;
         self.now_ms = now_ms;
         let mut rest = bytes;
-        // What follows the end of a connection is of no use.
+        // Discard the remaining bytes once the connection has ended.
         while !rest.is_empty() && self.link_attempt() == Some(attempt) {
             rest = self.take(rest);
         }
@@ -168,11 +167,11 @@ impl Server {
         Ok(())
     }
 
-    /// The snapshot is loaded as [`Output::LoadSnapshot`] asked, or could not be (`ok`): then there is no data, and everything begins
-    /// again.
+    /// Call this when the snapshot is loaded, as [`Output::LoadSnapshot`] requested, or with `ok` false if that failed.
+    /// After a failure the replica has no data, and starts a new full resynchronization.
     ///
     /// # Errors
-    /// [`Error::NotLoading`].
+    /// [`Error::NotLoading`] if no load is pending.
     pub fn snapshot_loaded(&mut self, ok: bool, now_ms: u64) -> Result<(), Error> {
         if !self.link.transfer.is_loading() {
             return Err(Error::NotLoading);
@@ -188,16 +187,16 @@ impl Server {
         Ok(())
     }
 
-    /// Sets the database in which the primary's stream goes on, from a snapshot's `repl-stream-db`. Call it before
+    /// Sets the database that the primary's stream has selected, from a snapshot's `repl-stream-db`. Call this before
     /// [`snapshot_loaded`](Self::snapshot_loaded), or after [`restore`](Self::restore).
     pub fn set_stream_database(&mut self, database: u32) {
         **self.link.database = database;
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// Returns the database that the stream has selected. Store it in each snapshot, as `repl-stream-db`: a replica passes the stream on
-    /// unchanged, so its own replicas get no `SELECT`.
+    /// Returns the database that the stream has selected. Store it in each snapshot, as `repl-stream-db`: a replica
+    /// forwards the stream unchanged, so its own replicas get no `SELECT`.
     pub fn stream_database(&self) -> u32 {
         match self.is_primary() {
             true => self.replicas.selected.unwrap_or(0),
@@ -205,33 +204,35 @@ impl Server {
         }
     }
 
-    /// Where the primary is, if the server is a replica.
+    /// Returns the primary's address, or `None` if this server is a primary.
     pub fn primary(&self) -> Option<&PrimaryAddress> {
         self.link.primary.as_ref()
     }
 
-    /// How far the connection to the primary is.
+    /// Returns the state of the link to the primary.
     pub fn link_state(&self) -> LinkState {
         self.link.state
     }
 
-    /// Whether the stream comes in (`master_link_status:up`).
+    /// Returns whether the link to the primary is up (`master_link_status:up`).
     pub fn link_is_up(&self) -> bool {
         self.link.state == LinkState::Connected
     }
 
-    /// The connection that is open or being opened, if there is one.
+    /// Returns the attempt number of the connection to the primary, if one is open or being opened.
     pub fn link_attempt(&self) -> Option<u64> {
         let none = matches!(self.link.state, LinkState::None | LinkState::Connect);
         (!none).then_some(self.link.attempt)
     }
 
-    /// For how many seconds nothing has come over the link, while it is up (`master_last_io_seconds_ago`).
+    /// Returns the seconds since data last arrived from the primary, or `None` if the link is down
+    /// (`master_last_io_seconds_ago`).
     pub fn link_silent_s(&self) -> Option<i64> {
         self.link_is_up().then(|| self.now_s() - self.link.heard_s)
     }
 
-    /// For how many seconds the link has been down that was up before (`master_link_down_since_seconds`).
+    /// Returns the seconds since the link went down, or `None` if it is up or has never been up
+    /// (`master_link_down_since_seconds`).
     pub fn link_down_s(&self) -> Option<i64> {
         self.link.down_since_s.map(|since_s| self.now_s() - since_s)
     }
@@ -252,7 +253,7 @@ impl Server {
         self.out.push(Output::Connect { attempt, host, port });
     }
 
-    /// Gives up whatever there is of a connection, to go elsewhere.
+    /// Closes the link in any state, because the primary changes.
     pub(super) fn lose_link(&mut self) {
         if self.link.state == LinkState::Connected {
             self.disconnect();
@@ -262,7 +263,8 @@ impl Server {
         }
     }
 
-    /// A connection that was up is gone (`replicationHandleMasterDisconnection`). Its history is kept, to go on from.
+    /// Handles the loss of a link that was up (`replicationHandleMasterDisconnection`). Keeps the history for a partial
+    /// resynchronization.
     fn primary_lost(&mut self) {
         self.link.cached = true;
         self.link.stream = Stream::default();
@@ -271,7 +273,7 @@ impl Server {
         self.connect();
     }
 
-    /// Ends an attempt that was not up yet, and its connection (`cancelReplicationHandshake`).
+    /// Cancels an attempt whose link is not up yet, and closes its connection (`cancelReplicationHandshake`).
     fn cancel_attempt(&mut self, reason: &str) {
         self.disconnect();
         self.attempt_failed(reason);
@@ -333,9 +335,9 @@ impl Server {
         self.out.push(Output::SendToPrimary { attempt, bytes });
     }
 
-    // ---- what comes in
+    // ---- receiving
 
-    /// Takes in the first part of `bytes` that belongs together, and gives back the rest.
+    /// Consumes the prefix of `bytes` that belongs to the current state, and returns the rest.
     fn take<'a>(&mut self, bytes: &'a [u8]) -> &'a [u8] {
         match self.link.state {
             LinkState::Connected => {
@@ -378,7 +380,7 @@ impl Server {
         rest
     }
 
-    /// `syncWithMaster`: one answer, one step.
+    /// Advances the handshake by one reply (`syncWithMaster`).
     fn answered(&mut self, line: &[u8]) {
         let failed = line.first() == Some(&b'-');
         match self.link.state {
@@ -402,7 +404,7 @@ impl Server {
                     _ => self.ask_to_sync(),
                 }
             }
-            // The primary is busy, and shows that it lives.
+            // An empty line is a keepalive from a busy primary.
             LinkState::Psync | LinkState::Transfer if line.is_empty() => {}
             LinkState::Psync => self.psync_answered(line),
             LinkState::Transfer => self.snapshot_announced(line),
@@ -412,7 +414,7 @@ impl Server {
     }
 
     fn ping_answered(&mut self, line: &[u8]) {
-        // Errors of one who is not let in yet do not matter before AUTH.
+        // Authentication errors are expected before `AUTH`.
         let fine: [&[u8]; 4] = [b"+", b"-NOAUTH", b"-NOPERM", b"-ERR operation not permitted"];
         if !fine.iter().any(|start| line.starts_with(start)) {
             let reason = alloc::format!("PING was answered with {:?}", text(line));
@@ -457,7 +459,7 @@ impl Server {
         self.set_link_state(LinkState::Psync);
     }
 
-    /// `slaveTryPartialResynchronization`, the answer.
+    /// Handles the reply to `PSYNC` (`slaveTryPartialResynchronization`).
     fn psync_answered(&mut self, line: &[u8]) {
         if self.is_failing_over() && !line.starts_with(b"+") {
             return self.abort_failover();
@@ -470,7 +472,8 @@ impl Server {
                 let offset = words.next().and_then(super::primary::integer);
                 match (id, offset.and_then(|offset| u64::try_from(offset).ok())) {
                     (Some(id), Some(offset)) => {
-                        // The data and its history are kept until the snapshot is there, so that a broken transfer loses nothing.
+                        // Keep the data and its history until the snapshot is complete, so that a failed transfer loses
+                        // nothing.
                         self.link.transfer = Transfer::of(id, offset);
                         self.set_link_state(LinkState::Transfer);
                     }
@@ -479,8 +482,8 @@ impl Server {
             }
             b"+CONTINUE" if self.link.cached => self.go_on_as(words.next().and_then(ReplicationId::parse)),
             b"+CONTINUE" => self.handshake_failed("CONTINUE answers one who asked to start anew"),
-            // NOMASTERLINK and LOADING ask to come again later; with any other error the primary cannot do PSYNC, which every server
-            // since 2.8 can. In both cases the next cron tries again.
+            // NOMASTERLINK and LOADING mean "retry later". Any other error means that the primary lacks PSYNC, which
+            // every server since 2.8 has. In both cases the next cron run retries.
             _ => {
                 let reason = alloc::format!("PSYNC was answered with {:?}", text(line));
                 self.handshake_failed(&reason);
@@ -488,7 +491,7 @@ impl Server {
         }
     }
 
-    /// `+CONTINUE`: what is missing follows. The history may have another name by now, which those behind us must learn.
+    /// Handles `+CONTINUE`. If the replication ID changed, disconnects our own replicas so that they learn the new one.
     fn go_on_as(&mut self, id: Option<ReplicationId>) {
         if let Some(id) = id.filter(|id| *id != self.history.id) {
             self.history = self.history.fork(id);
@@ -520,12 +523,12 @@ impl Server {
         match self.link.transfer.announced(line) {
             Ok(size) => {
                 self.out.push(Output::SnapshotBegins { size });
-                // An empty one is whole already.
+                // An empty snapshot is already complete.
                 self.take_snapshot_bytes(&[]);
             }
             Err(reason) => {
                 self.cancel_attempt(&reason);
-                // The server does so at once here, without waiting for the cron.
+                // Here the server reconnects at once, without waiting for the cron.
                 self.connect();
             }
         }
@@ -537,7 +540,7 @@ impl Server {
             self.out.push(Output::SnapshotBytes(piece));
         }
         if self.link.transfer.is_loading() {
-            // `replicationAttachToNewMaster`: from here on the old data is gone, and so is the history that others could go on from.
+            // `replicationAttachToNewMaster`: the old data is discarded now, so its history cannot be continued.
             self.link.cached = false;
             self.disconnect_replicas();
             self.backlog = None;
@@ -561,7 +564,7 @@ impl Server {
         self.link_up();
         self.create_backlog();
         if transfer.is_marked() {
-            // The primary holds the stream back until it hears that the snapshot's end was seen.
+            // The primary holds the stream back until we acknowledge the end of the snapshot.
             self.send_ack();
         }
         self.follow();
@@ -572,7 +575,7 @@ impl Server {
 
     // ---- the stream
 
-    /// Executes the commands that are whole, one by one: each moves the offset, and is passed on to those behind us.
+    /// Applies each complete command: advances the offset, and forwards the command to our own replicas.
     fn follow(&mut self) {
         loop {
             match self.link.stream.next() {
@@ -580,7 +583,7 @@ impl Server {
                     let is =
                         |at: usize, name: &[u8]| command.args.get(at).is_some_and(|arg| arg.eq_ignore_ascii_case(name));
                     if is(0, b"REPLCONF") {
-                        // It is answered with the offset before itself.
+                        // The acknowledged offset excludes the `GETACK` itself.
                         if is(1, b"GETACK") {
                             self.send_ack();
                         }
@@ -610,7 +613,7 @@ impl Server {
         }
     }
 
-    /// Whoever sends what cannot be read may not be gone on from.
+    /// Drops the link after a protocol error, which rules out a partial resynchronization.
     fn primary_lost_for(&mut self, reason: &str) {
         let attempt = self.link.attempt;
         self.out.trace(|| Trace::AttemptFailed {

@@ -1,4 +1,4 @@
-//! The server as one value: what it is, how it becomes a primary or a replica, and its clock.
+//! The server's state machine: its state, role changes and timers.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -19,30 +19,30 @@ use crate::hash::{self, pinned};
 use crate::host::same_host;
 use crate::random::Random;
 
-/// How often the server looks after its replication (`replicationCron`), in milliseconds.
+/// The interval of the replication cron (`replicationCron`), in milliseconds.
 const CRON_MS: u64 = 1_000;
 
-/// What of a history survives a restart: a snapshot on the disk holds it (`repl-id` and `repl-offset` of an RDB file).
+/// The replication state that survives a restart in a snapshot (`repl-id` and `repl-offset` of an RDB file).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stored {
-    /// The history that the data is of.
+    /// The replication ID of the stored data.
     pub id: ReplicationId,
-    /// How many bytes of the stream are behind the data.
+    /// The replication offset of the stored data, in bytes.
     pub offset: u64,
 }
 
-/// What a command does, as far as replication asks.
+/// The kind of data access that a client's command needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Access {
-    /// It reads data.
+    /// The command only reads data.
     Read,
-    /// It may change data, or is a script or transaction that may.
+    /// The command may change data, or is a script or transaction that may.
     Write,
 }
 
-/// The replication of one Redis server. See the [module](super) for the contract.
+/// The replication logic of one Redis server, as a state machine without IO. See the [module](super) for the contract.
 #[pinned("Server config now_ms random history backlog replicas link waits out cron_at_ms failover")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -51,7 +51,7 @@ pub struct Server {
     pub(super) now_ms: u64,
     pub(super) random: Random,
     pub(super) history: History,
-    /// While there is none, nothing is counted: the stream begins with the first replica.
+    /// Without a backlog the offset does not advance: the stream starts with the first replica.
     pub(super) backlog: Option<Backlog>,
     pub(super) replicas: Replicas,
     pub(super) link: Link,
@@ -63,10 +63,10 @@ pub struct Server {
 }
 
 impl Server {
-    /// Makes a primary without data, as `redis-server` starts. The first cron runs at `now_ms`.
+    /// Creates a primary without data, like a newly started `redis-server`. The first cron run is due at `now_ms`.
     ///
     /// # Errors
-    /// [`Error::Config`].
+    /// [`Error::Config`] if a setting is out of range.
     pub fn new(config: Config, now_ms: u64) -> Result<Self, Error> {
         let config = config.checked().map_err(Error::Config)?;
         let mut random = Random::new(config.seed);
@@ -90,13 +90,14 @@ impl Server {
         })
     }
 
-    /// Makes a server that starts again from data on its disk: as a primary, or as a replica of `primary`.
+    /// Creates a server that restarts from a snapshot on disk, as a primary or as a replica of `primary`.
     ///
-    /// A replica asks to go on from there. A primary begins a history of its own, and remembers the stored one as its second, so
-    /// that its replicas can go on (`loadDataFromDisk`).
+    /// A replica requests a partial resynchronization from the stored offset. A primary generates a new replication ID
+    /// and keeps the stored one as its second ID, so that its replicas can resynchronize partially
+    /// (`loadDataFromDisk`).
     ///
     /// # Errors
-    /// [`Error::Config`], [`Error::Stored`].
+    /// [`Error::Config`] if a setting is out of range, or [`Error::Stored`] if the offset is 2^63 or more.
     pub fn restore(
         config: Config,
         stored: Stored,
@@ -124,12 +125,12 @@ impl Server {
         Ok(server)
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.out.pop()
     }
 
-    /// Appends all outputs to `into`: one call for a loop of them.
+    /// Appends all outputs to `into`, like calling [`poll`](Self::poll) in a loop.
     pub fn drain(&mut self, into: &mut Vec<Output>) {
         while let Some(output) = self.poll() {
             into.push(output);
@@ -138,12 +139,12 @@ impl Server {
 
     // ---- inputs
 
-    /// The server's clock reads `now_ms`, milliseconds of Unix time. Call it at [`next_tick_ms`](Self::next_tick_ms), or every 100
-    /// ms. However late it comes, the cron runs once.
+    /// Runs the timers that are due at `now_ms`, in milliseconds of Unix time. Call this at
+    /// [`next_tick_ms`](Self::next_tick_ms), or every 100 ms. However late the call is, the cron runs only once.
     pub fn tick(&mut self, now_ms: u64) {
         self.now_ms = now_ms;
         self.expire_waits();
-        // The server counts its cron in loops, so that a clock that is set back does not stop it.
+        // The server schedules its cron by loop count, so setting the clock back must not stop it.
         let set_back = self.cron_at_ms.saturating_sub(now_ms) > CRON_MS;
         if now_ms >= self.cron_at_ms || set_back {
             self.cron_at_ms = now_ms.saturating_add(CRON_MS);
@@ -152,16 +153,16 @@ impl Server {
         self.finish();
     }
 
-    /// `replicationCron`, in its order.
+    /// Runs the steps of `replicationCron`, in the server's order.
     fn cron(&mut self) {
         self.cron_link();
         self.cron_replicas();
     }
 
-    /// `REPLICAOF host port`. Says whether anything changed: it does not if that is the primary already.
+    /// Executes `REPLICAOF host port`. Returns false, and does nothing, if that is already the primary.
     ///
-    /// A primary asks to go on in its own history where it is, so that nothing need be thrown away if the other has all of it. The
-    /// server's own replicas stay (`replicationSetMaster`).
+    /// A demoted primary requests a partial resynchronization from its own ID and offset, so it keeps its data if the
+    /// new primary has all of it. The server's own replicas stay connected (`replicationSetMaster`).
     pub fn replicate_from(&mut self, host: &str, port: u16, now_ms: u64) -> bool {
         self.now_ms = now_ms;
         let address = PrimaryAddress {
@@ -173,7 +174,7 @@ impl Server {
             return false;
         }
         let was_primary = self.is_primary();
-        // Without an address nobody is connected to at once.
+        // Clear the address first, so that closing the link does not reconnect.
         self.link.primary = None;
         self.lose_link();
         self.waits.break_all(&mut self.out);
@@ -189,10 +190,10 @@ impl Server {
         true
     }
 
-    /// `REPLICAOF NO ONE`. Says whether anything changed: it does not for a primary.
+    /// Executes `REPLICAOF NO ONE`. Returns false, and does nothing, if the server is already a primary.
     ///
-    /// The history gets another name and remembers the old one, up to here, as its second. Replicas are disconnected, so that they
-    /// come back and learn of it (`replicationUnsetMaster`).
+    /// The server generates a new replication ID, and keeps the old one as its second ID up to the current offset. It
+    /// disconnects its replicas, so that they reconnect and learn the new ID (`replicationUnsetMaster`).
     pub fn promote(&mut self, now_ms: u64) -> bool {
         self.now_ms = now_ms;
         if self.is_primary() {
@@ -215,10 +216,10 @@ impl Server {
         true
     }
 
-    /// Replaces the settings (`CONFIG SET`). The replicas are counted anew at once.
+    /// Replaces the settings (`CONFIG SET`), and recounts the good replicas at once.
     ///
     /// # Errors
-    /// [`Error::Config`].
+    /// [`Error::Config`] if a setting is out of range.
     pub fn configure(&mut self, config: Config, now_ms: u64) -> Result<(), Error> {
         let config = config.checked().map_err(Error::Config)?;
         self.now_ms = now_ms;
@@ -231,10 +232,10 @@ impl Server {
         Ok(())
     }
 
-    /// Asks whether a client's command is let through, without telling of it to anybody.
+    /// Checks whether replication allows a client's command. Changes nothing and emits no output.
     ///
     /// # Errors
-    /// [`Refusal`], in the order in which the server asks (`processCommand`).
+    /// The first [`Refusal`] that applies, in the order of the server's checks (`processCommand`).
     pub fn check(&self, access: Access) -> Result<(), Refusal> {
         let writes = access == Access::Write;
         if writes && self.is_primary() && self.lacks_replicas() {
@@ -248,13 +249,13 @@ impl Server {
         }
     }
 
-    /// A client's write is to be executed: sends it to the replicas, and answers with the offset behind it, which is what the client
-    /// waits for with [`wait`](Self::wait).
+    /// Propagates a client's write to the replicas; call this before executing it. Returns the replication offset after
+    /// the write, to pass to [`wait`](Self::wait).
     ///
-    /// Of a replica that is not read-only the write stays its own. While no replica ever came, no offset is counted.
+    /// A write to a writable replica stays local. The offset does not advance until the first replica has attached.
     ///
     /// # Errors
-    /// [`Error::Refused`]: the write must not be executed then.
+    /// [`Error::Refused`] if the server does not accept writes. Do not execute the write then.
     pub fn write(&mut self, database: u32, command: &[&[u8]], now_ms: u64) -> Result<u64, Error> {
         self.now_ms = now_ms;
         if let Err(refusal) = self.check(Access::Write) {
@@ -265,33 +266,33 @@ impl Server {
         Ok(self.propagate(database, command, now_ms))
     }
 
-    /// Sends a command to the replicas that is no write, so that no rule refuses it: `PUBLISH`, or what expires. Answers with the
-    /// offset behind it.
+    /// Propagates a command that the write checks do not apply to, such as `PUBLISH` or the deletion of an expired key.
+    /// Returns the replication offset after it.
     pub fn propagate(&mut self, database: u32, command: &[&[u8]], now_ms: u64) -> u64 {
         self.now_ms = now_ms;
         self.propagate_command(Some(database), command);
         self.history.offset
     }
 
-    /// What every input ends with (`beforeSleep`).
+    /// Runs the work that ends every input (`beforeSleep`).
     pub(super) fn finish(&mut self) {
         self.serve_waits();
         self.advance_failover();
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// Whether the server is a primary.
+    /// Returns whether the server is a primary.
     pub fn is_primary(&self) -> bool {
         self.link.primary.is_none()
     }
 
-    /// What the data is the result of.
+    /// Returns the server's replication IDs and offset.
     pub fn history(&self) -> &History {
         &self.history
     }
 
-    /// What goes into a snapshot on the disk, so that [`restore`](Self::restore) can go on from it.
+    /// Returns the replication ID and offset to store in a snapshot, for [`restore`](Self::restore).
     pub fn stored(&self) -> Stored {
         Stored {
             id: self.history.id,
@@ -299,31 +300,31 @@ impl Server {
         }
     }
 
-    /// The last bytes of the stream, once a replica came.
+    /// Returns the replication backlog, or `None` if there is none, as before the first replica attaches.
     pub fn backlog(&self) -> Option<&Backlog> {
         self.backlog.as_ref()
     }
 
-    /// The settings.
+    /// Returns the settings.
     pub fn config(&self) -> &Config {
         &self.config
     }
 
-    /// When [`tick`](Self::tick) has something to do next, in milliseconds.
+    /// Returns the time when [`tick`](Self::tick) is next due, in milliseconds of Unix time.
     pub fn next_tick_ms(&self) -> u64 {
         self.waits
             .next_deadline_ms()
             .map_or(self.cron_at_ms, |wait| wait.min(self.cron_at_ms))
     }
 
-    /// A hash of everything that the server knows, the same on every platform and in every language.
+    /// Returns a hash of the server's whole state, the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
 
-    // ---- for the parts
+    // ---- shared with the other modules
 
-    /// `server.unixtime`: the clock in whole seconds, which is what all lags and timeouts are counted in.
+    /// Returns the time in whole seconds (`server.unixtime`), the unit of all lags and timeouts.
     pub(super) fn now_s(&self) -> i64 {
         seconds(self.now_ms)
     }
@@ -334,7 +335,7 @@ impl Server {
         self.out.trace(|| Trace::BacklogCreated { history });
     }
 
-    /// Begins a history that has nothing in common with the one before (`changeReplicationId`, `clearReplicationId2`).
+    /// Starts a history that is unrelated to the previous one (`changeReplicationId`, `clearReplicationId2`).
     pub(super) fn renew_history(&mut self) {
         self.history.id = id::draw(&mut self.random);
         self.history.second = None;
@@ -346,13 +347,13 @@ impl Server {
         self.out.push(Output::HistoryChanged { history, cause });
     }
 
-    /// 40 digits that nothing else holds.
+    /// Generates the end marker of a diskless snapshot: 40 random hex digits.
     pub(super) fn draw_mark(&mut self) -> String {
         alloc::format!("{}", id::draw(&mut self.random))
     }
 }
 
 fn seconds(now_ms: u64) -> i64 {
-    // Below 2^63 / 1,000 whatever it is.
+    // Any `u64` divided by 1,000 fits in `i64`.
     (now_ms / 1_000) as i64
 }

@@ -1,4 +1,4 @@
-//! What a primary sends once it agreed: a snapshot, then the stream of commands.
+//! Parsing of the data that follows a `PSYNC` reply: a snapshot, then the replication stream.
 
 use alloc::collections::VecDeque;
 use alloc::string::String;
@@ -9,10 +9,10 @@ use super::id::ReplicationId;
 use crate::hash::{Pinned, Text, pinned};
 use crate::resp::{RequestDecoder, RequestLimits};
 
-/// How long the mark is that stands behind a snapshot of unknown length.
+/// The length of the marker that ends a snapshot of unknown length.
 const MARK: usize = 40;
 
-/// A snapshot on its way.
+/// A snapshot transfer from the primary.
 #[pinned("Transfer history end loading")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -22,14 +22,14 @@ pub(super) struct Transfer {
     loading: bool,
 }
 
-/// Where a snapshot ends.
+/// The way to detect the end of a snapshot.
 #[pinned("Bytes, Mark mark tail")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum End {
-    /// After so many further bytes.
+    /// The number of bytes that remain.
     Bytes(u64),
-    /// Before this mark. `tail` are the last bytes, which may be its beginning.
+    /// An end marker. `tail` holds the last bytes received, which may be the start of the marker.
     Mark { mark: Vec<u8>, tail: Vec<u8> },
 }
 
@@ -42,17 +42,17 @@ impl Transfer {
         }
     }
 
-    /// What the data will be the result of.
+    /// Returns the snapshot's replication ID and offset.
     pub(super) fn history(&self) -> Option<(ReplicationId, u64)> {
         self.history
     }
 
-    /// Whether it was announced.
+    /// Returns whether the snapshot's header was received.
     pub(super) fn has_begun(&self) -> bool {
         self.end.is_some()
     }
 
-    /// Whether it is whole, and being loaded.
+    /// Returns whether the snapshot is complete and being loaded.
     pub(super) fn is_loading(&self) -> bool {
         self.loading
     }
@@ -61,7 +61,7 @@ impl Transfer {
         matches!(self.end, Some(End::Mark { .. }))
     }
 
-    /// The line that announces it, and the length that it names.
+    /// Parses the snapshot's header line, and returns the length if it has one.
     pub(super) fn announced(&mut self, line: &[u8]) -> Result<Option<u64>, String> {
         let text = String::from_utf8_lossy(line);
         if let Some(mark) = line.strip_prefix(b"$EOF:") {
@@ -84,12 +84,13 @@ impl Transfer {
         }
     }
 
-    /// Takes in what belongs to the snapshot, and gives back what of it is certain now, and the rest.
+    /// Consumes snapshot bytes. Returns the bytes that are certain to be snapshot data, and the input after the
+    /// snapshot's end.
     pub(super) fn take<'a>(&mut self, bytes: &'a [u8]) -> (Vec<u8>, &'a [u8]) {
         match &mut self.end {
             None => (Vec::new(), bytes),
             Some(End::Bytes(left)) => {
-                // No more than there are bytes, so it fits.
+                // The minimum is at most the input's length, so it fits in `usize`.
                 let taken = (*left).min(bytes.len() as u64) as usize;
                 *left -= taken as u64;
                 self.loading = *left == 0;
@@ -100,7 +101,7 @@ impl Transfer {
                 tail.extend(bytes);
                 match memchr::memmem::find(tail, mark) {
                     Some(at) => {
-                        // The mark ends in the new bytes, for the old ones were searched.
+                        // The marker ends in the new bytes, because the old ones were already searched.
                         let rest = (at + MARK).saturating_sub(before).min(bytes.len());
                         tail.truncate(at);
                         self.loading = true;
@@ -119,19 +120,19 @@ impl Transfer {
 /// A command of the stream.
 pub(super) struct Command {
     pub(super) args: Vec<Vec<u8>>,
-    /// Its bytes, and whatever meaningless ones stood before it: all of them count.
+    /// The command's bytes, including any ignored bytes before it. All of them count towards the offset.
     pub(super) raw: Vec<u8>,
 }
 
-/// Cuts the stream into commands. It holds those of a transaction back until `EXEC`, so that no offset falls inside one.
+/// Splits the stream into commands. Holds a transaction back until `EXEC`, so that no offset falls inside one.
 #[derive(Clone)]
 pub(super) struct Stream {
     decoder: RequestDecoder,
-    /// What the decoder was fed and did not give out.
+    /// The bytes fed to the decoder, kept until their command is returned.
     pending: Vec<u8>,
-    /// How many bytes at the start of `pending` were given out since.
+    /// The number of bytes at the start of `pending` that were already returned.
     given: usize,
-    /// The commands that are decoded and not given out, each with its length in bytes.
+    /// The commands that are decoded but not returned yet, each with its length in bytes.
     decoded: VecDeque<(Vec<Vec<u8>>, usize)>,
     /// The sum of their lengths.
     decoded_bytes: usize,
@@ -140,7 +141,7 @@ pub(super) struct Stream {
 
 impl Default for Stream {
     fn default() -> Self {
-        // What the primary has accepted, the replica must accept.
+        // A replica must accept any argument size that its primary accepted.
         let limits = RequestLimits {
             max_bulk: None,
             ..RequestLimits::default()
@@ -164,7 +165,7 @@ impl Stream {
         self.decoder.feed(bytes);
     }
 
-    /// The next command, if it is whole.
+    /// Returns the next command, if it is complete.
     pub(super) fn next(&mut self) -> Result<Option<Command>, String> {
         while self.decoded.is_empty() || self.in_transaction {
             if !self.decode()? {
@@ -187,7 +188,7 @@ impl Stream {
         };
         let is = |name: &[u8]| args.first().is_some_and(|first| first.eq_ignore_ascii_case(name));
         self.in_transaction = is(b"MULTI") || (self.in_transaction && !is(b"EXEC") && !is(b"DISCARD"));
-        // What is not decoded is at the end of both buffers.
+        // The undecoded bytes are at the end of both buffers.
         let length = self
             .rest()
             .len()
@@ -197,7 +198,7 @@ impl Stream {
         Ok(true)
     }
 
-    /// How many bytes were fed and not given out.
+    /// Returns the number of bytes that were fed but not returned yet.
     pub(super) fn pending(&self) -> u64 {
         self.rest().len() as u64
     }
@@ -206,7 +207,7 @@ impl Stream {
         &self.pending[self.given..]
     }
 
-    #[cfg_attr(not(feature = "serde"), allow(dead_code, reason = "it is how a state is read"))]
+    #[cfg_attr(not(feature = "serde"), allow(dead_code, reason = "only deserialization uses it"))]
     fn of(rest: &[u8]) -> Self {
         let mut stream = Self::default();
         stream.feed(rest);
@@ -214,7 +215,7 @@ impl Stream {
     }
 }
 
-/// All that it knows is what has not been given out.
+/// The bytes that are not returned yet determine the whole state.
 impl PartialEq for Stream {
     fn eq(&self, other: &Self) -> bool {
         self.rest() == other.rest()

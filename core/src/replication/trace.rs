@@ -1,4 +1,4 @@
-//! Why a server did, or did not do, what it did: for logs and visualizers.
+//! Diagnostic events that explain a server's decisions, for logs and visualizers.
 
 use alloc::string::String;
 
@@ -8,65 +8,65 @@ use super::psync::{History, PsyncRequest, Resync};
 use super::replica::LinkState;
 use crate::hash::pinned;
 
-/// One thing that happened inside a server.
+/// A diagnostic event from a replication server.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
-    reason = "fields are named after what they hold; each variant says what happened"
+    reason = "the field names and the variant's comment describe the fields"
 )]
 pub enum Trace {
-    /// A backlog was made, for the first replica came or data was loaded.
+    /// A backlog was created, because the first replica attached or data was loaded.
     BacklogCreated { history: History },
-    /// The backlog was freed, and with it the history, for no replica came for long.
+    /// The backlog was freed and the replication ID changed, because no replica attached within `repl-backlog-ttl`.
     BacklogFreed { idle_s: i64, history: History },
-    /// A replica asked to come up to date.
+    /// The server chose a partial or a full resynchronization for a replica.
     PsyncDecided {
         replica: ReplicaId,
         request: PsyncRequest,
         resync: Resync,
     },
-    /// A replica asked, and this server is itself a replica that is not connected.
+    /// A `PSYNC` or `SYNC` was rejected, for example because this server is a replica whose link is down.
     PsyncRefused { replica: ReplicaId, reason: String },
-    /// A snapshot waits, so that others can share it.
+    /// A diskless snapshot was delayed, so that more replicas can share it.
     SnapshotDelayed { replica: ReplicaId, delay_s: u64 },
-    /// A replica shares the snapshot that is being taken.
+    /// A replica joined the snapshot in progress.
     SnapshotShared { replica: ReplicaId, offset: u64 },
-    /// A replica cannot share it and waits for the next.
+    /// A replica cannot join the snapshot in progress, and waits for the next one.
     SnapshotQueued { replica: ReplicaId },
-    /// A replica gets the stream from now on.
+    /// A replica finished synchronizing and is online.
     ReplicaOnline { replica: ReplicaId, offset: u64 },
-    /// A replica said how far it is.
+    /// A replica acknowledged an offset (`REPLCONF ACK`).
     Acknowledged {
         replica: ReplicaId,
         offset: u64,
         behind: u64,
     },
-    /// A replica was silent for too long.
+    /// A replica was disconnected after being silent for longer than `repl-timeout`.
     ReplicaTimedOut { replica: ReplicaId, silent_s: i64 },
-    /// More of the stream is held for a replica than may be.
+    /// A replica was disconnected because its buffered stream exceeded the output buffer limit.
     ReplicaOverflowed { replica: ReplicaId, held: u64 },
-    /// How many replicas are good was counted anew, and is another number.
+    /// The number of good replicas changed.
     GoodReplicasChanged { before: u64, now: u64, needed: u64 },
-    /// A command was refused.
+    /// A client's write was rejected.
     Refused { refusal: Refusal, good: u64, needed: u64 },
-    /// The way to the primary came to another state.
+    /// The link to the primary changed state.
     LinkChanged { from: LinkState, to: LinkState },
-    /// The primary answered a step of the handshake with an error that does not matter.
+    /// The primary replied to an optional handshake step with an error, which was ignored.
     HandshakeErrorIgnored { state: LinkState, reply: String },
     /// An attempt to reach the primary failed.
     AttemptFailed { attempt: u64, reason: String },
-    /// The primary was silent for too long.
+    /// The link was closed because the primary was silent for longer than `repl-timeout`.
     PrimaryTimedOut { silent_s: i64 },
-    /// The primary goes on under another id, and so do we.
+    /// This replica adopted its primary's new replication ID in a partial resynchronization.
     HistoryRenamed { history: History },
-    /// Became a primary.
+    /// This server became a primary.
     Promoted { history: History },
-    /// Became a replica.
+    /// This server became a replica.
     Demoted { history: History },
-    /// A client waits for replicas.
+    /// A client blocked in `WAIT`.
     WaitStarted {
         offset: u64,
         replicas: u64,

@@ -1,4 +1,4 @@
-//! `WAIT`: how many replicas have what a client wrote.
+//! `WAIT`: blocks a client until enough replicas have acknowledged its writes.
 
 use alloc::vec::Vec;
 
@@ -9,12 +9,12 @@ use super::server::Server;
 use super::trace::Trace;
 use crate::hash::pinned;
 
-/// Who waits.
+/// The clients that are blocked in `WAIT`.
 #[pinned("Waits waiting")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Waits {
-    /// The last to come stands first, as in the server's list: that is the order of the answers.
+    /// Newest first, as in the server's list. Replies are sent in this order.
     waiting: Vec<Wait>,
 }
 
@@ -42,14 +42,15 @@ impl Waits {
 }
 
 impl Server {
-    /// `WAIT replicas timeout` of a client whose last write ended at `offset`, as [`write`](Self::write) said (0 if it wrote
-    /// nothing). [`Output::Waited`] answers: at once if enough replicas have it, or when they do, or after `timeout_ms` (0 is
-    /// never). The replicas are asked how far they are, which is 37 bytes of the stream, except during a failover.
+    /// Executes `WAIT replicas timeout` for a client. `offset` is the result of its last [`write`](Self::write), or 0
+    /// if it wrote nothing. [`Output::Waited`] follows as soon as enough replicas have acknowledged the offset, or
+    /// after `timeout_ms` (0 means no timeout). If the client blocks, the server sends `REPLCONF GETACK`, which adds 37
+    /// bytes to the stream, except during a failover.
     ///
-    /// A replica that has the write need not be the one that is promoted: the answer is no promise.
+    /// Success does not guarantee durability: a replica without the write may still be promoted.
     ///
     /// # Errors
-    /// [`Error::WaitOnReplica`], [`Error::DuplicateWait`].
+    /// [`Error::WaitOnReplica`] on a replica, or [`Error::DuplicateWait`] if the client is already waiting.
     pub fn wait(
         &mut self,
         client: ClientId,
@@ -97,10 +98,10 @@ impl Server {
         Ok(())
     }
 
-    /// The client that waited is gone.
+    /// Cancels a client's `WAIT`. Call this when a waiting client disconnects.
     ///
     /// # Errors
-    /// [`Error::UnknownWait`].
+    /// [`Error::UnknownWait`] if the client is not waiting.
     pub fn cancel_wait(&mut self, client: ClientId) -> Result<(), Error> {
         let before = self.waits.waiting.len();
         self.waits.waiting.retain(|wait| wait.client != client);
@@ -110,7 +111,7 @@ impl Server {
         Ok(())
     }
 
-    /// How many online replicas have said that they have everything up to `offset` (`replicationCountAcksByOffset`).
+    /// Returns the number of online replicas that have acknowledged at least `offset` (`replicationCountAcksByOffset`).
     pub fn count_acknowledged(&self, offset: u64) -> u64 {
         let has = |replica: &&super::primary::Replica| replica.is_online() && replica.ack_offset >= offset;
         self.replicas.attached().filter(has).count() as u64

@@ -1,4 +1,4 @@
-//! A stream of bytes, cut into messages (`clusterReadHandler`).
+//! Splits a byte stream into messages (`clusterReadHandler`).
 
 use alloc::vec::Vec;
 
@@ -7,27 +7,27 @@ use super::message::Message;
 use super::wire::{HEADER_LENGTH, LIGHT_LENGTH, check_start};
 use crate::hash::pinned;
 
-/// Cuts the bytes of one connection into messages.
+/// An incremental decoder for the bytes of one cluster bus connection.
 #[pinned("BusDecoder buffer start limit failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct BusDecoder {
     buffer: Vec<u8>,
-    /// Where in the buffer the next message begins.
+    /// The offset of the next message in `buffer`.
     start: usize,
     limit: u32,
     failed: Option<BusError>,
 }
 
 impl Default for BusDecoder {
-    /// A limit of 64 MiB.
+    /// Creates a decoder for messages of up to 64 MiB.
     fn default() -> Self {
         Self::new(64 << 20)
     }
 }
 
 impl BusDecoder {
-    /// A decoder of messages of up to `limit` bytes.
+    /// Creates a decoder for messages of up to `limit` bytes.
     pub fn new(limit: u32) -> Self {
         Self {
             buffer: Vec::new(),
@@ -37,7 +37,7 @@ impl BusDecoder {
         }
     }
 
-    /// These bytes came. Ignored after an error that is fatal.
+    /// Appends received bytes to the buffer. Does nothing after a fatal error.
     pub fn feed(&mut self, bytes: &[u8]) {
         if self.failed.is_some() {
             return;
@@ -49,17 +49,17 @@ impl BusDecoder {
         self.buffer.extend_from_slice(bytes);
     }
 
-    /// The next message, or `None` if more bytes are needed.
+    /// Returns the next message, or `None` if more bytes are needed.
     ///
     /// # Errors
-    /// [`BusError`]. If it [is fatal](BusError::is_fatal), every further call gives it again; otherwise the message is passed over,
-    /// and the next call gives the one behind it.
+    /// [`BusError`]. If it [is fatal](BusError::is_fatal), every later call returns it again. Otherwise the message is
+    /// skipped, and the next call continues after it.
     pub fn poll(&mut self) -> Result<Option<Message>, BusError> {
         if let Some(error) = &self.failed {
             return Err(error.clone());
         }
         let bytes = &self.buffer[self.start..];
-        // Of a short message the kind says whether it may be so.
+        // Only a light message may be shorter than the full header, so wait for the type field.
         let is_short = |length: &[u8; 4]| (LIGHT_LENGTH..HEADER_LENGTH as u32).contains(&u32::from_be_bytes(*length));
         let length = bytes.get(4..).and_then(<[u8]>::first_chunk);
         if length.is_none_or(|length| is_short(length) && bytes.len() < LIGHT_LENGTH as usize) {
@@ -87,7 +87,7 @@ impl BusDecoder {
         message.map(Some)
     }
 
-    /// How many bytes wait for the rest of their message.
+    /// Returns the number of buffered bytes that are not decoded yet.
     pub fn buffered(&self) -> usize {
         self.buffer.len() - self.start
     }

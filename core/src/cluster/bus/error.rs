@@ -1,8 +1,8 @@
-//! Why bytes are no message.
+//! Decoding errors.
 
 use crate::hash::pinned;
 
-/// Why bytes are no message of the cluster bus.
+/// An error in decoding a cluster bus message.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -11,46 +11,46 @@ pub enum BusError {
     /// The message does not begin with `RCmb`. A server closes the connection.
     #[error("expected the signature RCmb at byte 0, found {0:02x?}")]
     Signature([u8; 4]),
-    /// The message says that it is shorter than its header. A server closes the connection.
+    /// The declared message length is less than the header's length. A server closes the connection.
     #[error("expected a length of at least 2256 at byte 4, found {0}")]
     Length(u32),
-    /// The message is longer than the decoder allows.
-    #[error("the message of {length} bytes is longer than the limit of {limit}")]
+    /// The message exceeds the decoder's size limit.
+    #[error("message of {length} bytes exceeds the limit of {limit}")]
     TooLong {
-        /// What it says.
+        /// The declared message length, in bytes.
         length: u32,
-        /// What is allowed.
+        /// The decoder's limit, in bytes.
         limit: u32,
     },
-    /// Fewer bytes than the message says, or more.
+    /// The input is shorter or longer than the declared message length.
     #[error("expected {expected} bytes, found {found}")]
     Truncated {
-        /// What the message says.
+        /// The declared message length in bytes, or the header's length if the header is incomplete.
         expected: u64,
-        /// What there is.
+        /// The length of the input, in bytes.
         found: u64,
     },
-    /// Another version than 1. A server passes the message over.
+    /// The protocol version is not 1. A server skips the message.
     #[error("expected version 1 at byte 8, found {0}")]
     Version(u16),
-    /// No kind of message that is known. A server passes it over.
-    #[error("expected a type of message from 0 to 10 at byte 12, found {0}")]
+    /// The message type is unknown. A server skips the message.
+    #[error("expected a message type from 0 to 10 at byte 12, found {0}")]
     Kind(u16),
-    /// The length is not the one that the message's parts add up to. A server passes it over.
-    #[error("the parts of the message are {expected} bytes, its length is {found}")]
+    /// The declared message length differs from the total length of its fields. A server skips the message.
+    #[error("message fields total {expected} bytes, but its length is {found}")]
     Parts {
-        /// What the parts add up to.
+        /// The total length of the fields, in bytes.
         expected: u64,
-        /// What the message says.
+        /// The declared message length, in bytes.
         found: u64,
     },
-    /// An extension is shorter than its own header, or its length is no multiple of eight. A server passes the message over.
-    #[error("expected an extension's length as a multiple of 8 from 8 on, found {0}")]
+    /// An extension is shorter than its own header, or its length is not a multiple of 8. A server skips the message.
+    #[error("extension length must be a positive multiple of 8, found {0}")]
     Extension(u32),
 }
 
 impl BusError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Signature(_) => "bad_signature",
@@ -64,7 +64,7 @@ impl BusError {
         }
     }
 
-    /// Whether nothing that follows on the connection can be read either, so that it has to be closed.
+    /// Returns whether the rest of the stream is unreadable too, so that the connection must be closed.
     pub fn is_fatal(&self) -> bool {
         matches!(self, Self::Signature(_) | Self::Length(_) | Self::TooLong { .. })
     }

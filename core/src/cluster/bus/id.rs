@@ -1,4 +1,4 @@
-//! What stands in fields of a fixed length: names of nodes and IP addresses.
+//! Fixed-length fields: node IDs and IP addresses.
 
 use alloc::borrow::Cow;
 use alloc::string::String;
@@ -6,48 +6,48 @@ use core::fmt;
 
 use crate::hash::{Pinned, Text};
 
-/// The name of a node: 40 hex digits. On the bus it is 40 bytes of any kind.
+/// A cluster node ID: 40 hex digits. On the bus it can be any 40 bytes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId([u8; 40]);
 
 impl NodeId {
-    /// The name of no node.
+    /// The all-zero ID, which means "no node".
     pub const NULL: Self = Self([0; 40]);
 
-    /// Any 40 bytes, as they stand in a message.
+    /// Creates an ID from its 40 wire bytes, without validation.
     pub const fn from_bytes(bytes: [u8; 40]) -> Self {
         Self(bytes)
     }
 
-    /// Reads a name: 40 digits and small letters (`verifyClusterNodeId`).
+    /// Parses an ID. Returns `None` unless it is 40 digits or lowercase letters (`verifyClusterNodeId`).
     pub fn parse(text: &str) -> Option<Self> {
         Self::parse_bytes(text.as_bytes())
     }
 
-    /// Reads a name out of bytes: 40 digits and small letters.
+    /// Parses an ID from bytes. Returns `None` unless they are 40 digits or lowercase letters.
     pub fn parse_bytes(text: &[u8]) -> Option<Self> {
         let id = Self(text.try_into().ok()?);
         id.is_valid().then_some(id)
     }
 
-    /// Whether it is made of digits and small letters alone, as a server asks of a name that it looks up.
+    /// Returns whether the ID has only digits and lowercase letters, which a server requires for a lookup.
     pub fn is_valid(&self) -> bool {
         self.0
             .iter()
             .all(|byte| byte.is_ascii_digit() || byte.is_ascii_lowercase())
     }
 
-    /// Whether it is the name of no node.
+    /// Returns whether this is the all-zero ID, [`NULL`](Self::NULL).
     pub fn is_null(&self) -> bool {
         *self == Self::NULL
     }
 
-    /// Its bytes.
+    /// Returns the 40 wire bytes.
     pub const fn as_bytes(&self) -> &[u8; 40] {
         &self.0
     }
 
-    /// It as text. Bytes that are no text are replaced.
+    /// Returns the ID as text, with invalid UTF-8 replaced.
     pub fn text(&self) -> Cow<'_, str> {
         String::from_utf8_lossy(&self.0)
     }
@@ -71,20 +71,20 @@ impl Pinned for NodeId {
     }
 }
 
-/// An IP address as text in 46 bytes, of which those behind the first zero do not count.
+/// An IP address as NUL-terminated text in a 46-byte field. Bytes after the first NUL are ignored.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct IpText([u8; 46]);
 
 impl IpText {
-    /// No address.
+    /// The empty address.
     pub const EMPTY: Self = Self([0; 46]);
 
-    /// The bytes as they stand in a message.
+    /// Creates an address from its 46 wire bytes.
     pub const fn from_bytes(bytes: [u8; 46]) -> Self {
         Self(bytes)
     }
 
-    /// That text, of which the first 45 bytes count.
+    /// Creates an address from text, truncated to 45 bytes.
     pub fn new(text: &str) -> Self {
         let mut bytes = [0; 46];
         let text = text.as_bytes();
@@ -93,18 +93,18 @@ impl IpText {
         Self(bytes)
     }
 
-    /// Its bytes, those that do not count included.
+    /// Returns the 46 wire bytes, including those after the NUL.
     pub const fn as_bytes(&self) -> &[u8; 46] {
         &self.0
     }
 
-    /// It as text. Bytes that are no text are replaced.
+    /// Returns the address as text, with invalid UTF-8 replaced.
     pub fn text(&self) -> Cow<'_, str> {
         let end = self.0.iter().take(45).position(|byte| *byte == 0).unwrap_or(45);
         String::from_utf8_lossy(&self.0[..end])
     }
 
-    /// Whether there is none.
+    /// Returns whether the address is empty.
     pub fn is_empty(&self) -> bool {
         self.0[0] == 0
     }
@@ -129,7 +129,7 @@ mod serialization {
     use alloc::vec::Vec;
     use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
 
-    /// As text, where it is a name; as hex digits of its bytes otherwise.
+    /// Serializes a valid ID as text, and any other as the hex encoding of its bytes.
     impl Serialize for NodeId {
         fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
             match self.is_valid() {
@@ -144,7 +144,7 @@ mod serialization {
             let text = String::deserialize(deserializer)?;
             let bytes = match text.len() {
                 40 => text.into_bytes(),
-                _ => unhex(&text).ok_or_else(|| D::Error::custom("expected a node's name"))?,
+                _ => unhex(&text).ok_or_else(|| D::Error::custom("expected a node ID"))?,
             };
             let bytes = bytes.try_into().map_err(|_| D::Error::custom("expected 40 bytes"))?;
             Ok(Self(bytes))

@@ -1,4 +1,4 @@
-//! The messages, as values.
+//! The message types.
 
 use alloc::borrow::Cow;
 use alloc::string::String;
@@ -14,49 +14,49 @@ use crate::hash::{Pinned, Text, pinned};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Message {
-    /// Who sends it, and how it stands.
+    /// The sender's identity and state.
     pub header: Header,
-    /// What it says.
+    /// The content, which depends on the message type.
     pub body: Body,
 }
 
-/// What every message says of its sender.
+/// The header of every cluster bus message: the sender's identity and state.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Header {
-    /// The sender's port for clients: the one over TLS where the bus is.
+    /// The sender's client port. It is the TLS port if the bus uses TLS.
     pub port: u16,
-    /// The sender's epoch.
+    /// The sender's current epoch.
     pub current_epoch: u64,
-    /// The config epoch of the sender; of its primary, if it is a replica.
+    /// The sender's config epoch, or its primary's if it is a replica.
     pub config_epoch: u64,
-    /// How far the sender's replication is, in bytes.
+    /// The sender's replication offset, in bytes.
     pub offset: u64,
-    /// Its name.
+    /// The sender's node ID.
     pub sender: NodeId,
-    /// Its slots; its primary's, if it is a replica.
+    /// The sender's hash slots, or its primary's if it is a replica.
     pub slots: SlotSet,
-    /// Its primary, if it is a replica.
+    /// The node ID of the sender's primary, if it is a replica.
     pub replica_of: Option<NodeId>,
-    /// Its address, if it announces one; otherwise it is the one that the connection comes from.
+    /// The IP address that the sender announces. If it is empty, the connection's source address is used.
     pub ip: IpText,
-    /// Bytes that the protocol has left free.
+    /// Reserved bytes, kept as received.
     pub reserved: [u8; 30],
-    /// The other port for clients: the plain one where the bus is over TLS. 0 if there is none.
+    /// The sender's secondary client port: the plaintext port if the bus uses TLS. 0 if there is none.
     pub other_port: u16,
-    /// Its port for the bus.
+    /// The sender's cluster bus port.
     pub bus_port: u16,
-    /// What it is.
+    /// The sender's node flags, such as its role.
     pub flags: NodeFlags,
-    /// Whether it takes the cluster to be down.
+    /// Whether the sender considers the cluster down.
     pub cluster_down: bool,
-    /// What is special about the message.
+    /// The flags of this message (`mflags`).
     pub message_flags: MessageFlags,
 }
 
 impl Header {
-    /// A header of which all is zero but the sender.
+    /// Creates a header for `sender`, with all other fields zero.
     pub fn new(sender: NodeId) -> Self {
         Self {
             port: 0,
@@ -77,65 +77,65 @@ impl Header {
     }
 }
 
-/// What a message says.
+/// The type and content of a cluster bus message.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Body {
-    /// Are you there? To be answered with a pong.
+    /// `PING`: a heartbeat, which the receiver answers with a pong.
     Ping(Ping),
-    /// I am; or, without having been asked, see how I stand.
+    /// `PONG`: the reply to a ping or a meet, or an unsolicited announcement of the sender's state.
     Pong(Ping),
-    /// A ping to somebody who does not know the sender and shall.
+    /// `MEET`: a ping that also asks the receiver to add the sender to its cluster.
     Meet(Ping),
-    /// A majority cannot reach a node.
+    /// `FAIL`: an announcement that a majority of primaries cannot reach a node.
     Fail {
-        /// Which.
+        /// The ID of the failed node.
         node: NodeId,
     },
-    /// A message of `PUBLISH`.
+    /// `PUBLISH`: a pub/sub message, forwarded to all nodes.
     Publish {
-        /// Where to.
+        /// The channel name.
         channel: Vec<u8>,
-        /// What.
+        /// The published payload.
         message: Vec<u8>,
     },
-    /// May I take my primary's place?
+    /// `FAILOVER_AUTH_REQUEST`: a replica's request for votes to replace its primary.
     AuthRequest,
-    /// You have my vote.
+    /// `FAILOVER_AUTH_ACK`: a primary's vote for the receiving replica.
     AuthAck,
-    /// Somebody else owns slots that you claim.
+    /// `UPDATE`: a notice that another node owns slots that the receiver claims.
     Update {
-        /// Since which epoch.
+        /// The owner's config epoch.
         config_epoch: u64,
-        /// Who.
+        /// The owner's node ID.
         node: NodeId,
-        /// All its slots.
+        /// All of the owner's hash slots.
         slots: SlotSet,
     },
-    /// Stop your clients' writes, so that I can take your place.
+    /// `MFSTART`: a replica's request that its primary pause client writes for a manual failover.
     ManualFailoverStart,
-    /// A message of a module.
+    /// `MODULE`: a message between instances of a Redis module.
     Module {
-        /// Which module.
+        /// The module ID.
         module: u64,
-        /// What kind of message, as the module likes.
+        /// The message type, defined by the module.
         kind: u8,
-        /// What it says.
+        /// The payload, defined by the module.
         payload: Vec<u8>,
     },
-    /// A message of `SPUBLISH`.
+    /// `PUBLISHSHARD`: a sharded pub/sub message (`SPUBLISH`), forwarded within the shard.
     PublishShard {
-        /// Where to.
+        /// The shard channel name.
         channel: Vec<u8>,
-        /// What.
+        /// The published payload.
         message: Vec<u8>,
     },
 }
 
 impl Body {
-    /// Which kind it is.
+    /// Returns the message type.
     pub fn kind(&self) -> MessageKind {
         match self {
             Self::Ping(_) => MessageKind::Ping,
@@ -152,7 +152,7 @@ impl Body {
         }
     }
 
-    /// What pings, pongs and meets have in common.
+    /// Returns the gossip and extensions of a ping, pong or meet, or `None` for any other message.
     pub fn ping(&self) -> Option<&Ping> {
         match self {
             Self::Ping(ping) | Self::Pong(ping) | Self::Meet(ping) => Some(ping),
@@ -161,39 +161,39 @@ impl Body {
     }
 }
 
-/// A kind of message, with its number on the wire.
+/// A cluster bus message type, with its number on the wire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[repr(u16)]
 #[non_exhaustive]
 pub enum MessageKind {
-    /// PING.
+    /// `PING`: a heartbeat.
     Ping = 0,
-    /// PONG.
+    /// `PONG`: a heartbeat reply.
     Pong = 1,
-    /// MEET.
+    /// `MEET`: a request to add the sender to the cluster.
     Meet = 2,
-    /// FAIL.
+    /// `FAIL`: an announcement that a node has failed.
     Fail = 3,
-    /// PUBLISH.
+    /// `PUBLISH`: a pub/sub message.
     Publish = 4,
-    /// FAILOVER_AUTH_REQUEST.
+    /// `FAILOVER_AUTH_REQUEST`: a request for votes.
     AuthRequest = 5,
-    /// FAILOVER_AUTH_ACK.
+    /// `FAILOVER_AUTH_ACK`: a vote.
     AuthAck = 6,
-    /// UPDATE.
+    /// `UPDATE`: a correction of a stale slot claim.
     Update = 7,
-    /// MFSTART.
+    /// `MFSTART`: the start of a manual failover.
     ManualFailoverStart = 8,
-    /// MODULE.
+    /// `MODULE`: a Redis module's message.
     Module = 9,
-    /// PUBLISHSHARD.
+    /// `PUBLISHSHARD`: a sharded pub/sub message.
     PublishShard = 10,
 }
 
 impl MessageKind {
-    /// All of them, in the order of their numbers.
+    /// All message types, ordered by wire number.
     pub const ALL: [Self; 11] = [
         Self::Ping,
         Self::Pong,
@@ -208,7 +208,7 @@ impl MessageKind {
         Self::PublishShard,
     ];
 
-    /// The name that `CLUSTER INFO` counts them by.
+    /// Returns the name used in the message counters of `CLUSTER INFO`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Ping => "ping",
@@ -226,76 +226,76 @@ impl MessageKind {
     }
 }
 
-/// What pings, pongs and meets carry.
+/// The content of a ping, pong or meet.
 #[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ping {
-    /// What the sender knows of some others.
+    /// The sender's view of some other nodes.
     pub gossip: Vec<Gossip>,
-    /// What does not fit into the header.
+    /// Optional data that has no header field, such as the hostname.
     pub extensions: Vec<Extension>,
 }
 
-/// What the sender knows of another node.
+/// A gossip entry: the sender's view of another node.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Gossip {
-    /// Which.
+    /// The ID of the described node.
     pub node: NodeId,
-    /// When the sender pinged it, in seconds of Unix time. 0 if no ping waits for its pong.
+    /// The time of the sender's pending ping to the node, in seconds of Unix time. 0 if no ping is pending.
     pub ping_sent: u32,
-    /// When its last pong came, in seconds of Unix time.
+    /// The time of the node's last pong, in seconds of Unix time.
     pub pong_received: u32,
-    /// Its address.
+    /// The node's IP address.
     pub ip: IpText,
-    /// Its port for clients.
+    /// The node's client port.
     pub port: u16,
-    /// Its port for the bus.
+    /// The node's cluster bus port.
     pub bus_port: u16,
-    /// What the sender takes it for.
+    /// The node's flags, as the sender sees them.
     pub flags: NodeFlags,
-    /// Its other port for clients.
+    /// The node's secondary client port, or 0.
     pub other_port: u16,
-    /// Bytes that the protocol has left free.
+    /// Reserved bytes, kept as received.
     pub reserved: u16,
 }
 
-/// Something that not every version says.
+/// A ping extension: optional data that not every server version sends.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Extension {
-    /// What kind of thing: [`HOSTNAME`](Self::HOSTNAME) or what later versions say.
+    /// The extension type: [`HOSTNAME`](Self::HOSTNAME), or a type that a later version added.
     pub kind: u16,
-    /// Bytes that the protocol has left free.
+    /// Reserved bytes, kept as received.
     pub reserved: u16,
-    /// What it says, padded with zeros to a multiple of eight bytes. It is written so.
+    /// The payload. Encoding pads it with zeros to a multiple of 8 bytes, and decoding keeps the padding.
     pub data: Vec<u8>,
 }
 
 impl Extension {
-    /// The sender's hostname, with a zero behind it.
+    /// The extension type for the sender's hostname, which is NUL-terminated.
     pub const HOSTNAME: u16 = 0;
 
-    /// The sender's hostname.
+    /// Creates an extension that announces the sender's hostname.
     pub fn hostname(name: &str) -> Self {
         Self::text(Self::HOSTNAME, name)
     }
 
-    /// What people call the sender, with a zero behind it. From Redis 7.2 on.
+    /// The extension type for the sender's human-readable name, which is NUL-terminated. Since Redis 7.2.
     pub const HUMAN_NAME: u16 = 1;
 
-    /// What people call the sender.
+    /// Creates an extension that announces the sender's human-readable name.
     pub fn human_name(name: &str) -> Self {
         Self::text(Self::HUMAN_NAME, name)
     }
 
-    /// The id of the sender's shard, which has the form of a node's name. From Redis 7.2 on.
+    /// The extension type for the sender's shard ID, which has the format of a node ID. Since Redis 7.2.
     pub const SHARD_ID: u16 = 3;
 
-    /// The id of the sender's shard.
+    /// Creates an extension that announces the sender's shard ID.
     pub fn shard_id(id: &NodeId) -> Self {
         Self {
             kind: Self::SHARD_ID,
@@ -314,10 +314,11 @@ impl Extension {
         }
     }
 
-    /// A node that is not to be taken up again for a while: its name, and for how many seconds. From Redis 7.2 on.
+    /// The extension type for a forgotten node: its ID, and the seconds for which it must not be added again. Since
+    /// Redis 7.2.
     pub const FORGOTTEN: u16 = 2;
 
-    /// That node, for so many seconds.
+    /// Creates an extension that announces that `node` is forgotten for `seconds` seconds.
     pub fn forgotten(node: &NodeId, seconds: u64) -> Self {
         Self {
             kind: Self::FORGOTTEN,
@@ -326,7 +327,7 @@ impl Extension {
         }
     }
 
-    /// The node that is forgotten, and for how many seconds, if that is what it says.
+    /// Returns the forgotten node's ID and the duration in seconds, or `None` for another extension type.
     pub fn as_forgotten(&self) -> Option<(NodeId, u64)> {
         let (name, rest) = self
             .data
@@ -335,17 +336,17 @@ impl Extension {
         Some((NodeId::from_bytes(*name), u64::from_be_bytes(*rest.first_chunk()?)))
     }
 
-    /// The sender's hostname, if that is what it says.
+    /// Returns the sender's hostname, or `None` for another extension type.
     pub fn as_hostname(&self) -> Option<Cow<'_, str>> {
         self.as_text(Self::HOSTNAME)
     }
 
-    /// What people call the sender, if that is what it says.
+    /// Returns the sender's human-readable name, or `None` for another extension type.
     pub fn as_human_name(&self) -> Option<Cow<'_, str>> {
         self.as_text(Self::HUMAN_NAME)
     }
 
-    /// The id of the sender's shard, if that is what it says.
+    /// Returns the sender's shard ID, or `None` for another extension type.
     pub fn as_shard_id(&self) -> Option<NodeId> {
         NodeId::parse_bytes(self.data.get(..40).filter(|_| self.kind == Self::SHARD_ID)?)
     }
@@ -356,81 +357,80 @@ impl Extension {
     }
 }
 
-/// What is special about a message: three bytes of bits.
+/// The flags of a cluster bus message (`mflags`): three bytes of bits.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MessageFlags(pub [u8; 3]);
 
 impl MessageFlags {
-    /// The primary has stopped its clients' writes, for a manual failover.
+    /// The flag of a primary that has paused client writes for a manual failover.
     pub const PAUSED: u8 = 1;
-    /// Vote, even if the primary is well: somebody asked for this.
+    /// The flag that requests a vote even though the primary has not failed, for a manual failover.
     pub const FORCE_ACK: u8 = 2;
-    /// There are extensions.
+    /// The flag of a message with extensions. Since Redis 7.2 it also announces support for them.
     pub const EXTENSIONS: u8 = 4;
 
-    /// Whether this bit of the first byte is set.
+    /// Returns whether `flag` is set in the first byte.
     pub fn has(self, flag: u8) -> bool {
         self.0[0] & flag != 0
     }
 
-    /// Sets this bit of the first byte.
+    /// Sets `flag` in the first byte.
     pub fn set(&mut self, flag: u8) {
         self.0[0] |= flag;
     }
 }
 
-/// What a node is, to whoever says it: bits.
+/// The flags of a cluster node, such as its role and health, as one observer sees them.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct NodeFlags(pub u16);
 
 impl NodeFlags {
-    /// Nothing is known.
+    /// No flags.
     pub const NONE: Self = Self(0);
     /// A primary.
     pub const MASTER: Self = Self(1);
     /// A replica.
     pub const REPLICA: Self = Self(2);
-    /// Cannot be reached by the one who says so.
+    /// A node that the observer cannot reach (possible failure).
     pub const PFAIL: Self = Self(4);
-    /// Cannot be reached by a majority.
+    /// A node that a majority of primaries cannot reach.
     pub const FAIL: Self = Self(8);
-    /// The node itself.
+    /// The observer itself.
     pub const MYSELF: Self = Self(16);
-    /// The first ping is not answered yet.
+    /// A node that has not answered its first ping yet.
     pub const HANDSHAKE: Self = Self(32);
-    /// Where it is, is not known.
+    /// A node whose address is unknown.
     pub const NO_ADDRESS: Self = Self(64);
-    /// Is to be sent a meet.
+    /// A node that must be sent a meet instead of a ping.
     pub const MEET: Self = Self(128);
-    /// A primary that had replicas, so that one may come to it.
+    /// A primary that has had replicas, and so is eligible for replica migration.
     pub const MIGRATE_TO: Self = Self(256);
-    /// A replica that does not try to take its primary's place.
+    /// A replica that does not attempt automatic failover.
     pub const NO_FAILOVER: Self = Self(512);
-    /// A replica that takes its own primary for failed. From Valkey 9.1 on.
+    /// A replica that considers its own primary failed. Since Valkey 9.1.
     pub const MY_PRIMARY_FAIL: Self = Self(1 << 13);
 
-    /// Whether any of these is set.
+    /// Returns whether any of `flags` is set.
     pub fn any(self, flags: Self) -> bool {
         self.0 & flags.0 != 0
     }
 
-    /// With these set.
+    /// Returns a copy with `flags` set.
     #[must_use]
     pub fn with(self, flags: Self) -> Self {
         Self(self.0 | flags.0)
     }
 
-    /// With these cleared.
+    /// Returns a copy with `flags` cleared.
     #[must_use]
     pub fn without(self, flags: Self) -> Self {
         Self(self.0 & !flags.0)
     }
 }
 
-/// As `CLUSTER NODES` writes them.
 impl NodeFlags {
     /// Writes the flags as `CLUSTER NODES` does. State hashes depend on each `write_str` here.
     fn write_names(self, f: &mut dyn fmt::Write) -> fmt::Result {

@@ -1,8 +1,8 @@
 //! The cluster bus: the binary messages that the nodes of a cluster send each other.
 //!
-//! Every message is a header of 2,256 bytes, which says who sends it, in which epochs, with which slots, and a body. Numbers are
-//! big endian. [`Message::encode`] writes what a `redis-server` reads, byte for byte, and [`Message::decode`] the other way
-//! round; a [`BusDecoder`] cuts a stream of bytes into messages.
+//! Every message has a header of 2,256 bytes, with the sender's ID, epochs and slots, followed by a body. Numbers are
+//! big endian. [`Message::encode`] and [`Message::decode`] write and read the format of `redis-server`, byte for byte.
+//! A [`BusDecoder`] splits a byte stream into messages.
 //!
 //! ```
 //! use quorate::cluster::bus::{Body, BusDecoder, Header, Message, NodeId};
@@ -20,12 +20,13 @@
 //!
 //! # Limits
 //!
-//! Nothing is reserved by a length that was sent: memory follows the bytes that came, up to the limit of a [`BusDecoder`].
+//! A length field never causes an allocation in advance. Memory grows with the bytes received, up to the limit of the
+//! [`BusDecoder`].
 //!
 //! # Sources
 //!
-//! `clusterMsg` of `cluster.h` and `clusterProcessPacket` of `cluster.c`, Redis 7.0.15; messages of real servers are in the
-//! tests. Bytes that the protocol reserves are kept, so that what a server sent is written again as it came.
+//! `clusterMsg` in `cluster.h` and `clusterProcessPacket` in `cluster.c` of Redis 7.0.15. The tests include messages
+//! from real servers. Reserved bytes are kept, so a decoded message encodes to the same bytes again.
 
 mod decoder;
 mod error;

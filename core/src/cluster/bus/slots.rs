@@ -1,4 +1,4 @@
-//! A set of slots, as the bus carries it: 2,048 bytes, slot 0 the lowest bit of the first.
+//! A set of hash slots in the wire format: a bitmap of 2,048 bytes, where slot 0 is the lowest bit of the first byte.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -9,34 +9,34 @@ use crate::hash::{Pinned, Text};
 
 const BYTES: usize = SLOTS as usize / 8;
 
-/// A set of slots. Copies share their memory until one of them changes.
+/// A set of hash slots. Clones share their memory until one of them changes.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub struct SlotSet(Arc<[u8; BYTES]>);
 
 impl SlotSet {
-    /// None of the slots.
+    /// Creates an empty set.
     pub fn new() -> Self {
         Self(Arc::new([0; BYTES]))
     }
 
-    /// The bytes as they stand in a message.
+    /// Creates a set from its 2,048-byte wire bitmap.
     pub fn from_bytes(bytes: &[u8; BYTES]) -> Self {
         Self(Arc::new(*bytes))
     }
 
-    /// The bytes as they stand in a message.
+    /// Returns the 2,048-byte wire bitmap.
     pub fn as_bytes(&self) -> &[u8; BYTES] {
         &self.0
     }
 
-    /// Whether `slot` is among them. Those beyond 16383 never are.
+    /// Returns whether the set contains `slot`. Always false for a slot above 16383.
     pub fn contains(&self, slot: u16) -> bool {
         self.0
             .get(usize::from(slot / 8))
             .is_some_and(|byte| byte >> (slot % 8) & 1 == 1)
     }
 
-    /// Adds a slot. Says whether it was new.
+    /// Adds a slot. Returns false if it was already present, or is above 16383.
     pub fn insert(&mut self, slot: u16) -> bool {
         if slot >= SLOTS || self.contains(slot) {
             return false;
@@ -45,7 +45,7 @@ impl SlotSet {
         true
     }
 
-    /// Takes a slot out. Says whether it was in.
+    /// Removes a slot. Returns whether it was present.
     pub fn remove(&mut self, slot: u16) -> bool {
         if !self.contains(slot) {
             return false;
@@ -54,17 +54,17 @@ impl SlotSet {
         true
     }
 
-    /// How many there are.
+    /// Returns the number of slots in the set.
     pub fn len(&self) -> u16 {
         self.0.iter().map(|byte| byte.count_ones() as u16).sum()
     }
 
-    /// Whether there is none.
+    /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.0.iter().all(|byte| *byte == 0)
     }
 
-    /// The slots in order.
+    /// Iterates over the slots in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = u16> + '_ {
         self.words().flat_map(|(at, mut word)| {
             core::iter::from_fn(move || {
@@ -75,7 +75,7 @@ impl SlotSet {
         })
     }
 
-    /// The slots in order, in as few ranges as there are: first and last.
+    /// Returns the slots as maximal inclusive ranges `(first, last)`, in ascending order.
     pub fn ranges(&self) -> Vec<(u16, u16)> {
         let mut ranges = Vec::new();
         let mut at = 0;
@@ -86,7 +86,7 @@ impl SlotSet {
         ranges
     }
 
-    /// The first slot from `from` on that is in the set, or the first that is not; 64 are looked at at once.
+    /// Returns the first slot at or after `from` whose membership equals `contained`. Scans 64 slots at a time.
     fn next(&self, from: u16, contained: bool) -> Option<u16> {
         let mut skipped = u64::MAX << (from % 64);
         for (at, word) in self.words().skip(usize::from(from / 64)) {
@@ -99,7 +99,7 @@ impl SlotSet {
         None
     }
 
-    /// 64 slots in each, the lowest bit first, with the number of that.
+    /// Iterates over the bitmap in 64-bit words, each with the slot number of its lowest bit.
     fn words(&self) -> impl Iterator<Item = (u16, u64)> + '_ {
         let (words, _) = self.0.as_chunks::<8>();
         let words = words.iter().map(|word| u64::from_le_bytes(*word));
@@ -152,7 +152,7 @@ impl Pinned for SlotSet {
     }
 }
 
-/// As its ranges.
+/// Serializes the set as a list of ranges.
 #[cfg(feature = "serde")]
 impl serde::Serialize for SlotSet {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

@@ -1,4 +1,4 @@
-//! Messages to bytes and back (`clusterMsg`, `clusterBuildMessageHdr`, `clusterProcessPacket`).
+//! Encoding and decoding of messages (`clusterMsg`, `clusterBuildMessageHdr`, `clusterProcessPacket`).
 
 use alloc::vec::Vec;
 
@@ -7,7 +7,7 @@ use super::id::{IpText, NodeId};
 use super::message::{Body, Extension, Gossip, Header, Message, MessageFlags, MessageKind, NodeFlags, Ping};
 use super::slots::SlotSet;
 
-/// How many bytes a message has before its body.
+/// The length of a message header, in bytes.
 pub const HEADER_LENGTH: usize = 2256;
 
 pub(super) const SIGNATURE: [u8; 4] = *b"RCmb";
@@ -15,14 +15,15 @@ const VERSION: u16 = 1;
 const GOSSIP_LENGTH: usize = 104;
 
 impl Message {
-    /// The message as bytes.
+    /// Returns the message in its wire format.
     pub fn encode(&self) -> Vec<u8> {
         let mut out = Vec::with_capacity(HEADER_LENGTH + 512);
         self.encode_into(&mut out);
         out
     }
 
-    /// Appends the message to `out`. A ping holds 65,535 gossips and as many extensions; what is beyond does not leave.
+    /// Appends the encoded message to `out`. A ping holds at most 65,535 gossip entries and 65,535 extensions; any
+    /// further ones are dropped.
     pub fn encode_into(&self, out: &mut Vec<u8>) {
         let start = out.len();
         let header = &self.header;
@@ -82,7 +83,7 @@ impl Message {
                 out.extend(slots.as_bytes());
             }
             Body::Module { module, kind, payload } => {
-                // The one number of the bus that is little endian (`RM_SendClusterMessage`).
+                // The only little-endian number on the bus (`RM_SendClusterMessage`).
                 out.extend(module.to_le_bytes());
                 out.extend((payload.len() as u32).to_be_bytes());
                 out.push(*kind);
@@ -91,10 +92,10 @@ impl Message {
         }
     }
 
-    /// Reads one whole message.
+    /// Decodes exactly one complete message.
     ///
     /// # Errors
-    /// [`BusError`]: all that makes a server pass a message over or close the connection.
+    /// [`BusError`] for any input that makes a server skip the message or close the connection.
     pub fn decode(bytes: &[u8]) -> Result<Self, BusError> {
         let length = check_start(bytes)?;
         if u64::from(length) != bytes.len() as u64 {
@@ -129,7 +130,7 @@ impl Message {
     }
 }
 
-/// The length that the first eight bytes say (`clusterReadHandler`).
+/// Checks the signature and returns the declared length, both in the first eight bytes (`clusterReadHandler`).
 pub(super) fn check_start(bytes: &[u8]) -> Result<u32, BusError> {
     let short = BusError::Truncated {
         expected: HEADER_LENGTH as u64,
@@ -147,10 +148,10 @@ pub(super) fn check_start(bytes: &[u8]) -> Result<u32, BusError> {
     Ok(length)
 }
 
-/// Since Valkey 8, what is published comes with no more of the header than this to those who say that they take it.
+/// The length of the light header, which Valkey 8 and later use for pub/sub messages to nodes that announce support.
 pub(super) const LIGHT_LENGTH: u32 = 16;
 
-/// What kind of message that is, if it is one of these.
+/// Returns the message type if the message has a light header.
 fn light_kind(bytes: &[u8]) -> Option<u16> {
     let kind = u16::from_be_bytes(*bytes.get(12..)?.first_chunk()?);
     (kind & 0x8000 != 0).then_some(kind)
@@ -270,14 +271,14 @@ fn decode_header(reader: &mut Reader<'_>, total: usize) -> Result<(Header, u16, 
     Ok((header, kind, count, extensions))
 }
 
-/// What is behind the header, and how long all is.
+/// A reader for the body, with the length of the whole message for errors.
 struct Parts<'a> {
     total: usize,
     reader: Reader<'a>,
 }
 
 impl<'a> Parts<'a> {
-    /// The next bytes; if there are fewer, the parts are longer than the message.
+    /// Consumes `length` bytes. Fails if the message ends before them.
     fn take(&mut self, length: u64) -> Result<&'a [u8], BusError> {
         let error = BusError::Parts {
             expected: ((self.total - self.reader.rest.len()) as u64).saturating_add(length),

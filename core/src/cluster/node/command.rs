@@ -1,4 +1,4 @@
-//! `CLUSTER` and what comes behind it (`clusterCommand`), with the server's answers, word for word.
+//! The `CLUSTER` subcommands (`clusterCommand`), with the server's exact replies.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -12,7 +12,7 @@ use crate::cluster::bus::NodeFlags;
 use crate::cluster::{SLOTS, key_slot};
 use crate::resp::Value;
 
-/// The subcommands of 7.0 and how many words they are: at least so many where it is negative.
+/// The subcommands and their argument counts, including `CLUSTER`. A negative count is a minimum.
 const ARITIES: [(&str, i8); 28] = [
     ("addslots", -3),
     ("addslotsrange", -4),
@@ -48,7 +48,7 @@ pub(super) fn ok() -> Value {
     Value::SimpleString("OK".into())
 }
 
-/// An error as the server writes it: line breaks become blanks.
+/// Builds an error reply. Line breaks become spaces, as in the server.
 pub(super) fn error(text: &str) -> Value {
     let text: String = text
         .chars()
@@ -61,7 +61,7 @@ pub(super) fn text_of(word: &[u8]) -> String {
     String::from_utf8_lossy(word).into_owned()
 }
 
-/// A number as `string2ll` reads it: no blanks, no plus, no zeros in front.
+/// Parses an integer as `string2ll` does: no spaces, plus sign or leading zeros.
 pub(super) fn integer(word: &[u8]) -> Option<i64> {
     let digits = word.strip_prefix(b"-").unwrap_or(word);
     let plain = digits.iter().all(u8::is_ascii_digit) && !digits.is_empty() && word.len() <= 20;
@@ -153,7 +153,7 @@ impl Node {
         ok()
     }
 
-    /// `clusterStartHandshake`. One that is under way already is not begun again.
+    /// Starts a handshake, unless one with the same address is in progress (`clusterStartHandshake`).
     fn start_handshake(&mut self, ip: &str, port: u16, bus_port: u16) {
         let under_way = self.order.iter().any(|(_, at)| {
             let peer = &self.peers[*at];
@@ -278,7 +278,7 @@ impl Node {
 
     /// `clusterReset`.
     fn reset(&mut self, hard: bool) {
-        // It leaves its shard, which may be called after it.
+        // The node leaves its shard, whose ID may be this node's ID.
         if (hard || self.myself().is_replica()) && self.myself().labels.shard.is_some() {
             let shard = self.random_id();
             self.peers[self.me].labels.shard = Some(shard);
@@ -322,7 +322,7 @@ fn text(text: String) -> Value {
     }
 }
 
-/// The subcommands that this node has, one a line.
+/// Returns the reply to `CLUSTER HELP`: one line for each subcommand.
 fn help() -> Value {
     let mut lines = Vec::from([Value::SimpleString(
         "CLUSTER <subcommand> [<arg> [value] [opt] ...]. Subcommands are:".into(),

@@ -7,68 +7,72 @@ use super::machine::Millis;
 use crate::cluster::bus::NodeId;
 use crate::hash::pinned;
 
-/// Whose rules hold where servers differ.
+/// The server whose rules a node follows where Redis and Valkey differ.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Profile {
-    /// Redis 7.0.15. Reports of masters without slots count towards a failure, though they do not count in the size that they are
-    /// measured by (redis#5376, #7962, #10024).
+    /// Redis 7.0.15. Failure reports from masters without slots count towards the quorum, although those masters do not
+    /// count in the cluster size (redis#5376, #7962, #10024).
     #[default]
     Redis,
-    /// Valkey 9.1. Only masters with slots report and count (valkey#634); a master that suspects counts at once; a replica whose
-    /// election was overtaken by another's begins anew at once (valkey#1009). Delays before an election shrink with the timeout, shards
-    /// take turns, and the replica that is surely the best does not wait.
+    /// Valkey 9.1. Only failure reports from masters with slots count (valkey#634), and a master checks the quorum as
+    /// soon as it suspects a node. A replica whose election was overtaken by another starts a new one at once
+    /// (valkey#1009). Election delays shrink with the node timeout, failed shards hold their elections in turn, and a
+    /// replica that is certain to rank first does not wait.
     Valkey,
 }
 
-/// Settings of a [`Node`](super::Node). Names are those of `redis.conf`, without `cluster-`.
+/// The settings of a cluster [`Node`](super::Node). Names follow `redis.conf`, without the prefix `cluster-`.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {
-    /// Whose rules hold. Default [`Profile::Redis`].
+    /// The server whose rules apply where Redis and Valkey differ. Default [`Profile::Redis`].
     pub profile: Profile,
-    /// The node's name, if no file of it is read: 40 digits and small letters, drawn at random by whoever makes the first one.
+    /// The node ID: 40 digits or lowercase letters, which the caller generates at random. Ignored when the node is
+    /// restored from its `nodes.conf`.
     pub id: NodeId,
-    /// `announce-ip`: where others reach it. Default empty: they see where it connects from, and it learns it from them.
+    /// `announce-ip`: the IP address at which other nodes reach this one. Default empty: they use the source address of
+    /// its connections, and it learns its own address from theirs.
     pub announce_ip: String,
-    /// The port for clients.
+    /// The client port.
     pub port: u16,
-    /// The other port for clients: the one over TLS, if the bus is plain. Default 0: none.
+    /// The secondary client port: the TLS port if the bus is plaintext. Default 0: none.
     pub other_port: u16,
-    /// The port of the bus. Default 10,000 above the other.
+    /// The cluster bus port. Default: the client port plus 10,000.
     pub bus_port: u16,
-    /// `announce-hostname`. Default empty: none.
+    /// `announce-hostname`: the hostname that the node announces. Default empty: none.
     pub hostname: String,
-    /// Where randomness begins.
+    /// The seed of the random number generator.
     pub seed: u64,
-    /// `node-timeout`: silence in milliseconds after which a node is suspected. Default 15,000; at least 1.
+    /// `node-timeout`: the milliseconds of silence after which a node is suspected (PFAIL). Default 15,000; at least 1.
     pub node_timeout: Millis,
-    /// `replica-validity-factor`: how many timeouts a replica may have been without its master to take its place. 0 for any.
-    /// Default 10.
+    /// `replica-validity-factor`: the number of node timeouts for which a replica may be disconnected from its master
+    /// and still fail over. 0 means no limit. Default 10.
     pub replica_validity_factor: u32,
-    /// `repl-ping-replica-period` in seconds. Default 10.
+    /// `repl-ping-replica-period`: the seconds between a master's pings to its replicas. Default 10.
     pub repl_ping_period_s: u32,
-    /// `migration-barrier`: how many replicas a master keeps when another takes one of them. Default 1.
+    /// `migration-barrier`: the number of replicas that a master must keep for another one to migrate away. Default 1.
     pub migration_barrier: u32,
-    /// `allow-replica-migration`. Default yes.
+    /// `allow-replica-migration`: whether a replica moves to an orphaned master, and a master that loses its last slot
+    /// becomes a replica. Default true.
     pub allow_replica_migration: bool,
-    /// `replica-no-failover`: take the master's place only if told to. Default no.
+    /// `replica-no-failover`: whether the replica fails over only on `CLUSTER FAILOVER`. Default false.
     pub replica_no_failover: bool,
-    /// `require-full-coverage`: down as a whole if a slot is not served. Default yes.
+    /// `require-full-coverage`: whether the whole cluster is down while any slot is not served. Default true.
     pub require_full_coverage: bool,
-    /// The most nodes known at once; those beyond are passed over. Default 4,096; from 1 to 65,534.
+    /// The maximum number of known nodes; further ones are ignored. Default 4,096; from 1 to 65,534.
     pub max_nodes: u16,
-    /// The longest message that is read, in bytes. Default 64 MiB.
+    /// The maximum size of a received message, in bytes. Default 64 MiB.
     pub max_message: u32,
-    /// Whether to give out [`Output::Trace`](super::Output::Trace). Default no.
+    /// Whether to emit [`Output::Trace`](super::Output::Trace) events. Default false.
     pub trace: bool,
 }
 
 impl Config {
-    /// The server's defaults. A port beyond 55,535 needs its [`bus_port`](Self::bus_port) to be chosen.
+    /// Creates settings with the server's defaults. For a port above 55,535, also set [`bus_port`](Self::bus_port).
     pub fn new(id: NodeId, port: u16, seed: u64) -> Self {
         Self {
             profile: Profile::default(),
@@ -95,13 +99,13 @@ impl Config {
     pub(super) fn check(&self) -> Result<(), Error> {
         let wrong = |text: &str| Err(Error::Config(text.into()));
         match self {
-            _ if !self.id.is_valid() => wrong("id must be 40 digits and small letters"),
+            _ if !self.id.is_valid() => wrong("id must be 40 digits or lowercase letters"),
             _ if self.node_timeout == 0 => wrong("node_timeout must be at least 1, found 0"),
             _ if self.max_nodes == 0 || self.max_nodes == u16::MAX => wrong("max_nodes must be from 1 to 65534"),
             _ if self.announce_ip.len() > 45 => wrong("announce_ip must have at most 45 bytes"),
             _ if self.hostname.len() > 255 => wrong("hostname must have at most 255 bytes"),
             _ if self.hostname.bytes().any(|byte| byte <= b' ' || byte == b',') => {
-                wrong("hostname must have no blanks and commas")
+                wrong("hostname must have no spaces or commas")
             }
             _ => Ok(()),
         }

@@ -1,4 +1,4 @@
-//! What happens ten times a second (`clusterCron`).
+//! Periodic work, ten times a second (`clusterCron`).
 
 use super::machine::Node;
 use super::migration::Orphans;
@@ -49,7 +49,7 @@ impl Node {
         }
     }
 
-    /// Once a second, of five nodes by chance, the one that was heard longest ago is pinged.
+    /// Samples five random nodes and pings the one with the oldest pong. Runs once a second.
     fn ping_by_chance(&mut self) {
         let mut oldest: Option<At> = None;
         for _ in 0..5 {
@@ -68,8 +68,8 @@ impl Node {
         }
     }
 
-    /// Pings whom nothing was heard of for half the timeout, and suspects whom nothing was heard of for all of it. Says whether
-    /// somebody is suspected anew.
+    /// Pings a peer that has been silent for half the node timeout, and suspects it after the full timeout. Returns
+    /// whether the peer is newly suspected.
     fn watch(&mut self, at: At, orphans: &mut Orphans) -> bool {
         let beside = NodeFlags::MYSELF.with(NodeFlags::NO_ADDRESS).with(NodeFlags::HANDSHAKE);
         if self.peers[at].is(beside) {
@@ -83,7 +83,7 @@ impl Node {
         let data_delay = self.now.saturating_sub(peer.data_received);
         let waits = ping_sent != 0 && ping_delay > timeout / 2 && data_delay > timeout / 2;
         if let Some(link) = peer.link.filter(|_| waits) {
-            // Perhaps it is the connection, and not the node.
+            // The connection may be at fault rather than the node, so reconnect.
             let created = self.links.get(&link).map_or(self.now, |link| link.created);
             if self.now.saturating_sub(created) > timeout {
                 self.close_link(link);
@@ -101,7 +101,7 @@ impl Node {
         ping_sent != 0 && silent > timeout && self.suspect(at, silent)
     }
 
-    /// A replica that does not replicate yet does so once it knows where its master is.
+    /// Starts replication if this replica has not started it yet and knows its master's address.
     fn follow_master(&mut self) {
         let master = self
             .myself()

@@ -1,4 +1,4 @@
-//! A replica takes its failed master's place (`clusterHandleSlaveFailover`).
+//! The election in which a replica replaces its failed master (`clusterHandleSlaveFailover`).
 
 use super::machine::{Millis, Node, ReplicationLink};
 use super::trace::{CannotFailOver, Trace};
@@ -6,19 +6,19 @@ use crate::added::Added;
 use crate::cluster::bus::{Body, MessageFlags, NodeFlags};
 use crate::hash::pinned;
 
-/// The last election of this node, or the next.
+/// This node's latest or scheduled election.
 #[pinned("Election time votes sent rank epoch reason shard_rank")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Election {
-    /// When it begins or began; 0 if there was none.
+    /// The start time, or 0 if there has been no election.
     pub(super) time: Millis,
     pub(super) votes: u32,
-    /// Whether votes were asked for.
+    /// Whether the vote request was sent.
     pub(super) sent: bool,
     pub(super) rank: u32,
     pub(super) epoch: u64,
-    /// Why the node does not take over at present, so that it is said once.
+    /// The last traced reason for not failing over, so that it is traced only once.
     pub(super) reason: Option<CannotFailOver>,
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) shard_rank: Added<u32, 3>,
@@ -52,7 +52,7 @@ impl Node {
             self.follow_rank();
             if self.now < self.election.time && self.is_surely_first() {
                 self.election.time = self.now;
-                // Nobody votes who has not heard of the failure.
+                // Masters vote only if they know of the failure.
                 let node = self.peers[master].id;
                 self.broadcast(&Body::Fail { node }, MessageFlags::default());
             }
@@ -69,14 +69,15 @@ impl Node {
         if self.election.votes < self.needed() {
             return self.cannot(CannotFailOver::WaitingVotes);
         }
-        // The votes predate a claim to these slots, by this node or by its present master. A claim with their epoch would lose.
+        // The votes predate a claim to these slots by this node or its current master, so a claim with their epoch
+        // would lose.
         if self.election.epoch <= self.myself().config_epoch.max(self.peers[master].config_epoch) {
             return self.schedule();
         }
         self.win();
     }
 
-    /// Whether it has been without its master for longer than allowed. The server counts in whole seconds.
+    /// Returns whether this replica has been disconnected for too long to fail over. The server counts whole seconds.
     fn data_is_too_old(&self) -> bool {
         let since = match self.replication {
             ReplicationLink::Connected { last_heard } => last_heard,
@@ -84,7 +85,7 @@ impl Node {
         };
         let mut age = (self.now / 1_000).saturating_sub(since / 1_000) * 1_000;
         let timeout = self.config.node_timeout;
-        // So long it took to find that the master failed.
+        // Discount the time that it took to detect the master's failure.
         if age > timeout {
             age -= timeout;
         }
@@ -93,7 +94,7 @@ impl Node {
         factor != 0 && age > timeout.saturating_mul(factor).saturating_add(ping)
     }
 
-    /// Plans an election. One that somebody asked for begins at once.
+    /// Schedules an election. A manual failover starts at once.
     fn schedule(&mut self) {
         let base = self.base_delay();
         let (rank, shard_rank, base) = match self.manual.end {
@@ -114,11 +115,11 @@ impl Node {
             rank,
             offset: node.offset,
         });
-        // The others see how far this one is, and may find a greater rank.
+        // Send our offset to the other replicas, so that they can update their ranks.
         self.pong_siblings();
     }
 
-    /// A rank may grow while the election waits. It never shrinks.
+    /// Delays the scheduled election if the rank has grown. The rank never shrinks.
     fn follow_rank(&mut self) {
         let rank = self.rank().max(self.election.rank);
         let shard_rank = self.shard_rank().max(*self.election.shard_rank);
@@ -132,7 +133,7 @@ impl Node {
         }
     }
 
-    /// `clusterRequestFailoverAuth`: everybody is asked, those without a vote too.
+    /// Requests votes from all nodes, including those that cannot vote (`clusterRequestFailoverAuth`).
     fn ask_for_votes(&mut self) {
         self.current_epoch = self.current_epoch.saturating_add(1);
         self.election.epoch = self.current_epoch;

@@ -1,18 +1,19 @@
-//! Config epochs: which claim of a slot is the later one.
+//! Config epochs, which order competing claims to a slot.
 
 use super::machine::Node;
 use super::peer::At;
 use super::trace::Trace;
 
 impl Node {
-    /// The greatest epoch that is known (`clusterGetMaxEpoch`).
+    /// Returns the highest known epoch (`clusterGetMaxEpoch`).
     pub(super) fn max_epoch(&self) -> u64 {
         let epochs = self.order.iter().map(|(_, at)| self.peers[*at].config_epoch);
         epochs.max().unwrap_or(0).max(self.current_epoch)
     }
 
-    /// Takes a new config epoch without having asked anybody (`clusterBumpConfigEpochWithoutConsensus`). Says whether there was
-    /// need to. Of two with the same greatest epoch, neither moves (redis#3442): their collision is what settles it.
+    /// Takes a new config epoch without a vote (`clusterBumpConfigEpochWithoutConsensus`). Returns whether that was
+    /// necessary. If two nodes share the highest epoch, neither bumps it (redis#3442): collision handling resolves
+    /// that.
     pub(super) fn bump_epoch(&mut self) -> bool {
         let own = self.myself().config_epoch;
         if own != 0 && own == self.max_epoch() {
@@ -22,7 +23,7 @@ impl Node {
         true
     }
 
-    /// Two masters have the same config epoch: the one with the smaller name takes another
+    /// Resolves a config epoch collision between two masters: the one with the smaller ID takes a new epoch
     /// (`clusterHandleConfigEpochCollision`).
     pub(super) fn settle_collision(&mut self, sender: At) {
         let (me, other) = (self.myself(), &self.peers[sender]);

@@ -1,11 +1,11 @@
-//! Why an input was refused.
+//! The errors of a cluster node.
 
 use alloc::string::String;
 
 use super::machine::{LinkId, Ticket};
 use crate::cluster::bus::BusError;
 
-/// Why an input was refused. The state is as it was before.
+/// The reason why a cluster node rejected an input. The node's state is unchanged, except after a bus error.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -13,30 +13,31 @@ pub enum Error {
     /// A setting is outside its range.
     #[error("invalid setting: {0}")]
     Config(String),
-    /// A line of the node's file cannot be read.
-    #[error("line {line} of the nodes, `{text}`: {reason}")]
+    /// A line of the node's `nodes.conf` is invalid.
+    #[error("nodes.conf line {line}, `{text}`: {reason}")]
     Line {
-        /// Which line, from 1.
+        /// The line number, starting at 1.
         line: usize,
-        /// The line as it stands.
+        /// The text of the line.
         text: String,
-        /// What is wrong with it.
+        /// The reason why the line is invalid.
         reason: String,
     },
-    /// The link was never opened, or is closed already. Late news of a link that was closed ends here and does no harm.
+    /// The link was never opened, or is already closed. A late event for a closed link gets this error, which is
+    /// harmless.
     #[error("link {0} is not open")]
     UnknownLink(LinkId),
-    /// A ticket that was not given out, or that was answered already.
-    #[error("ticket {0} is not open")]
+    /// The node never issued this ticket.
+    #[error("ticket {0} is unknown")]
     UnknownTicket(Ticket),
-    /// Bytes that are no message. If they make the rest unreadable, the link is closed with
-    /// [`Output::Close`](super::Output::Close); otherwise the message alone is passed over, and those behind it were taken.
+    /// The received bytes are not a valid message. If the rest of the stream is unreadable, the link is closed with
+    /// [`Output::Close`](super::Output::Close). Otherwise only that message is skipped, and later ones were processed.
     #[error("{0}")]
     Bus(BusError),
 }
 
 impl Error {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Config(_) => "invalid_config",

@@ -1,4 +1,4 @@
-//! Suspicion and failure: PFAIL, reports, FAIL, and being well again.
+//! Failure detection: PFAIL, failure reports, FAIL and recovery.
 
 use super::config::Profile;
 use super::machine::{Millis, Node};
@@ -7,12 +7,12 @@ use super::trace::Trace;
 use crate::cluster::bus::{Body, MessageFlags, NodeFlags};
 
 impl Node {
-    /// How many masters make a majority.
+    /// Returns the number of masters that form a majority.
     pub(super) fn needed(&self) -> u32 {
         self.size / 2 + 1
     }
 
-    /// Whether what a node says of failures counts. In Redis any master's does; in Valkey its, if it has slots.
+    /// Returns whether a node's failure reports count. Redis counts every master, Valkey only masters with slots.
     pub(super) fn may_report(&self, at: At) -> bool {
         match self.config.profile {
             Profile::Redis => self.peers[at].is_master(),
@@ -20,7 +20,7 @@ impl Node {
         }
     }
 
-    /// A node is silent (`clusterCron`). Says whether that is news.
+    /// Marks a silent node as PFAIL (`clusterCron`). Returns false if it was already PFAIL or FAIL.
     pub(super) fn suspect(&mut self, at: At, silent_ms: Millis) -> bool {
         if self.peers[at].is(NodeFlags::PFAIL.with(NodeFlags::FAIL)) {
             return false;
@@ -63,13 +63,13 @@ impl Node {
         }
     }
 
-    /// How many reports there are that are not too old (`clusterNodeFailureReportsCount`).
+    /// Returns the number of unexpired failure reports (`clusterNodeFailureReportsCount`).
     pub(super) fn count_reports(&mut self, at: At) -> u32 {
         self.expire_reports(at);
         self.peers[at].reports.len() as u32
     }
 
-    /// Reports hold for two timeouts (`clusterNodeCleanupFailureReports`).
+    /// Drops reports older than two node timeouts (`clusterNodeCleanupFailureReports`).
     fn expire_reports(&mut self, at: At) {
         let (now, limit) = (self.now, self.config.node_timeout.saturating_mul(2));
         self.peers[at]
@@ -77,7 +77,8 @@ impl Node {
             .retain(|(_, time)| now.saturating_sub(*time) <= limit);
     }
 
-    /// Declares a suspect failed if a majority agrees, and tells everybody (`markNodeAsFailingIfNeeded`). A replica may find that too.
+    /// Marks a suspected node as FAIL if a majority agrees, and broadcasts that (`markNodeAsFailingIfNeeded`). Replicas
+    /// do this too.
     pub(super) fn fail_if_agreed(&mut self, at: At) {
         if !self.peers[at].is(NodeFlags::PFAIL) || self.peers[at].is(NodeFlags::FAIL) {
             return;
@@ -101,7 +102,7 @@ impl Node {
         self.broadcast(&Body::Fail { node }, MessageFlags::default());
     }
 
-    /// A known node says that a majority found so: that is believed.
+    /// Handles a `FAIL` message from a known node, which is trusted without counting reports.
     pub(super) fn take_fail(&mut self, at: At, by: At) {
         if self.peers[at].is(NodeFlags::FAIL.with(NodeFlags::MYSELF)) {
             return;
@@ -126,7 +127,7 @@ impl Node {
         self.todo.save = true;
     }
 
-    /// A node answered.
+    /// Records a pong from a node, and clears its failure flags where allowed.
     pub(super) fn answered(&mut self, at: At) {
         let peer = &mut self.peers[at];
         peer.pong_received = self.now;
@@ -143,8 +144,8 @@ impl Node {
         }
     }
 
-    /// Replicas and masters without slots are well at once; a master that still has its slots after two timeouts has not been
-    /// replaced, and will not be (`clearNodeFailureIfNeeded`).
+    /// Clears FAIL at once for replicas and masters without slots. A master with slots must wait two node timeouts: if
+    /// it still has them then, no replica is going to replace it (`clearNodeFailureIfNeeded`).
     fn clear_failure_if_due(&mut self, at: At) {
         let peer = &mut self.peers[at];
         let old = self.now.saturating_sub(peer.fail_time) > self.config.node_timeout.saturating_mul(2);

@@ -1,4 +1,4 @@
-//! What is said of oneself and of others (`clusterBuildMessageHdr`, `clusterSendPing`, `clusterProcessGossipSection`).
+//! Message headers and gossip (`clusterBuildMessageHdr`, `clusterSendPing`, `clusterProcessGossipSection`).
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,7 +13,7 @@ use crate::cluster::bus::{
 const DOWN: NodeFlags = NodeFlags(NodeFlags::PFAIL.0 | NodeFlags::FAIL.0);
 
 impl Node {
-    /// `clusterBuildMessageHdr`: a replica gives its master's slots and config epoch.
+    /// Builds a header (`clusterBuildMessageHdr`). A replica sends its master's slots and config epoch.
     pub(super) fn header(&self, mut flags: MessageFlags) -> Header {
         let me = self.myself();
         let master = me.replica_of.filter(|_| me.is_replica()).unwrap_or(self.me);
@@ -49,7 +49,7 @@ impl Node {
             gossip: chosen.into_iter().map(|at| self.gossip_of(at)).collect(),
             extensions: Vec::new(),
         };
-        // Since Redis 7.2 that says that its sender takes extensions, too.
+        // Since Redis 7.2, this flag also announces that the sender supports extensions.
         let mut flags = MessageFlags::default();
         flags.set(MessageFlags::EXTENSIONS);
         if !self.myself().hostname.is_empty() {
@@ -72,7 +72,7 @@ impl Node {
         self.send_message(id, message);
     }
 
-    /// A tenth of all, three at least, by chance; and every one that is suspected.
+    /// Chooses the nodes to gossip about: a random tenth of all nodes (at least three), and every suspected node.
     fn choose_gossip(&mut self) -> Vec<At> {
         let total = self.order.len();
         let mut fresh = total.saturating_sub(2);
@@ -122,7 +122,7 @@ impl Node {
         }
     }
 
-    /// Sends a pong to all that there is a connection to, so that they see how this node stands (`clusterBroadcastPong`).
+    /// Sends a pong to every linked peer, to announce this node's state (`clusterBroadcastPong`).
     pub(super) fn broadcast_pong(&mut self) {
         self.send_pongs(|_, _| true);
     }
@@ -188,7 +188,7 @@ impl Node {
         if !down && self.peers[at].ping_sent == 0 && self.count_reports(at) == 0 {
             let heard = u64::from(gossip.pong_received) * 1_000;
             let peer = &mut self.peers[at];
-            // Clocks of others may be ahead by a little.
+            // Tolerate a sender whose clock is slightly ahead.
             if heard <= self.now.saturating_add(500) && heard > peer.pong_received {
                 peer.pong_received = heard;
             }
@@ -208,7 +208,7 @@ impl Node {
         if gossip.flags.any(NodeFlags::NO_ADDRESS) || !gossip.node.is_valid() || self.is_forgotten(&gossip.node) {
             return;
         }
-        // Nobody else says of a node that it is this one, or is to be met by this one.
+        // These flags describe the sender's own relation to the node, so they do not apply here.
         let strange = NodeFlags::MYSELF.with(NodeFlags::MEET).with(NodeFlags::HANDSHAKE);
         let Some(at) = self.add_peer(gossip.node, gossip.flags.without(strange)) else {
             return;
@@ -224,7 +224,7 @@ impl Node {
         });
     }
 
-    /// A peer is elsewhere: its connection is closed, so that the next is made to where it is.
+    /// Updates a peer's address, and closes its link so that the next one uses the new address.
     pub(super) fn move_peer(&mut self, at: At, ip: String, port: u16, other_port: u16, bus_port: u16) {
         if let Some(link) = self.peers[at].link {
             self.close_link(link);

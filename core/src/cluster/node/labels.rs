@@ -1,6 +1,8 @@
-//! Shard ids and names for people, which nodes tell each other since Redis 7.2 (`clusterProcessPingExtensions`, `updateShardId`).
+//! Shard IDs and human-readable names, which nodes exchange since Redis 7.2 (`clusterProcessPingExtensions`,
+//! `updateShardId`).
 //!
-//! A node has no shard id until it hears one or is asked for its own. So among servers of 7.0 it writes the file and the messages of 7.0.
+//! A node has no shard ID until it receives one or is asked for its own. Among 7.0 servers, its `nodes.conf` and its
+//! messages therefore keep the 7.0 format.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,7 +14,7 @@ use super::peer::At;
 use crate::cluster::bus::{Extension, NodeId};
 use crate::hash::pinned;
 
-/// What a node is called beside its name.
+/// A node's identifiers other than its node ID.
 #[pinned("Labels shard human_name")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -22,11 +24,11 @@ pub(super) struct Labels {
 }
 
 impl Labels {
-    /// Takes a `name=value` of the file. Fields about the addresses of clients are left to the driver.
+    /// Loads a `name=value` field of `nodes.conf`. Fields about client addresses are left to the driver.
     pub(super) fn load(&mut self, field: &str) -> Result<(), String> {
         match field.split_once('=') {
             Some(("shard-id", id)) => {
-                self.shard = Some(NodeId::parse(id).ok_or("expected a shard id of 40 digits and small letters")?);
+                self.shard = Some(NodeId::parse(id).ok_or("expected a shard ID of 40 digits or lowercase letters")?);
             }
             Some(("nodename", name)) => self.human_name = name.into(),
             _ => {}
@@ -35,7 +37,7 @@ impl Labels {
     }
 }
 
-/// As the file has them behind the hostname.
+/// Formats the labels as they follow the hostname in `nodes.conf`.
 impl fmt::Display for Labels {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.human_name.is_empty() {
@@ -46,13 +48,14 @@ impl fmt::Display for Labels {
 }
 
 impl Node {
-    /// `cluster-announce-human-nodename`: what other nodes call this one in their logs and files. Empty for nothing.
+    /// Sets `cluster-announce-human-nodename`: the name that other nodes use for this one in their logs and files. An
+    /// empty name clears it.
     ///
     /// # Errors
-    /// [`Error::Config`] for what a node's file cannot hold.
+    /// [`Error::Config`] if the name exceeds 255 bytes, or has characters other than letters, digits and `-._:/`.
     pub fn set_human_name(&mut self, name: &str, now: Millis) -> Result<(), Error> {
         if !is_human_name(name) {
-            let rule = "a human name has at most 255 bytes, and of signs only - . _ : and /";
+            let rule = "human name must be at most 255 bytes of letters, digits or -._:/";
             return Err(Error::Config(rule.into()));
         }
         self.begin(now);
@@ -61,26 +64,27 @@ impl Node {
         Ok(())
     }
 
-    /// What a node announced as its name for people.
+    /// Returns the human-readable name that `node` announced, or `None` if it has none or is unknown.
     pub fn human_name(&self, node: NodeId) -> Option<&str> {
         let name = &self.peers[self.lookup(&node)?].labels.human_name;
         (!name.is_empty()).then_some(name)
     }
 
-    /// The id of a peer's shard: what its master told, or else its master's name.
+    /// Returns a peer's shard ID: the one that its master announced, or else its master's node ID.
     pub(super) fn shard_of(&self, at: At) -> NodeId {
         let master = &self.peers[self.master_of(at).unwrap_or(at)];
         master.labels.shard.unwrap_or(master.id)
     }
 
-    /// The id of this node's shard, which it keeps from now on when it takes its master's place.
+    /// Returns this node's shard ID and stores it, so that it stays the same if the node replaces its master.
     pub(super) fn own_shard(&mut self) -> NodeId {
         let shard = self.shard_of(self.me);
         self.set_shard(self.me, shard);
         shard
     }
 
-    /// What the file says of a peer. Servers refuse a file in which a replica has another shard than its master.
+    /// Returns a peer's labels for `nodes.conf`. Servers reject a file in which a replica's shard ID differs from its
+    /// master's.
     pub(super) fn labels_of(&self, at: At) -> Labels {
         Labels {
             shard: self.myself().labels.shard.map(|_| self.shard_of(at)),

@@ -1,4 +1,4 @@
-//! Connections to other nodes' buses, and from them (`clusterLink`).
+//! Inbound and outbound cluster bus connections (`clusterLink`).
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,23 +9,23 @@ use super::peer::At;
 use crate::cluster::bus::{Body, BusDecoder, Message, MessageFlags, MessageKind, NodeFlags};
 use crate::hash::pinned;
 
-/// So many messages wait for a connection to stand; with one more it is given up.
+/// The maximum number of messages queued on a link that is still connecting. One more closes the link.
 const MAX_WAITING: usize = 1_024;
 
 #[pinned("Link peer inbound created up peer_ip own_ip decoder waiting")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
-    /// Who is at the other end, if it is known.
+    /// The peer at the other end, if known.
     pub(super) peer: Option<At>,
     pub(super) inbound: bool,
     pub(super) created: Millis,
-    /// Whether it stands.
+    /// Whether the connection is established.
     pub(super) up: bool,
     pub(super) peer_ip: String,
     pub(super) own_ip: String,
     pub(super) decoder: BusDecoder,
-    /// What is sent once it stands.
+    /// The messages to send once the connection is established.
     pub(super) waiting: Vec<Message>,
 }
 
@@ -79,20 +79,20 @@ impl Node {
         };
         self.send_ping(id, kind);
         if pinged != 0 {
-            // A ping that was under way when the connection broke still waits for its pong.
+            // Keep the time of a ping that was in flight when the previous connection broke.
             self.peers[at].ping_sent = pinged;
         }
         self.peers[at].clear(NodeFlags::MEET);
     }
 
-    /// Closes a connection of ours (`freeClusterLink`).
+    /// Removes a link and asks the driver to close it (`freeClusterLink`).
     pub(super) fn close_link(&mut self, id: LinkId) {
         if self.drop_link(id) {
             self.push(Output::Close { link: id });
         }
     }
 
-    /// A connection is gone. Says whether it was there.
+    /// Removes a link. Returns whether it existed.
     pub(super) fn drop_link(&mut self, id: LinkId) -> bool {
         let Some(link) = self.links.remove(&id) else {
             return false;
@@ -105,7 +105,7 @@ impl Node {
         true
     }
 
-    /// It is known from now on who is at the other end (`setClusterNodeToInboundClusterLink`).
+    /// Associates an inbound link with its peer (`setClusterNodeToInboundClusterLink`).
     pub(super) fn name_link(&mut self, id: LinkId, at: At) {
         if let Some(old) = self.peers[at].inbound {
             self.close_link(old);
@@ -116,7 +116,7 @@ impl Node {
         }
     }
 
-    /// Sends a message, or keeps it until the connection stands (`clusterSendMessage`).
+    /// Sends a message, or queues it until the connection is established (`clusterSendMessage`).
     pub(super) fn send(&mut self, id: LinkId, body: Body, flags: MessageFlags) {
         let message = Message {
             header: self.header(flags),
@@ -137,7 +137,7 @@ impl Node {
         }
     }
 
-    /// Sends a message to every peer that there is a connection to (`clusterBroadcastMessage`).
+    /// Sends a message to every linked peer (`clusterBroadcastMessage`).
     pub(super) fn broadcast(&mut self, body: &Body, flags: MessageFlags) {
         let message = Message {
             header: self.header(flags),

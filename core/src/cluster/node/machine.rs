@@ -1,4 +1,4 @@
-//! The node, as one value: inputs are methods, outputs are drained with [`Node::poll`].
+//! The node's state machine: inputs are methods, and outputs are drained with [`Node::poll`].
 
 use alloc::borrow::ToOwned;
 use alloc::collections::{BTreeMap, VecDeque};
@@ -18,34 +18,34 @@ use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::Value;
 
-/// A time, in milliseconds of Unix time, or a span of time. The clock may jump.
+/// A Unix time or a duration, in milliseconds. The clock may jump.
 pub type Millis = u64;
 
-/// Names one connection. Never used again.
+/// The ID of a cluster bus connection. IDs are never reused.
 pub type LinkId = u64;
 
-/// Names one write.
+/// The ID of one request to write `nodes.conf`.
 pub type Ticket = u64;
 
-/// How a replica's connection to its master does. A master's does not matter.
+/// The state of a replica's replication link to its master. Ignored on a master.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ReplicationLink {
-    /// It stands, and something was last heard of the master at that time.
+    /// The replication link is up.
     Connected {
-        /// In milliseconds of Unix time.
+        /// The time when data last arrived from the master, in milliseconds of Unix time.
         last_heard: Millis,
     },
-    /// It has not stood since that time.
+    /// The replication link is down.
     Down {
-        /// In milliseconds of Unix time.
+        /// The time when the link went down, in milliseconds of Unix time.
         since: Millis,
     },
 }
 
-/// A node of a cluster. See the [module](super) for the contract.
+/// A Redis Cluster node, as a state machine without IO. See the [module](super) for the contract.
 #[pinned(
     "Node config random now peers free order me no_slots owners unclaimed migrating importing keys current_epoch
      last_vote_epoch state size links next_link ticks suspects first_state_check among_minority forgotten election
@@ -56,26 +56,26 @@ pub enum ReplicationLink {
 pub struct Node {
     pub(super) config: Config,
     pub(super) random: Random,
-    /// The time of the input that is being taken.
+    /// The time of the current input.
     pub(super) now: Millis,
     pub(super) peers: Vec<Peer>,
     pub(super) free: Vec<At>,
-    /// The peers that are known, in the order of their names.
+    /// The known peers, sorted by node ID.
     pub(super) order: Vec<(NodeId, At)>,
     pub(super) me: At,
-    /// What peers without slots share.
+    /// The empty set that all peers without slots share.
     pub(super) no_slots: SlotSet,
     pub(super) owners: SlotTable,
-    /// Slots whose owner does not claim them any more, while nobody else does.
+    /// Slots that their owner no longer claims, and that no other node has claimed yet.
     pub(super) unclaimed: SlotSet,
     pub(super) migrating: BTreeMap<u16, At>,
     pub(super) importing: BTreeMap<u16, At>,
-    /// How many keys there are in the slots that have some.
+    /// The key count of each non-empty slot.
     pub(super) keys: BTreeMap<u16, u64>,
     pub(super) current_epoch: u64,
     pub(super) last_vote_epoch: u64,
     pub(super) state: ClusterState,
-    /// How many masters have slots.
+    /// The number of masters with slots.
     pub(super) size: u32,
     pub(super) links: BTreeMap<LinkId, Link>,
     pub(super) next_link: LinkId,
@@ -83,27 +83,27 @@ pub struct Node {
     pub(super) suspects: usize,
     pub(super) first_state_check: Option<Millis>,
     pub(super) among_minority: Option<Millis>,
-    /// Peers that are not taken up again, and until which second.
+    /// The blacklist: nodes that must not be added again, each with its expiry in seconds of Unix time.
     pub(super) forgotten: BTreeMap<NodeId, u64>,
     pub(super) election: Election,
     pub(super) manual: ManualFailover,
     pub(super) offset: u64,
     pub(super) replication: ReplicationLink,
-    /// Whether the machine of replication was told of a master.
+    /// Whether the driver was asked to replicate a master.
     pub(super) replicating: bool,
     pub(super) todo: Todo,
     pub(super) sent: [u64; 11],
     pub(super) received: [u64; 11],
     outputs: VecDeque<Item>,
-    /// Where in the outputs those of the present input begin.
+    /// The index in `outputs` of the current input's first output.
     mark: usize,
-    /// Whether a write is asked for and not given out, by whether it has to be on the disk.
+    /// Whether a write is queued and not polled yet: without fsync at index 0, with fsync at index 1.
     queued: [bool; 2],
     next_ticket: Ticket,
     waiting: Option<Ticket>,
 }
 
-/// What is left to do at the end of an input (`clusterBeforeSleep`).
+/// Work deferred to the end of an input (`clusterBeforeSleep`).
 #[pinned("Todo manual_failover failover update_state save fsync")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -115,7 +115,7 @@ pub(super) struct Todo {
     pub(super) fsync: bool,
 }
 
-/// What waits to be given out.
+/// An entry of the output queue.
 #[pinned("Output, Persist fsync")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -129,10 +129,10 @@ enum Item {
 }
 
 impl Node {
-    /// Makes a node that knows nobody: a master without slots.
+    /// Creates a node that knows no other nodes: a master without slots.
     ///
     /// # Errors
-    /// [`Error::Config`].
+    /// [`Error::Config`] if a setting is out of range.
     pub fn new(config: Config, now: Millis) -> Result<Self, Error> {
         config.check()?;
         let mut node = Self::empty(config, now);
@@ -143,10 +143,11 @@ impl Node {
         Ok(node)
     }
 
-    /// Makes a node of its file, the text of the last [`Output::Persist`]. The name in it holds, whatever the settings say.
+    /// Restores a node from its `nodes.conf`, the text of the last [`Output::Persist`]. The node ID in the file
+    /// overrides the one in `config`.
     ///
     /// # Errors
-    /// [`Error::Config`], [`Error::Line`].
+    /// [`Error::Config`] if a setting is out of range, or [`Error::Line`] if the file is invalid.
     pub fn restore(config: Config, text: &str, now: Millis) -> Result<Self, Error> {
         config.check()?;
         let mut node = Self::empty(config, now);
@@ -213,7 +214,7 @@ impl Node {
         }
     }
 
-    /// The next thing to do, or `None` when there is nothing, or when a write must be answered first.
+    /// Returns the next output, or `None` if there is none or a write still awaits [`persisted`](Self::persisted).
     pub fn poll(&mut self) -> Option<Output> {
         if self.waiting.is_some() {
             return None;
@@ -234,7 +235,7 @@ impl Node {
         }
     }
 
-    /// Appends all outputs to `into`: one call for a loop of them.
+    /// Appends all available outputs to `into`, like calling [`poll`](Self::poll) in a loop.
     pub fn drain(&mut self, into: &mut Vec<Output>) {
         while let Some(output) = self.poll() {
             into.push(output);
@@ -243,14 +244,15 @@ impl Node {
 
     // ---- inputs
 
-    /// The clock reads `now`. To be called every 100 ms (`clusterCron`). Cost: linear in the nodes known.
+    /// Runs the periodic work at time `now` (`clusterCron`). Call this every 100 ms. The cost is linear in the number
+    /// of known nodes.
     pub fn tick(&mut self, now: Millis) {
         self.begin(now);
         self.cron();
         self.finish();
     }
 
-    /// Somebody connected to the bus, from `peer_ip`, to `own_ip` of this machine. Says what the connection is called.
+    /// Registers an inbound bus connection from `peer_ip` to the local address `own_ip`. Returns its link ID.
     pub fn accept(&mut self, peer_ip: &str, own_ip: &str, now: Millis) -> LinkId {
         self.begin(now);
         let id = self.new_link(None, true);
@@ -261,10 +263,10 @@ impl Node {
         id
     }
 
-    /// A connection that was asked for stands.
+    /// Call this when a connection requested by [`Output::Connect`] is established.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`] for one that was closed meanwhile.
+    /// [`Error::UnknownLink`] if the link was closed in the meantime.
     pub fn connected(&mut self, link: LinkId, now: Millis) -> Result<(), Error> {
         self.find_link(link)?;
         self.begin(now);
@@ -273,10 +275,10 @@ impl Node {
         Ok(())
     }
 
-    /// A connection is gone, or did not come about.
+    /// Call this when a connection closes, or could not be established.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`] for one that was closed meanwhile.
+    /// [`Error::UnknownLink`] if the link was closed in the meantime.
     pub fn disconnected(&mut self, link: LinkId, now: Millis) -> Result<(), Error> {
         self.find_link(link)?;
         self.begin(now);
@@ -285,10 +287,10 @@ impl Node {
         Ok(())
     }
 
-    /// Bytes came over a connection. Any split of them is taken alike.
+    /// Processes bytes received on a link. They may be split at any point.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`]; [`Error::Bus`], the first of them if several messages cannot be read.
+    /// [`Error::UnknownLink`] if the link is not open. [`Error::Bus`] for the first message that cannot be decoded.
     pub fn received(&mut self, link: LinkId, bytes: &[u8], now: Millis) -> Result<(), Error> {
         self.find_link(link)?;
         self.begin(now);
@@ -312,10 +314,11 @@ impl Node {
         first.map_or(Ok(()), |error| Err(Error::Bus(error)))
     }
 
-    /// A message came over a connection, for those who read the bytes themselves or have none.
+    /// Processes a decoded message received on a link, for drivers that decode the bytes themselves or do not use
+    /// bytes.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the link is not open.
     pub fn message(&mut self, link: LinkId, message: &Message, now: Millis) -> Result<(), Error> {
         self.find_link(link)?;
         self.begin(now);
@@ -324,8 +327,9 @@ impl Node {
         Ok(())
     }
 
-    /// A client sent a command of the family `CLUSTER`, its name included. Says the answer, which may be given once the outputs are
-    /// carried out. Everything of Redis 7.0 is there but what is about keys themselves (`GETKEYSINSLOT`).
+    /// Executes a `CLUSTER` command and returns the reply. `argv` includes the command name. Send the reply only after
+    /// carrying out the outputs. All subcommands of Redis 7.0 are supported, except `GETKEYSINSLOT`, which needs the
+    /// keys.
     pub fn command(&mut self, argv: &[&[u8]], now: Millis) -> Value {
         self.begin(now);
         let answer = self.run_command(argv);
@@ -333,7 +337,7 @@ impl Node {
         answer
     }
 
-    /// How far the replication of this node is, in bytes of its history, and how its connection to the master does.
+    /// Sets this node's replication offset, in bytes, and the state of its replication link to the master.
     pub fn set_replication(&mut self, offset: u64, link: ReplicationLink, now: Millis) {
         self.begin(now);
         self.offset = offset;
@@ -341,7 +345,7 @@ impl Node {
         self.finish();
     }
 
-    /// How many keys there are in a slot. Slots beyond 16383 have none.
+    /// Sets the number of keys in a slot. A slot above 16383 is ignored.
     pub fn set_keys(&mut self, slot: u16, keys: u64) {
         if slot >= SLOTS || keys == 0 {
             self.keys.remove(&slot);
@@ -350,7 +354,8 @@ impl Node {
         }
     }
 
-    /// Sends a message of `PUBLISH` to all nodes, or one of `SPUBLISH` to those of the same shard (`clusterPropagatePublish`).
+    /// Forwards a `PUBLISH` message to all nodes, or, if `sharded`, an `SPUBLISH` message to the nodes of this shard
+    /// (`clusterPropagatePublish`).
     pub fn publish(&mut self, channel: &[u8], message: &[u8], sharded: bool, now: Millis) {
         self.begin(now);
         let (channel, message) = (channel.to_owned(), message.to_owned());
@@ -362,10 +367,10 @@ impl Node {
         self.finish();
     }
 
-    /// The file of that ticket is on the disk.
+    /// Call this when the file of the [`Output::Persist`] with this ticket is on disk.
     ///
     /// # Errors
-    /// [`Error::UnknownTicket`].
+    /// [`Error::UnknownTicket`] if the ticket was never issued.
     pub fn persisted(&mut self, ticket: Ticket) -> Result<(), Error> {
         if ticket == 0 || ticket >= self.next_ticket {
             return Err(Error::UnknownTicket(ticket));
@@ -376,84 +381,84 @@ impl Node {
         Ok(())
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// The node's name.
+    /// Returns this node's ID.
     pub fn id(&self) -> NodeId {
         self.myself().id
     }
 
-    /// The settings.
+    /// Returns the settings.
     pub fn config(&self) -> &Config {
         &self.config
     }
 
-    /// Whether it takes the cluster to be working.
+    /// Returns the cluster state as this node sees it (`cluster_state`).
     pub fn state(&self) -> ClusterState {
         self.state
     }
 
-    /// Whether it is a master.
+    /// Returns whether this node is a master.
     pub fn is_master(&self) -> bool {
         self.myself().is_master()
     }
 
-    /// Its master, if it is a replica that knows it.
+    /// Returns the ID of this node's master, or `None` if it is a master or does not know its master.
     pub fn master(&self) -> Option<NodeId> {
         self.myself().replica_of.map(|at| self.peers[at].id)
     }
 
-    /// The epoch that it knows of.
+    /// Returns the cluster's current epoch, as far as this node knows.
     pub fn current_epoch(&self) -> u64 {
         self.current_epoch
     }
 
-    /// Its own config epoch.
+    /// Returns this node's own config epoch.
     pub fn config_epoch(&self) -> u64 {
         self.myself().config_epoch
     }
 
-    /// The epoch in which it last gave its vote.
+    /// Returns the epoch in which this node last voted.
     pub fn last_vote_epoch(&self) -> u64 {
         self.last_vote_epoch
     }
 
-    /// How many masters have slots, as it was last counted.
+    /// Returns the number of masters with slots, as last counted (`cluster_size`).
     pub fn size(&self) -> u32 {
         self.size
     }
 
-    /// The names of all that are known, itself included, in order.
+    /// Iterates over the IDs of all known nodes, including this one, in ascending order.
     pub fn known_nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.order.iter().map(|(id, _)| *id)
     }
 
-    /// What it takes a node for; `None` if it does not know it.
+    /// Returns the flags of `node` as this node sees them, or `None` if it is unknown.
     pub fn flags(&self, node: NodeId) -> Option<NodeFlags> {
         self.lookup(&node).map(|at| self.peers[at].flags)
     }
 
-    /// The slots that it takes to be a node's; `None` if it does not know the node.
+    /// Returns the slots of `node` as this node sees them, or `None` if it is unknown.
     pub fn slots_of(&self, node: NodeId) -> Option<&SlotSet> {
         self.lookup(&node).map(|at| &self.peers[at].slots)
     }
 
-    /// The config epoch that it knows of a node.
+    /// Returns the config epoch of `node` as this node sees it, or `None` if it is unknown.
     pub fn config_epoch_of(&self, node: NodeId) -> Option<u64> {
         self.lookup(&node).map(|at| self.peers[at].config_epoch)
     }
 
-    /// Who serves a slot, as far as it knows.
+    /// Returns the owner of a slot as this node sees it, or `None` if the slot is unassigned.
     pub fn owner(&self, slot: u16) -> Option<NodeId> {
         self.owners.get(slot).map(|at| self.peers[at].id)
     }
 
-    /// Who serves the slot of a key, as far as it knows.
+    /// Returns the owner of a key's slot as this node sees it, or `None` if the slot is unassigned.
     pub fn owner_of_key(&self, key: &[u8]) -> Option<NodeId> {
         self.owner(key_slot(key))
     }
 
-    /// What it knows of a slot, as [`decide`](crate::cluster::decide) asks for it.
+    /// Returns a slot's owner and migration state, in the form that [`decide`](crate::cluster::decide) takes.
     pub fn serving(&self, slot: u16) -> SlotServing {
         let address = |at: At| Address::new(self.peers[at].ip.as_str(), self.peers[at].port);
         let owner = match self.owners.get(slot) {
@@ -469,39 +474,41 @@ impl Node {
         }
     }
 
-    /// The slots that it gives away, and to whom.
+    /// Iterates over the slots that this node is migrating, each with its target node.
     pub fn migrating_slots(&self) -> impl Iterator<Item = (u16, NodeId)> + '_ {
         self.migrating.iter().map(|(slot, at)| (*slot, self.peers[*at].id))
     }
 
-    /// The slots that it takes over, and from whom.
+    /// Iterates over the slots that this node is importing, each with its source node.
     pub fn importing_slots(&self) -> impl Iterator<Item = (u16, NodeId)> + '_ {
         self.importing.iter().map(|(slot, at)| (*slot, self.peers[*at].id))
     }
 
-    /// How it sees the cluster, as clients would be told.
+    /// Returns the slot map that a client would get from this node.
     pub fn slot_map(&self) -> SlotMap {
         let address = Address::new(self.myself().ip.as_str(), self.config.port);
         SlotMap::from_nodes(self.nodes_text().as_bytes(), &address).unwrap_or_default()
     }
 
-    /// A hash of everything that the node knows, the same on every platform and in every language. Cost: linear in the state.
+    /// Returns a hash of the node's whole state, the same on every platform and in every language. The cost is linear
+    /// in the size of the state.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
 
-    // ---- around an input
+    // ---- before and after an input
 
     pub(super) fn begin(&mut self, now: Millis) {
-        // 0 is the time of what has never been.
+        // Time 0 is reserved for "never".
         self.now = now.max(1);
         self.mark = self.outputs.len();
     }
 
-    /// What the server does before it waits for the next event (`clusterBeforeSleep`).
+    /// Runs the deferred work, as the server does before it waits for the next event (`clusterBeforeSleep`).
     pub(super) fn finish(&mut self) {
         let (mut save, mut fsync, mut again) = (false, false, false);
-        // What one step asks for, the next does; a manual failover that waits asks again and again, and is left for later.
+        // Each round runs the work that the previous one deferred. A waiting manual failover defers itself every time,
+        // so it is left for the next input.
         for _ in 0..4 {
             let todo = core::mem::take(&mut self.todo);
             if todo == Todo::default() {
@@ -528,7 +535,7 @@ impl Node {
         }
     }
 
-    /// Asks for the file to be written. What has to be on the disk is asked for before all that this input gives out.
+    /// Queues a write of `nodes.conf`. A write with fsync goes before all other outputs of the current input.
     pub(super) fn save(&mut self, fsync: bool) {
         if self.queued[1] || (!fsync && self.queued[0]) {
             return;

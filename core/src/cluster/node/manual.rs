@@ -1,4 +1,4 @@
-//! A failover that somebody asked for: `CLUSTER FAILOVER`, plain, `FORCE` and `TAKEOVER`.
+//! Manual failover: `CLUSTER FAILOVER`, plain or with `FORCE` or `TAKEOVER`.
 
 use super::machine::{LinkId, Millis, Node};
 use super::output::Output;
@@ -10,20 +10,20 @@ use crate::resp::Value;
 
 use super::command::{error, ok};
 
-/// So long may it take (`CLUSTER_MF_TIMEOUT`); clients are held back for twice as long at the most.
+/// The time limit of a manual failover (`CLUSTER_MF_TIMEOUT`). Clients are paused for at most twice as long.
 const TIMEOUT: Millis = 5_000;
 
 #[pinned("ManualFailover end replica offset can_start")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct ManualFailover {
-    /// When it is given up; 0 if there is none.
+    /// The deadline, or 0 if no manual failover is in progress.
     pub(super) end: Millis,
-    /// Of a master: who takes over.
+    /// On a master: the replica that is taking over.
     pub(super) replica: Option<At>,
-    /// Of a replica: where the master stopped.
+    /// On a replica: the offset at which the master paused writes.
     pub(super) offset: Option<u64>,
-    /// Of a replica: whether votes may be asked for.
+    /// On a replica: whether the election may start.
     pub(super) can_start: bool,
 }
 
@@ -61,7 +61,7 @@ impl Node {
         ok()
     }
 
-    /// A replica asks its master to stop the clients' writes.
+    /// Pauses client writes at the request of one of this master's replicas.
     pub(super) fn pause_for(&mut self, link: LinkId, sender: At) {
         if self.peers[sender].replica_of != Some(self.me) {
             return;
@@ -73,7 +73,7 @@ impl Node {
             until: self.now.saturating_add(TIMEOUT * 2),
         });
         self.trace(|_| Trace::ManualFailoverStarted);
-        // It carries the offset at which the writes stopped.
+        // The ping carries the offset at which writes were paused.
         self.send_ping(link, MessageKind::Ping);
     }
 

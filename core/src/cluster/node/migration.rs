@@ -1,4 +1,4 @@
-//! A replica comes to a master that has lost all of its own (`clusterHandleSlaveMigration`).
+//! Replica migration: a replica moves to a master that has lost all its replicas (`clusterHandleSlaveMigration`).
 
 use super::machine::{Millis, Node};
 use super::output::ClusterState;
@@ -6,17 +6,18 @@ use super::peer::At;
 use super::trace::Trace;
 use crate::cluster::bus::NodeFlags;
 
-/// So long must a master have been without replicas: during a failover they need time to say whom they follow.
+/// The time for which a master must be orphaned first. During a failover, replicas need time to announce their new
+/// master.
 const DELAY: Millis = 5_000;
 
-/// What the cron counted on its way.
+/// Replica counts collected during one cron run.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Orphans {
-    /// Masters without working replicas that had some.
+    /// The number of orphaned masters: those that had replicas, but have no working one now.
     pub(super) masters: usize,
-    /// The most working replicas that one master has.
+    /// The highest number of working replicas of any master.
     pub(super) most: usize,
-    /// How many this node's master has.
+    /// The number of working replicas of this node's master.
     pub(super) own: usize,
 }
 
@@ -64,7 +65,8 @@ impl Node {
         }
     }
 
-    /// The first orphan, and which replica is to go: of masters with the most, the one with the smallest name.
+    /// Returns the first orphaned master, and the replica that should migrate: the one with the smallest ID among those
+    /// of the masters with the most replicas.
     fn find_orphan(&mut self, most: usize) -> (Option<At>, At) {
         let (mut target, mut candidate) = (None, self.me);
         for at in self.places() {

@@ -1,30 +1,31 @@
-//! A node of a Redis Cluster: it gossips, suspects, votes, takes over, and knows who owns which slot, without a leader.
+//! A Redis Cluster node: gossip, failure detection, elections, failover and slot ownership, without a leader.
 //!
-//! [`Node`] is what makes a `redis-server` a member of a cluster, without the server: the failure detector, the election, the
-//! epochs and the slots of `cluster.c`. It speaks the messages of [`bus`](super::bus) with real servers. Where Redis 7.0.15 and
-//! Valkey differ, [`Profile`] chooses; the code names the server's function that a rule comes from.
+//! [`Node`] is the cluster logic of a `redis-server` without the server: the failure detector, elections, epochs and
+//! slots of `cluster.c`. It exchanges [`bus`](super::bus) messages with real servers. Where Redis 7.0.15 and Valkey
+//! differ, [`Profile`] selects the behaviour. The code cites the server function that each rule comes from.
 //!
 //! # Contract
 //!
-//! A [`Node`] is a plain value. Time comes in as milliseconds of Unix time with each input (the seconds of it travel in gossip),
-//! randomness as a seed, storage as "persist this" followed by "it is persisted". Tell it what happened with its input methods;
-//! after each, drain [`Node::poll`] until it returns `None`, and do what the outputs say, in order. What must be durable before
-//! anything else leaves (a vote, an epoch) holds back what follows until [`Node::persisted`], so a vote cannot leave too early.
-//! The same inputs give the same outputs everywhere.
+//! A [`Node`] is a plain value. Each input takes the time in milliseconds of Unix time (gossip carries it in seconds),
+//! randomness comes from a seed, and storage is a request to persist followed by a confirmation. Report events with the
+//! input methods. After each, call [`Node::poll`] until it returns `None`, and carry out the outputs in order. State
+//! that must be durable first, such as a vote or an epoch, holds back later outputs until [`Node::persisted`], so a
+//! vote cannot be sent too early. The same inputs give the same outputs everywhere.
 //!
 //! ```
 //! use quorate::cluster::bus::NodeId;
 //! use quorate::cluster::node::{Config, Node, Output};
 //!
 //! let id = |digit: &str| NodeId::parse(&digit.repeat(40)).expect("40 digits");
+//! // 1. Create the nodes.
 //! let mut nodes = [("a", 7000), ("b", 7001)]
-//!     .map(|(digit, port)| Node::new(Config::new(id(digit), port, 1), 1_000).expect("settings in range"));  // 1. make them
+//!     .map(|(digit, port)| Node::new(Config::new(id(digit), port, 1), 1_000).expect("settings in range"));
 //! assert_eq!(nodes[0].command(&[b"CLUSTER", b"MEET", b"127.0.0.1", b"7001"], 1_000).to_string(), "\"OK\"");
 //! let mut wires = std::collections::BTreeMap::new();
 //! for now in (1_000..3_000).step_by(100) {
-//!     nodes.iter_mut().for_each(|node| node.tick(now));                     // 2. tell them what happened
-//!     loop {                                                                // 3. do what they say
-//!         let Some((from, output)) = (0..2).find_map(|at| nodes[at].poll().map(|output| (at, output))) else { break };
+//!     nodes.iter_mut().for_each(|node| node.tick(now));  // 2. Report events.
+//!     // 3. Carry out the outputs.
+//!     while let Some((from, output)) = (0..2).find_map(|index| Some((index, nodes[index].poll()?))) {
 //!         let to = 1 - from;
 //!         match output {
 //!             Output::Connect { link, .. } => {
@@ -33,7 +34,9 @@
 //!                 wires.insert((to, other), link);
 //!                 nodes[from].connected(link, now)?;
 //!             }
-//!             Output::Send { link, message } => nodes[to].received(wires[&(from, link)], &message.encode(), now)?,
+//!             Output::Send { link, message } => {
+//!                 nodes[to].received(wires[&(from, link)], &message.encode(), now)?;
+//!             }
 //!             Output::Persist { ticket, .. } => nodes[from].persisted(ticket)?,
 //!             _ => {}
 //!         }
@@ -43,16 +46,17 @@
 //! # Ok::<(), quorate::cluster::node::Error>(())
 //! ```
 //!
-//! # What it needs to be told
+//! # Required inputs
 //!
-//! The driver carries bytes or messages ([`Node::received`], [`Node::message`]) and says what became of connections. The machine of
-//! replication says how far it is ([`Node::set_replication`]); whoever holds the keys says how many there are in a slot
-//! ([`Node::set_keys`]), which `SETSLOT`, `REPLICATE` and lost slots ask for.
+//! The driver delivers bytes or messages ([`Node::received`], [`Node::message`]) and reports when connections open and
+//! close. It also reports the replication offset ([`Node::set_replication`]) and the number of keys in each slot
+//! ([`Node::set_keys`]), which `SETSLOT`, `REPLICATE` and the handling of lost slots depend on.
 //!
-//! # What it does not do
+//! # Out of scope
 //!
-//! It executes no commands but `CLUSTER`, and moves no keys. TLS ports are carried, not chosen. Of what Redis 7.2 added, it tells and
-//! hears who is forgotten; shard ids and human node names are passed over, as 7.0 does.
+//! The node executes only `CLUSTER` commands, and moves no keys. It passes TLS ports on, but does not choose between
+//! ports. Of the additions in Redis 7.2, it sends and receives forgotten nodes, shard IDs and human-readable node
+//! names.
 
 mod command;
 mod config;

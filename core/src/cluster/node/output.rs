@@ -1,4 +1,4 @@
-//! What the driver must do, or may want to know.
+//! The actions and events that a node emits.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,106 +8,107 @@ use super::trace::Trace;
 use crate::cluster::bus::{Message, NodeId, SlotSet};
 use crate::hash::pinned;
 
-/// Whether a node takes the cluster to be working.
+/// The state of the cluster as one node sees it (`cluster_state`).
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ClusterState {
-    /// It serves its slots.
+    /// The cluster is up, and the node serves its slots.
     Ok,
-    /// It answers `CLUSTERDOWN`.
+    /// The cluster is down, and the node replies with `CLUSTERDOWN`.
     Fail,
 }
 
-/// What the driver must do, or may want to know.
+/// An action that the driver must carry out for a cluster node, or an event that it may observe.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
-    /// Open a connection to the bus of a node. Say [`Node::connected`](super::Node::connected) or
-    /// [`Node::disconnected`](super::Node::disconnected) when it is known what became of it.
+    /// Open a connection to another node's cluster bus. Report the result with
+    /// [`Node::connected`](super::Node::connected) or [`Node::disconnected`](super::Node::disconnected).
     Connect {
-        /// What the connection is called.
+        /// The ID of the new connection.
         link: LinkId,
-        /// Where to.
+        /// The IP address to connect to.
         ip: String,
-        /// The port of its bus.
+        /// The cluster bus port to connect to.
         port: u16,
     },
-    /// Close the connection. Nothing needs to be said of it again.
+    /// Close a cluster bus connection. There is no need to report that it closed.
     Close {
-        /// What it is called.
+        /// The ID of the connection to close.
         link: LinkId,
     },
-    /// Send a message.
+    /// Send a cluster bus message.
     Send {
-        /// Over which connection.
+        /// The ID of the connection to send on.
         link: LinkId,
-        /// What: [`Message::encode`] makes bytes of it.
+        /// The message. [`Message::encode`] returns its bytes.
         message: Message,
     },
-    /// Write the node's file in place of what was written before: it is what [`Node::restore`](super::Node::restore) takes.
+    /// Replace the node's `nodes.conf` with this text. [`Node::restore`](super::Node::restore) reads it after a
+    /// restart.
     Persist {
-        /// What to answer with.
+        /// The ID with which to confirm the write.
         ticket: Ticket,
-        /// The whole file, as `nodes.conf` has it.
+        /// The whole file, in the format of `nodes.conf`.
         text: String,
-        /// Whether it has to be on the disk: then nothing else is given out until [`Node::persisted`](super::Node::persisted).
-        /// If not, nothing needs to be answered.
+        /// Whether the file must be synced to disk. If so, the node emits nothing more until
+        /// [`Node::persisted`](super::Node::persisted) is called. Otherwise no confirmation is needed.
         fsync: bool,
     },
-    /// Replicate that node from now on (`replicationSetMaster`).
+    /// Start replicating the given master (`replicationSetMaster`).
     BecomeReplicaOf {
-        /// Which.
+        /// The master's node ID.
         node: NodeId,
-        /// Where it is.
+        /// The master's IP address.
         ip: String,
-        /// Its port for clients.
+        /// The master's client port.
         port: u16,
     },
     /// Stop replicating, and keep the data (`replicationUnsetMaster`).
     BecomePrimary,
-    /// The cluster works from now on, or is down, to this node.
+    /// The cluster went up or down, as this node sees it.
     StateChanged {
-        /// Which of both.
+        /// The new cluster state.
         state: ClusterState,
     },
     /// Other nodes own these slots now. Delete their keys (`delKeysInSlot`).
     SlotsLost {
-        /// Which held keys.
+        /// The lost slots that hold keys.
         slots: SlotSet,
     },
-    /// Delete all keys: `CLUSTER RESET` of a replica.
+    /// Delete all keys, because this replica executed `CLUSTER RESET`.
     DeleteAllKeys,
-    /// Hold the clients' writes back until that time at the most, so that a replica can catch up.
+    /// Pause client writes, so that a replica can catch up for a manual failover.
     PauseWrites {
-        /// In milliseconds of Unix time.
+        /// The time at which the pause ends at the latest, in milliseconds of Unix time.
         until: Millis,
     },
-    /// Take the clients' writes again.
+    /// Resume client writes after a pause.
     ResumeWrites,
-    /// A message for the subscribers of a channel.
+    /// A pub/sub message from another node, to deliver to local subscribers.
     Published {
-        /// Which channel.
+        /// The channel name.
         channel: Vec<u8>,
-        /// What.
+        /// The published payload.
         message: Vec<u8>,
-        /// Whether it came by `SPUBLISH`.
+        /// Whether the message was published with `SPUBLISH`.
         sharded: bool,
     },
-    /// A message for a module.
+    /// A message from another node, to deliver to a Redis module.
     ModuleMessage {
-        /// Who sent it.
+        /// The sender's node ID.
         from: NodeId,
-        /// Which module.
+        /// The module ID.
         module: u64,
-        /// What kind, as the module likes.
+        /// The message type, defined by the module.
         kind: u8,
-        /// What it says.
+        /// The payload, defined by the module.
         payload: Vec<u8>,
     },
-    /// Why something happened, or did not. Only with [`Config::trace`](super::Config::trace).
+    /// A diagnostic event that explains a decision. Emitted only with [`Config::trace`](super::Config::trace).
     Trace(Trace),
 }

@@ -1,4 +1,4 @@
-//! What a node knows of another, or of itself (`clusterNode`).
+//! The state kept for each known node, including this one (`clusterNode`).
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,7 +11,7 @@ use crate::cluster::SLOTS;
 use crate::cluster::bus::{Extension, NodeFlags, NodeId, SlotSet};
 use crate::hash::{Pinned, Text, pinned};
 
-/// A place in [`Node::peers`]. It stays a peer's as long as the peer is known.
+/// An index into [`Node::peers`]. It stays valid until the peer is removed.
 pub(super) type At = usize;
 
 #[pinned(
@@ -28,16 +28,16 @@ pub(super) struct Peer {
     pub(super) config_epoch: u64,
     pub(super) slots: SlotSet,
     pub(super) slot_count: u16,
-    /// In the order in which they came.
+    /// In the order in which they were added.
     pub(super) replicas: Vec<At>,
     pub(super) replica_of: Option<At>,
-    /// 0 if no ping waits for its pong.
+    /// The time of the pending ping, or 0 if there is none.
     pub(super) ping_sent: Millis,
     pub(super) pong_received: Millis,
     pub(super) data_received: Millis,
     pub(super) fail_time: Millis,
     pub(super) voted_time: Millis,
-    /// 0 if it is no orphan.
+    /// The time since which this master has had no working replica, or 0.
     pub(super) orphaned_since: Millis,
     pub(super) offset: u64,
     pub(super) ip: String,
@@ -47,9 +47,9 @@ pub(super) struct Peer {
     pub(super) hostname: String,
     pub(super) link: Option<LinkId>,
     pub(super) inbound: Option<LinkId>,
-    /// Who cannot reach it, and when that was last said.
+    /// Failure reports about this peer: the reporter, and the time of its latest report.
     pub(super) reports: Vec<(At, Millis)>,
-    /// Whether it said that it takes what does not fit into the header.
+    /// Whether the peer announced support for ping extensions.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) reads_extensions: Added<bool>,
     #[cfg_attr(feature = "serde", serde(default))]
@@ -107,7 +107,7 @@ impl Peer {
         self.is(NodeFlags::REPLICA)
     }
 
-    /// A master with slots: it has a vote, and counts in the size of the cluster.
+    /// Returns whether this is a master with slots, which can vote and counts in the cluster size.
     pub(super) fn is_voting(&self) -> bool {
         self.is_master() && self.slot_count > 0
     }
@@ -118,7 +118,7 @@ impl Node {
         &self.peers[self.me]
     }
 
-    /// The peer of that name, if it is known (`clusterLookupNode`).
+    /// Finds a peer by node ID (`clusterLookupNode`).
     pub(super) fn lookup(&self, id: &NodeId) -> Option<At> {
         let place = self.order.binary_search_by(|(known, _)| known.cmp(id)).ok()?;
         Some(self.order[place].1)
@@ -128,18 +128,18 @@ impl Node {
         self.lookup(&NodeId::parse_bytes(text)?)
     }
 
-    /// The places of all peers, in the order of their names.
+    /// Returns the indices of all peers, sorted by node ID.
     pub(super) fn places(&self) -> Vec<At> {
         self.order.iter().map(|(_, at)| *at).collect()
     }
 
-    /// A peer by chance (`dictGetRandomKey`). There is always one: the node itself.
+    /// Returns a random peer (`dictGetRandomKey`). There is always at least one: the node itself.
     pub(super) fn any_peer(&mut self) -> At {
         let chosen = self.random.below(self.order.len() as u64);
         self.order[chosen as usize].1
     }
 
-    /// Adds a peer. `None` if there are as many as may be, or its name is taken.
+    /// Adds a peer. Returns `None` if `max_nodes` is reached or the ID is taken.
     pub(super) fn add_peer(&mut self, id: NodeId, flags: NodeFlags) -> Option<At> {
         if self.order.len() >= usize::from(self.config.max_nodes) {
             return None;
@@ -160,7 +160,7 @@ impl Node {
         Some(at)
     }
 
-    /// Forgets a peer and all that hangs on it (`clusterDelNode`, `freeClusterNode`).
+    /// Removes a peer and every reference to it (`clusterDelNode`, `freeClusterNode`).
     pub(super) fn remove_peer(&mut self, at: At) {
         self.importing.retain(|_, from| *from != at);
         self.migrating.retain(|_, to| *to != at);
@@ -190,7 +190,7 @@ impl Node {
         self.trace(|_| Trace::NodeRemoved { node: id });
     }
 
-    /// The name of a peer is known from now on (`clusterRenameNode`). Says whether it could be had.
+    /// Changes a peer's node ID (`clusterRenameNode`). Returns false if the ID is taken or invalid.
     pub(super) fn rename_peer(&mut self, at: At, id: NodeId) -> bool {
         let Err(place) = self.order.binary_search_by(|(known, _)| known.cmp(&id)) else {
             return false;
@@ -204,7 +204,7 @@ impl Node {
         true
     }
 
-    /// A name for a peer whose own is not known yet.
+    /// Generates a random ID, for example for a peer whose real ID is not known yet.
     pub(super) fn random_id(&mut self) -> NodeId {
         let mut bytes = [0; 40];
         for byte in &mut bytes {
@@ -232,13 +232,14 @@ impl Node {
         }
     }
 
-    /// How many of its replicas have not failed (`clusterCountNonFailingSlaves`).
+    /// Returns the number of a master's replicas that have not failed (`clusterCountNonFailingSlaves`).
     pub(super) fn working_replicas(&self, master: At) -> usize {
         let replicas = self.peers[master].replicas.iter();
         replicas.filter(|at| !self.peers[**at].is(NodeFlags::FAIL)).count()
     }
 
-    /// The peer's master, or itself if it is one. A replica whose master is unknown has none.
+    /// Returns the peer's master, or the peer itself if it is a master. Returns `None` if a replica's master is
+    /// unknown.
     pub(super) fn master_of(&self, at: At) -> Option<At> {
         match self.peers[at].is_master() {
             true => Some(at),
@@ -246,9 +247,9 @@ impl Node {
         }
     }
 
-    // ---- who may be spoken of again
+    // ---- the blacklist
 
-    /// Does not take the peer up again for a minute (`clusterBlacklistAddNode`).
+    /// Prevents gossip from adding the node again for a minute (`clusterBlacklistAddNode`).
     pub(super) fn forget_for_a_while(&mut self, id: NodeId) {
         self.forget_old();
         self.forgotten.insert(id, self.now / 1_000 + 60);
@@ -260,14 +261,14 @@ impl Node {
         self.forgotten.contains_key(id)
     }
 
-    /// What others are told of it.
+    /// Returns a ping extension for each unexpired blacklist entry.
     pub(super) fn forgotten_by_now(&self) -> impl Iterator<Item = Extension> {
         let seconds = self.now / 1_000;
         let forgotten = self.forgotten.iter().filter(move |(_, until)| **until >= seconds);
         forgotten.map(move |(id, until)| Extension::forgotten(id, until - seconds))
     }
 
-    /// Forgets whom another has forgotten, but for this node and its own master (`clusterProcessPingExtensions`).
+    /// Forgets a node that a peer has forgotten, unless it is this node or its master (`clusterProcessPingExtensions`).
     pub(super) fn forget_too(&mut self, id: &NodeId, seconds: u64) {
         let Some(at) = self.lookup(id) else { return };
         if at == self.me || self.myself().is_replica() && self.myself().replica_of == Some(at) {
@@ -285,7 +286,7 @@ impl Node {
     }
 }
 
-/// The owner of each slot, 65535 for nobody.
+/// The peer index of each slot's owner, or 65535 if the slot is unassigned.
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct SlotTable(Vec<u16>);
@@ -307,7 +308,7 @@ impl SlotTable {
     }
 }
 
-/// As ranges.
+/// Formats the table as ranges.
 impl core::fmt::Debug for SlotTable {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         let mut start = 0;

@@ -1,4 +1,4 @@
-//! Reading the node's file (`clusterLoadConfig`).
+//! Parsing of `nodes.conf` (`clusterLoadConfig`).
 
 use alloc::borrow::ToOwned;
 use alloc::string::String;
@@ -30,9 +30,9 @@ impl Node {
         self.me = found.ok_or_else(|| Error::Line {
             line: text.lines().count(),
             text: String::new(),
-            reason: "expected a line of the node itself, with the flag myself".into(),
+            reason: "expected a line with the flag myself".into(),
         })?;
-        // It never happens but where somebody edited the file.
+        // A config epoch exceeds the current epoch only if the file was edited by hand.
         self.current_epoch = self.max_epoch();
         Ok(())
     }
@@ -84,16 +84,16 @@ impl Node {
     }
 
     fn named(&mut self, id: &str) -> Result<At, String> {
-        let id = NodeId::parse(id).ok_or("expected a name of 40 digits and small letters")?;
+        let id = NodeId::parse(id).ok_or("expected a node ID of 40 digits or lowercase letters")?;
         match self.lookup(&id) {
             Some(at) => Ok(at),
             None => self
                 .add_peer(id, NodeFlags::NONE)
-                .ok_or_else(|| "one node more than max_nodes".into()),
+                .ok_or_else(|| "more nodes than max_nodes".into()),
         }
     }
 
-    /// `ip:port[@bus-port][,hostname[,name=value...]]`.
+    /// Parses `ip:port[@bus-port][,hostname[,name=value...]]`.
     fn load_place(&mut self, at: At, place: &str) -> Result<(), String> {
         let wrong = "expected an address as ip:port@bus-port";
         let mut parts = place.split(',');
@@ -104,7 +104,7 @@ impl Node {
         let port: u16 = number(port.as_bytes()).ok_or(wrong)?;
         let bus_port = match bus_port {
             Some(bus) => number(bus.as_bytes()).ok_or(wrong)?,
-            // Before 4.0 it was not written.
+            // Redis before 4.0 did not write the bus port.
             None => port.saturating_add(10_000),
         };
         let peer = &mut self.peers[at];
@@ -114,7 +114,7 @@ impl Node {
         parts.next().unwrap_or("").clone_into(&mut peer.hostname);
         for field in parts {
             match field.strip_prefix("tls-port=") {
-                // A server that only speaks TLS writes 0 as the plain port.
+                // A TLS-only server writes 0 as the plaintext port.
                 Some(tls_port) if port == 0 => peer.port = number(tls_port.as_bytes()).ok_or("expected a TLS port")?,
                 _ => peer.labels.load(field)?,
             }
@@ -144,14 +144,14 @@ impl Node {
                 "noaddr" => NodeFlags::NO_ADDRESS,
                 "nofailover" => NodeFlags::NO_FAILOVER,
                 "noflags" => NodeFlags::NONE,
-                _ => return Err("a flag that is not known".into()),
+                _ => return Err("unknown flag".into()),
             };
             self.peers[at].set(flag);
         }
         Ok(())
     }
 
-    /// `5`, `0-5460`, `[93->-id]` or `[77-<-id]`.
+    /// Parses `5`, `0-5460`, `[93->-id]` or `[77-<-id]`.
     fn load_slots(&mut self, at: At, word: &str) -> Result<(), String> {
         let wrong = "expected slots as 5, 0-5460, [93->-id] or [77-<-id]";
         let slot = |text: &str| number::<u16>(text.as_bytes()).filter(|slot| *slot < SLOTS).ok_or(wrong);
@@ -170,7 +170,7 @@ impl Node {
         let (first, last) = word.split_once('-').unwrap_or((word, word));
         for slot in slot(first)?..=slot(last)? {
             if self.owners.get(slot).is_some() {
-                return Err("a slot that has an owner already".into());
+                return Err("slot is already assigned".into());
             }
             self.add_slot(at, slot);
         }

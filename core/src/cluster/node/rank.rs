@@ -1,15 +1,15 @@
-//! How long a replica waits before it stands for election, so that the best one asks first and alone.
+//! The delay before a replica starts an election, which lets the best replica request votes first and alone.
 
 use super::config::Profile;
 use super::machine::{Millis, Node};
 use super::peer::Peer;
 use crate::cluster::bus::NodeFlags;
 
-/// The time that news is given to spread.
+/// The time allowed for a `FAIL` message to propagate.
 const SPREAD: Millis = 500;
 
 impl Node {
-    /// What delays are measured in. Valkey's shrinks with the timeout (valkey#2449).
+    /// Returns the unit of election delays. In Valkey it shrinks with the node timeout (valkey#2449).
     fn delay_unit(&self) -> Millis {
         match self.config.profile {
             Profile::Redis => SPREAD,
@@ -17,19 +17,21 @@ impl Node {
         }
     }
 
-    /// What every replica waits: one unit, and up to another by chance. In Valkey one without data may not know the others yet, and waits for that.
+    /// Returns the delay of every replica: one unit, plus up to one more at random. In Valkey, a replica without data
+    /// waits longer, because it may not know the other replicas yet.
     pub(super) fn base_delay(&mut self) -> Millis {
         let unit = self.delay_unit();
         let is_new = self.config.profile == Profile::Valkey && self.offset == 0;
         unit + self.random.below(unit.max(1)) + if is_new { SPREAD } else { 0 }
     }
 
-    /// Two units for each replica that goes first, and one for each shard.
+    /// Returns the delay for a rank: two units for each replica ahead of this one, and one for each shard.
     pub(super) fn rank_delay(&self, replicas: u32, shards: u32) -> Millis {
         (2 * u64::from(replicas) + u64::from(shards)) * self.delay_unit()
     }
 
-    /// How many replicas of the same master are further (`clusterGetSlaveRank`). Of two that are as far, Valkey lets the lesser name go first.
+    /// Returns the number of sibling replicas with a higher offset (`clusterGetSlaveRank`). Valkey breaks ties in
+    /// favour of the smaller node ID.
     pub(super) fn rank(&self) -> u32 {
         let by_name = self.config.profile == Profile::Valkey;
         let goes_first = |other: &&Peer| {
@@ -39,7 +41,8 @@ impl Node {
         able.filter(goes_first).count() as u32
     }
 
-    /// How many shards of a lesser id need an election too: two at once would split the votes of one epoch (valkey#1018).
+    /// Returns the number of shards with a smaller ID that also need an election. Two elections at once would split the
+    /// votes of one epoch (valkey#1018).
     pub(super) fn shard_rank(&self) -> u32 {
         if self.config.profile != Profile::Valkey {
             return 0;
@@ -55,7 +58,8 @@ impl Node {
         before.count() as u32
     }
 
-    /// Whether there is nothing to wait for: it goes first, and each other replica has told its last offset (valkey#2227).
+    /// Returns whether the delay can be skipped: this replica ranks first, and every sibling has reported its final
+    /// offset (valkey#2227).
     pub(super) fn is_surely_first(&self) -> bool {
         self.config.profile == Profile::Valkey
             && self.offset != 0
@@ -63,7 +67,7 @@ impl Node {
             && self.siblings().all(|other| other.is(NodeFlags::MY_PRIMARY_FAIL))
     }
 
-    /// The flag by which other replicas know that this one gets nothing more from its master.
+    /// Returns the flag that announces to siblings that this replica's master has failed, so its offset is final.
     pub(super) fn master_verdict(&self) -> NodeFlags {
         let failed = self
             .myself()

@@ -1,4 +1,4 @@
-//! What a message changes (`clusterProcessPacket`).
+//! Handling of received messages (`clusterProcessPacket`).
 
 use alloc::borrow::ToOwned;
 use alloc::string::String;
@@ -25,7 +25,7 @@ impl Node {
                 self.take_ping(link, sender, &message.header, ping, message.body.kind());
             }
             body => {
-                // Whoever is not known has nothing to say.
+                // Other message types are ignored if the sender is unknown.
                 if let Some(at) = sender {
                     self.take_other(link, at, &message.header, body);
                 }
@@ -33,7 +33,7 @@ impl Node {
         }
     }
 
-    /// Whose message it is: whoever the connection is known to lead to, or whoever it says (`getNodeFromLinkAndMsg`).
+    /// Identifies the sender: the link's peer if known, or else the node named in the header (`getNodeFromLinkAndMsg`).
     fn sender(&mut self, id: LinkId, header: &Header) -> Option<At> {
         let link = self.links.get(&id)?;
         if let Some(at) = link.peer.filter(|at| !self.peers[*at].is(NodeFlags::HANDSHAKE)) {
@@ -53,7 +53,7 @@ impl Node {
         peer.offset = header.offset;
         if self.config.profile == Profile::Valkey {
             let agrees = header.flags.any(NodeFlags::MY_PRIMARY_FAIL);
-            // The election may have waited for this word alone.
+            // This flag may be the last thing that the election was waiting for.
             self.todo.failover |= agrees && !peer.is(NodeFlags::MY_PRIMARY_FAIL);
             peer.clear(NodeFlags::MY_PRIMARY_FAIL);
             peer.set(NodeFlags(header.flags.0 & NodeFlags::MY_PRIMARY_FAIL.0));
@@ -73,7 +73,8 @@ impl Node {
         }
     }
 
-    /// An election that another won cannot be won any more: Valkey begins the next at once, Redis waits for the timeout.
+    /// Abandons an election whose epoch another node has won. Valkey starts the next at once; Redis waits for the
+    /// timeout.
     fn check_overtaken(&mut self, sender: At, header: &Header) {
         let claims = header.replica_of.is_none() && header.config_epoch >= self.election.epoch;
         if self.config.profile == Profile::Valkey && self.election.sent && self.election.time != 0 && claims {
@@ -123,7 +124,7 @@ impl Node {
             self.forget_too(&id, seconds);
         }
         if at != self.me && self.lookup(&header.sender) == Some(at) {
-            // Whoever says no hostname has none.
+            // A ping without a hostname clears the stored one.
             let hostname = ping
                 .extensions
                 .iter()
@@ -135,12 +136,12 @@ impl Node {
         }
     }
 
-    /// A ping or a meet: it is answered, and a meet makes its sender known.
+    /// Answers a ping or a meet with a pong. A meet from an unknown sender also starts a handshake.
     fn take_question(&mut self, id: LinkId, sender: Option<At>, header: &Header, ping: &Ping, kind: MessageKind) {
         let Some(link) = self.links.get(&id) else { return };
         let (own_ip, peer_ip) = (link.own_ip.clone(), link.peer_ip.clone());
         let meet = kind == MessageKind::Meet;
-        // Whoever meets this node used its right address; a ping is better than nothing.
+        // A meet was sent to this node's correct address. Use a ping's destination only if no address is known.
         let learns = (meet || self.myself().ip.is_empty()) && self.config.announce_ip.is_empty();
         if learns && !own_ip.is_empty() && own_ip != self.myself().ip {
             self.peers[self.me].ip = own_ip;
@@ -161,11 +162,11 @@ impl Node {
         self.send_ping(id, MessageKind::Pong);
     }
 
-    /// What answers on a connection of ours tells who is there. Says whether the message counts.
+    /// Checks the sender's ID on an outbound link, and completes a handshake. Returns whether to process the message.
     fn check_name(&mut self, id: LinkId, target: At, sender: Option<At>, header: &Header) -> bool {
         if self.peers[target].is(NodeFlags::HANDSHAKE) {
             if let Some(known) = sender {
-                // It was met under another address, perhaps.
+                // The node is already known, possibly under another address.
                 self.take_address(id, known, header);
                 self.remove_peer(target);
                 return false;
@@ -184,7 +185,7 @@ impl Node {
         if self.peers[target].id == header.sender {
             return true;
         }
-        // Somebody else lives there now.
+        // A different node has this address now.
         let peer = &mut self.peers[target];
         peer.set(NodeFlags::NO_ADDRESS);
         peer.ip = String::new();
@@ -218,7 +219,7 @@ impl Node {
     fn take_slots(&mut self, sender: At, header: &Header) {
         let Some(master) = self.master_of(sender) else { return };
         if self.peers[master].slots == header.slots {
-            // One memory for both: the next time it is seen at a glance that they are the same.
+            // Share one allocation, so that the next comparison only compares pointers.
             self.peers[master].slots.clone_from(&header.slots);
             return;
         }
@@ -271,7 +272,7 @@ impl Node {
     }
 }
 
-/// Where the sender is: what it announces, or where it connects from (`nodeIp2String`).
+/// Returns the sender's IP address: the announced one, or else the connection's source (`nodeIp2String`).
 fn announced(header: &Header, peer_ip: &str) -> String {
     match header.ip.is_empty() {
         true => peer_ip.to_owned(),
@@ -279,7 +280,7 @@ fn announced(header: &Header, peer_ip: &str) -> String {
     }
 }
 
-/// The characters that a server takes in a hostname, so that it cannot break the lines of the file.
+/// Returns whether a server accepts `name` as a hostname. Other characters could corrupt `nodes.conf`.
 fn is_hostname(name: &str) -> bool {
     name.len() <= 255
         && name

@@ -1,4 +1,4 @@
-//! Masters and replicas: who becomes which.
+//! Role changes between master and replica.
 
 use super::machine::{Node, ReplicationLink};
 use super::output::Output;
@@ -7,7 +7,7 @@ use super::trace::Trace;
 use crate::cluster::bus::{Header, NodeFlags};
 
 impl Node {
-    /// A node that was taken for a replica is a master (`clusterSetNodeAsMaster`).
+    /// Records that a node is now a master (`clusterSetNodeAsMaster`).
     pub(super) fn set_as_master(&mut self, at: At) {
         if self.peers[at].is_master() {
             return;
@@ -24,7 +24,7 @@ impl Node {
         self.todo.update_state = true;
     }
 
-    /// A node says whose replica it is, or that it is nobody's.
+    /// Updates the sender's role and master from a message header.
     pub(super) fn take_role(&mut self, sender: At, header: &Header) {
         let Some(master) = header.replica_of else {
             return self.set_as_master(sender);
@@ -47,7 +47,7 @@ impl Node {
         }
     }
 
-    /// This node replicates that one from now on (`clusterSetMaster`).
+    /// Makes this node a replica of the given peer (`clusterSetMaster`).
     pub(super) fn set_master(&mut self, at: At) {
         if at == self.me {
             return;
@@ -72,7 +72,7 @@ impl Node {
         });
     }
 
-    /// Tells the machine of replication where the master is.
+    /// Asks the driver to replicate the given master.
     pub(super) fn replicate(&mut self, at: At) {
         self.replicating = true;
         self.replication = ReplicationLink::Down { since: self.now };
@@ -84,7 +84,7 @@ impl Node {
         });
     }
 
-    /// Takes the master's place and its slots, and tells everybody (`clusterFailoverReplaceYourMaster`).
+    /// Promotes this replica, takes over its master's slots and broadcasts that (`clusterFailoverReplaceYourMaster`).
     pub(super) fn replace_master(&mut self) {
         let Some(old) = self.myself().replica_of.filter(|_| self.myself().is_replica()) else {
             return;

@@ -1,4 +1,4 @@
-//! Slots that are dealt out by hand: `ADDSLOTS`, `DELSLOTS`, their ranges, `SETSLOT`.
+//! Manual slot assignment: `ADDSLOTS`, `DELSLOTS`, their range variants, and `SETSLOT`.
 
 use alloc::format;
 
@@ -10,7 +10,7 @@ use crate::cluster::bus::SlotSet;
 use crate::resp::Value;
 
 impl Node {
-    /// All of them or none.
+    /// Executes `ADDSLOTS` or `DELSLOTS`, for all of the slots or none.
     pub(super) fn slots_command(&mut self, words: &[&[u8]], delete: bool) -> Value {
         if let Some(refusal) = words.iter().find_map(|word| read_slot(word).err()) {
             return refusal;
@@ -24,7 +24,7 @@ impl Node {
         self.deal(&chosen, delete)
     }
 
-    /// All of them or none.
+    /// Executes `ADDSLOTSRANGE` or `DELSLOTSRANGE`, for all of the slots or none.
     pub(super) fn ranges_command(&mut self, words: &[&[u8]], delete: bool) -> Value {
         let mut chosen = SlotSet::new();
         for pair in words.chunks_exact(2) {
@@ -150,7 +150,7 @@ impl Node {
             self.settle();
         }
         if at == self.me && self.importing.remove(&slot).is_some() {
-            // A new epoch, so that the others take the new owner for the right one.
+            // Bump the epoch, so that the other nodes accept the new owner.
             self.bump_epoch();
             self.broadcast_pong();
         }

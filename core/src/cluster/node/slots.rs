@@ -1,4 +1,4 @@
-//! Who owns which slot, and what a claim changes (`clusterUpdateSlotsConfigWith`).
+//! Slot ownership, and the handling of slot claims (`clusterUpdateSlotsConfigWith`).
 
 use super::machine::Node;
 use super::output::Output;
@@ -7,7 +7,7 @@ use super::trace::Trace;
 use crate::cluster::bus::{Body, MessageFlags, NodeFlags, SlotSet};
 
 impl Node {
-    /// Gives a slot to a peer, if it is nobody's (`clusterAddSlot`).
+    /// Assigns a slot to a peer, if it is unassigned (`clusterAddSlot`).
     pub(super) fn add_slot(&mut self, at: At, slot: u16) {
         if self.owners.get(slot).is_some() {
             return;
@@ -15,14 +15,15 @@ impl Node {
         self.owners.set(slot, Some(at));
         if self.peers[at].slots.insert(slot) {
             self.peers[at].slot_count += 1;
-            // A master may get replicas with its first slot, if others have some (redis#3043).
+            // Its first slot makes a master eligible for replica migration, if other masters have replicas
+            // (redis#3043).
             if self.peers[at].slot_count == 1 && self.masters_have_replicas() {
                 self.peers[at].set(NodeFlags::MIGRATE_TO);
             }
         }
     }
 
-    /// Takes a slot from whoever has it (`clusterDelSlot`).
+    /// Unassigns a slot (`clusterDelSlot`).
     pub(super) fn remove_slot(&mut self, slot: u16) {
         let Some(at) = self.owners.get(slot) else { return };
         if self.peers[at].slots.remove(slot) {
@@ -38,7 +39,7 @@ impl Node {
         slots.iter().for_each(|slot| self.remove_slot(slot));
     }
 
-    /// Gives all slots of one to another.
+    /// Reassigns all slots of `from` to `to`.
     pub(super) fn move_all_slots(&mut self, from: At, to: At) {
         for slot in self.peers[from].slots.clone().iter() {
             self.remove_slot(slot);
@@ -51,7 +52,7 @@ impl Node {
         peers.any(|peer| !peer.is_replica() && !peer.replicas.is_empty())
     }
 
-    /// The owner of a slot, unless it does not claim it any more (`isSlotUnclaimed`).
+    /// Returns the owner of a slot, unless the owner no longer claims it (`isSlotUnclaimed`).
     pub(super) fn claimed_owner(&self, slot: u16) -> Option<At> {
         self.owners.get(slot).filter(|_| !self.unclaimed.contains(slot))
     }
@@ -60,7 +61,8 @@ impl Node {
         self.keys.get(&slot).copied().unwrap_or(0)
     }
 
-    /// A master claims these slots since that epoch: each goes to it that has no owner, or one of a smaller epoch.
+    /// Applies a master's claim at `epoch`. It gets each claimed slot that has no owner, or one with a smaller config
+    /// epoch.
     pub(super) fn take_claim(&mut self, claimant: At, epoch: u64, claimed: &SlotSet) {
         if claimant == self.me {
             return;
@@ -73,7 +75,7 @@ impl Node {
                 self.unclaimed.remove(slot);
                 continue;
             }
-            // What is being imported moves by hand alone.
+            // A slot that is being imported changes owner only through `SETSLOT`.
             if self.importing.contains_key(&slot) {
                 continue;
             }
@@ -93,7 +95,7 @@ impl Node {
         }
         self.note_unclaimed(claimant, claimed);
         if self.peers[claimant].slots == *claimed {
-            // The same memory for what is the same.
+            // Share one allocation between the equal sets.
             self.peers[claimant].slots = claimed.clone();
         }
         if moved > 0 {
@@ -107,7 +109,8 @@ impl Node {
         self.follow_slots(claimant, current, ours, claimed, dirty);
     }
 
-    /// An owner that stops to claim a slot keeps it until somebody else does, but nobody is told any more that it is the owner's.
+    /// Marks the slots that their owner no longer claims. It keeps them until another node claims them, but `UPDATE`
+    /// messages leave them out.
     fn note_unclaimed(&mut self, claimant: At, claimed: &SlotSet) {
         if self.peers[claimant].slots == *claimed {
             return;
@@ -122,7 +125,8 @@ impl Node {
         });
     }
 
-    /// Whoever lost its last slot, or whose master did, replicates the new owner.
+    /// Makes this node replicate the claimant if it, or its master, lost its last slot. Otherwise reports lost slots
+    /// that hold keys.
     fn follow_slots(&mut self, claimant: At, current: Option<At>, ours: u32, claimed: &SlotSet, dirty: SlotSet) {
         let emptied = ours > 0 && current.is_some_and(|at| self.peers[at].slot_count == 0);
         let allowed = self.config.allow_replica_migration || u32::from(claimed.len()) == ours;
@@ -131,7 +135,7 @@ impl Node {
             self.set_master(claimant);
             self.settle();
         } else if let Some(grandmaster) = grandmaster.filter(|at| *at != self.me) {
-            // The master became a replica, and nobody took a slot of it.
+            // Our master became a replica without losing a slot to the claimant, so follow its master.
             self.set_master(grandmaster);
             self.settle();
         } else if !dirty.is_empty() {
@@ -139,14 +143,14 @@ impl Node {
         }
     }
 
-    /// Something changed that has to be on the disk, and that may change whether the cluster works.
+    /// Defers a write with fsync and an update of the cluster state to the end of the input.
     pub(super) fn settle(&mut self) {
         self.todo.save = true;
         self.todo.fsync = true;
         self.todo.update_state = true;
     }
 
-    /// Tells a node that another owns what it claims, if so (`clusterSendUpdate`).
+    /// Sends an `UPDATE` if the sender claims a slot whose owner has a higher config epoch (`clusterSendUpdate`).
     pub(super) fn correct_claim(&mut self, sender: At, epoch: u64, claimed: &SlotSet) {
         let later = claimed.iter().find_map(|slot| {
             let owner = self.claimed_owner(slot).filter(|owner| *owner != sender)?;

@@ -1,4 +1,4 @@
-//! Whether the cluster works, to this node (`clusterUpdateState`).
+//! The cluster state as this node sees it (`clusterUpdateState`).
 
 use super::machine::{Millis, Node};
 use super::output::{ClusterState, Output};
@@ -6,9 +6,9 @@ use super::trace::Trace;
 use crate::cluster::SLOTS;
 use crate::cluster::bus::NodeFlags;
 
-/// After a start, a master waits so long before it serves (`CLUSTER_WRITABLE_DELAY`).
+/// The time that a master waits after startup before it serves (`CLUSTER_WRITABLE_DELAY`).
 const WRITABLE_DELAY: Millis = 2_000;
-/// So long at least, and at most, does a master wait that was in a minority.
+/// The minimum and maximum time that a master waits after leaving a minority partition.
 const REJOIN_DELAY: (Millis, Millis) = (500, 5_000);
 
 impl Node {
@@ -31,7 +31,7 @@ impl Node {
                 reachable += u32::from(!peer.is(NodeFlags::FAIL.with(NodeFlags::PFAIL)));
             }
         }
-        // In a minority, whoever is on the other side may have a new owner for every slot by now.
+        // In a minority partition, the majority may already have reassigned any slot.
         if reachable < self.needed() {
             state = ClusterState::Fail;
             self.among_minority = Some(self.now);
@@ -55,7 +55,7 @@ impl Node {
         });
     }
 
-    /// Whether every slot has an owner that has not failed. A suspect has not.
+    /// Returns whether every slot has an owner that is not FAIL. A PFAIL owner still counts.
     fn is_covered(&self) -> bool {
         let mut slots = 0_u32;
         for (_, at) in &self.order {

@@ -1,4 +1,4 @@
-//! What the node says of the cluster: `CLUSTER NODES`, `INFO`, `SLOTS`, `SHARDS`, `LINKS`.
+//! The replies to `CLUSTER NODES`, `INFO`, `SLOTS`, `SHARDS` and `LINKS`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,7 +13,7 @@ use crate::cluster::bus::{MessageKind, NodeFlags};
 use crate::resp::Value;
 
 impl Node {
-    /// The text of `CLUSTER NODES`, in the order of the names.
+    /// Returns the text of `CLUSTER NODES`, sorted by node ID.
     pub fn nodes_text(&self) -> String {
         let mut text = String::new();
         for (_, at) in &self.order {
@@ -23,7 +23,7 @@ impl Node {
         text
     }
 
-    /// The file `nodes.conf`: as `CLUSTER NODES`, without those who are not members yet.
+    /// Returns the text of `nodes.conf`: like `CLUSTER NODES`, but without nodes that are still in the handshake.
     pub(super) fn file_text(&self) -> String {
         let mut text = String::new();
         for (_, at) in &self.order {
@@ -92,7 +92,7 @@ impl Node {
         }
     }
 
-    /// The text of `CLUSTER INFO`.
+    /// Returns the text of `CLUSTER INFO`.
     pub fn info_text(&self) -> String {
         let (mut assigned, mut suspected, mut failed) = (0_u32, 0_u32, 0_u32);
         for (_, at) in &self.order {

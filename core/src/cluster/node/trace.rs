@@ -1,4 +1,4 @@
-//! What a node can say of its reasons.
+//! Diagnostic events that explain a node's decisions.
 
 use alloc::string::String;
 
@@ -7,273 +7,273 @@ use super::output::ClusterState;
 use crate::cluster::bus::NodeId;
 use crate::hash::pinned;
 
-/// Why something happened, or did not.
+/// A diagnostic event that explains what a cluster node did, or why it did not act.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Trace {
-    /// A node's first pong came, so that its name is known.
+    /// A node's first pong arrived, so its real ID is known.
     HandshakeCompleted {
-        /// Who it is.
+        /// The ID of the node that completed the handshake.
         node: NodeId,
     },
-    /// A node is a member from now on: somebody who is known spoke of it.
+    /// A node was added because a known node gossiped about it.
     NodeAdded {
-        /// Who it is.
+        /// The ID of the added node.
         node: NodeId,
-        /// Who spoke of it.
+        /// The ID of the node that sent the gossip.
         by: NodeId,
     },
-    /// A node is no member any more.
+    /// A node was removed from the known nodes.
     NodeRemoved {
-        /// Who it was.
+        /// The ID of the removed node.
         node: NodeId,
     },
-    /// A node is elsewhere from now on.
+    /// A node's address changed.
     AddressChanged {
-        /// Which.
+        /// The ID of the node that moved.
         node: NodeId,
-        /// Where it is.
+        /// The node's new IP address.
         ip: String,
-        /// Its port for clients.
+        /// The node's new client port.
         port: u16,
     },
     /// A node has been silent for too long (PFAIL).
     Suspected {
-        /// Which.
+        /// The ID of the suspected node.
         node: NodeId,
-        /// For how long.
+        /// The duration of the silence, in milliseconds.
         silent_ms: Millis,
     },
-    /// A node that was suspected answered.
+    /// A suspected node replied, so its PFAIL flag was cleared.
     SuspicionCleared {
-        /// Which.
+        /// The ID of the node that replied.
         node: NodeId,
     },
-    /// A master says for the first time that it cannot reach a node.
+    /// A master newly reported that it cannot reach a node.
     FailureReported {
-        /// Which.
+        /// The ID of the unreachable node.
         node: NodeId,
-        /// Who says so.
+        /// The ID of the reporting master.
         by: NodeId,
     },
-    /// A master that said so has taken it back.
+    /// A master withdrew its failure report.
     ReportWithdrawn {
-        /// About which node.
+        /// The ID of the node that the report was about.
         node: NodeId,
-        /// Who.
+        /// The ID of the reporting master.
         by: NodeId,
     },
-    /// A node is suspected, and too few others say so too.
+    /// A node is suspected, but there are too few failure reports to mark it as failed.
     FailureNotAgreed {
-        /// Which.
+        /// The ID of the suspected node.
         node: NodeId,
-        /// How many say so, this one included if it counts.
+        /// The number of failure reports, including this node's own if it counts.
         reports: u32,
-        /// How many would do.
+        /// The number of reports required: a majority of the masters with slots.
         needed: u32,
     },
-    /// A node failed (FAIL).
+    /// A node was marked as failed (FAIL).
     Failed {
-        /// Which.
+        /// The ID of the failed node.
         node: NodeId,
-        /// Who said so; `None` if this node found enough reports.
+        /// The ID of the node that sent the `FAIL` message. Absent if this node counted enough reports itself.
         by: Option<NodeId>,
-        /// How many reports there were.
+        /// The number of failure reports at that time.
         reports: u32,
     },
-    /// A node that failed is well again.
+    /// A failed node is reachable again, so its FAIL flag was cleared.
     FailureCleared {
-        /// Which.
+        /// The ID of the recovered node.
         node: NodeId,
     },
-    /// The cluster works, or is down.
+    /// The cluster went up or down, as this node sees it.
     StateChanged {
-        /// Which of both.
+        /// The new cluster state.
         state: ClusterState,
-        /// How many masters with slots can be reached.
+        /// The number of reachable masters with slots.
         reachable: u32,
-        /// How many there are.
+        /// The total number of masters with slots.
         size: u32,
     },
-    /// An election has been planned.
+    /// This replica scheduled an election.
     ElectionScheduled {
-        /// In how many milliseconds it begins.
+        /// The delay until the election starts, in milliseconds.
         delay_ms: Millis,
-        /// How many replicas are further than this one.
+        /// This replica's rank: the number of sibling replicas that are ahead of it.
         rank: u32,
-        /// How far this one is.
+        /// This replica's replication offset, in bytes.
         offset: u64,
     },
-    /// A replica that is further has been heard of since.
+    /// The election was postponed, because another replica or shard turned out to rank ahead of this one.
     RankGrew {
-        /// How many there are now.
+        /// This replica's new rank: the number of sibling replicas that are ahead of it.
         rank: u32,
-        /// How much later the election begins.
+        /// The additional delay, in milliseconds.
         added_ms: Millis,
     },
-    /// Votes are asked for.
+    /// This replica requested votes.
     ElectionStarted {
-        /// In which epoch.
+        /// The epoch of the election.
         epoch: u64,
-        /// How many are needed.
+        /// The number of votes required to win.
         needed: u32,
     },
-    /// A vote came.
+    /// This replica received a vote.
     VoteReceived {
-        /// Whose.
+        /// The voter's node ID.
         from: NodeId,
-        /// How many there are.
+        /// The number of votes received so far.
         votes: u32,
     },
-    /// A vote came that does not count: it is old, or of a node that has none.
+    /// A vote was ignored: it is from an earlier election, or from a node that cannot vote.
     VoteIgnored {
-        /// Whose.
+        /// The voter's node ID.
         from: NodeId,
     },
-    /// Enough votes came.
+    /// This replica won the election.
     ElectionWon {
-        /// In which epoch.
+        /// The epoch of the election.
         epoch: u64,
-        /// How many.
+        /// The number of votes received.
         votes: u32,
     },
-    /// Another won meanwhile, so that this election begins anew (Valkey).
+    /// Another node won this or a later epoch first, so the election restarts (Valkey only).
     ElectionOvertaken {
-        /// Who.
+        /// The winner's node ID.
         by: NodeId,
-        /// In which epoch.
+        /// The winner's config epoch.
         epoch: u64,
     },
-    /// A replica does not take its master's place at present.
+    /// This replica cannot replace its master at the moment.
     CannotFailOver {
-        /// Why not.
+        /// The condition that blocks the failover.
         reason: CannotFailOver,
     },
-    /// A vote was given.
+    /// This node voted for a replica.
     VoteGranted {
-        /// To whom.
+        /// The candidate's node ID.
         to: NodeId,
-        /// In which epoch.
+        /// The epoch of the election.
         epoch: u64,
     },
-    /// A vote was refused.
+    /// This node refused to vote for a candidate.
     VoteRefused {
-        /// To whom.
+        /// The candidate's node ID.
         to: NodeId,
-        /// Why.
+        /// The reason for the refusal.
         reason: VoteRefusal,
     },
-    /// The node has another config epoch.
+    /// This node's config epoch changed.
     ConfigEpochChanged {
-        /// Which.
+        /// The new config epoch.
         epoch: u64,
-        /// Another had the same, and gives no way.
+        /// The ID of the master that had the same config epoch and keeps it, if a collision caused the change.
         collided_with: Option<NodeId>,
     },
-    /// Slots changed their owner.
+    /// Slots changed owner.
     SlotsMoved {
-        /// To whom.
+        /// The new owner's node ID.
         to: NodeId,
-        /// In which epoch.
+        /// The new owner's config epoch.
         epoch: u64,
-        /// How many.
+        /// The number of slots that moved.
         count: u32,
     },
-    /// A node was told that another owns what it claims.
+    /// An `UPDATE` was sent to a node that claims another node's slots.
     UpdateSent {
-        /// Who was told.
+        /// The ID of the node with the stale claim.
         to: NodeId,
-        /// Who owns it.
+        /// The ID of the slots' owner.
         about: NodeId,
     },
-    /// The node replicates another from now on.
+    /// This node became a replica of another node.
     ReplicaOf {
-        /// Which.
+        /// The new master's node ID.
         node: NodeId,
     },
-    /// A replica comes to a master that has none.
+    /// This replica migrated to a master that had no working replica.
     Migrated {
-        /// To which.
+        /// The new master's node ID.
         to: NodeId,
     },
-    /// A manual failover began.
+    /// A manual failover started.
     ManualFailoverStarted,
-    /// The master has stopped writing, at this offset.
+    /// The master paused writes for a manual failover, and reported its final offset.
     ManualFailoverOffset {
-        /// Up to where to read.
+        /// The replication offset that this replica must reach, in bytes.
         offset: u64,
     },
-    /// All of the master's stream has been read.
+    /// This replica caught up with its paused master, so the manual failover can proceed.
     ManualFailoverReady,
-    /// A manual failover took too long.
+    /// A manual failover timed out.
     ManualFailoverTimedOut,
 }
 
-/// Why a replica does not take its master's place at present (`clusterLogCantFailover`).
+/// The reason why a replica cannot replace its master at the moment (`clusterLogCantFailover`).
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum CannotFailOver {
-    /// It has been without its master for too long.
+    /// The replica has been disconnected from its master for too long.
     DataAge,
-    /// Its time has not come.
+    /// The delay before the election has not elapsed.
     WaitingDelay,
-    /// Its time is over.
+    /// The election timed out, and the next one is not due yet.
     Expired,
-    /// Too few votes came.
+    /// The replica has too few votes so far.
     WaitingVotes,
 }
 
-/// Why a vote was refused (`clusterSendFailoverAuthIfNeeded`).
+/// The reason why a node refused to vote (`clusterSendFailoverAuthIfNeeded`).
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum VoteRefusal {
-    /// This node is no master with slots, and has no vote.
+    /// This node cannot vote, because it is not a master with slots.
     NotVoting,
-    /// The request is of an epoch that is over.
+    /// The request's epoch is older than this node's current epoch.
     OldEpoch {
-        /// Of which.
+        /// The epoch in the request.
         requested: u64,
-        /// Which it is.
+        /// This node's current epoch.
         current: u64,
     },
-    /// The vote of this epoch is given.
+    /// This node has already voted in this epoch.
     AlreadyVoted {
-        /// In which.
+        /// The epoch of the vote.
         epoch: u64,
     },
-    /// A master asks.
+    /// The candidate is a master.
     IsMaster,
-    /// It is not known whose replica asks.
+    /// The candidate's master is unknown.
     UnknownMaster,
-    /// Its master has not failed, and the request does not insist.
+    /// The candidate's master has not failed, and the request is not for a manual failover.
     MasterIsUp,
-    /// A replica of that master got a vote not long ago.
+    /// This node voted for a replica of the same master within the last two node timeouts.
     TooSoon {
-        /// How long it takes until another can.
+        /// The time until it can vote for one again, in milliseconds.
         wait_ms: Millis,
     },
-    /// A slot that it claims has an owner with a greater config epoch.
+    /// The candidate claims a slot whose owner has a higher config epoch.
     StaleSlots {
-        /// Which.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// The owner's.
+        /// The config epoch of the slot's owner.
         owner_epoch: u64,
-        /// The claimed one.
+        /// The config epoch in the request.
         requested_epoch: u64,
     },
 }
 
 impl VoteRefusal {
-    /// A stable name, the same in every binding.
+    /// Returns the stable code of the reason, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::NotVoting => "not_voting",

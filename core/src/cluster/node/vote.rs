@@ -1,4 +1,4 @@
-//! The vote of a master (`clusterSendFailoverAuthIfNeeded`).
+//! Voting in failover elections (`clusterSendFailoverAuthIfNeeded`).
 
 use super::machine::Node;
 use super::peer::At;
@@ -6,7 +6,7 @@ use super::trace::{Trace, VoteRefusal};
 use crate::cluster::bus::{Body, Header, MessageFlags, NodeFlags};
 
 impl Node {
-    /// A replica asks for the vote. It is given if nothing speaks against it, and leaves once it is on the disk.
+    /// Handles a vote request. A granted vote is sent only after it is on disk.
     pub(super) fn vote_if_due(&mut self, candidate: At, request: &Header) {
         let to = self.peers[candidate].id;
         let master = match self.judge(candidate, request) {
@@ -26,12 +26,12 @@ impl Node {
         });
     }
 
-    /// What speaks against the vote, in the order in which the server asks; or the candidate's master.
+    /// Runs the server's checks on a vote request, in its order. Returns the candidate's master if all pass.
     fn judge(&self, candidate: At, request: &Header) -> Result<At, VoteRefusal> {
         if !self.myself().is_voting() {
             return Err(VoteRefusal::NotVoting);
         }
-        // It cannot be greater: the request itself has raised this node's.
+        // The request's epoch cannot be higher, because receiving it has already raised ours.
         if request.current_epoch < self.current_epoch {
             return Err(VoteRefusal::OldEpoch {
                 requested: request.current_epoch,
@@ -51,7 +51,7 @@ impl Node {
         if !self.peers[master].is(NodeFlags::FAIL) && !forced {
             return Err(VoteRefusal::MasterIsUp);
         }
-        // Not needed for safety: it gives whoever was voted for the time to be known.
+        // Not needed for safety: it gives the previous winner time to announce itself.
         let pause = self.config.node_timeout.saturating_mul(2);
         let since = self.now.saturating_sub(self.peers[master].voted_time);
         if self.peers[master].voted_time != 0 && since < pause {
@@ -70,7 +70,7 @@ impl Node {
         Ok(master)
     }
 
-    /// A vote came. It counts if it is a master's with slots, and not of an earlier election.
+    /// Handles a vote. It counts if it is from a master with slots, and not from an earlier election.
     pub(super) fn take_vote(&mut self, sender: At, header: &Header) {
         let from = self.peers[sender].id;
         if !self.peers[sender].is_voting() || header.current_epoch < self.election.epoch {
