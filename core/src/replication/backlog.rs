@@ -140,7 +140,7 @@ mod tests {
     proptest! {
         /// Compares the retained bytes with a model that never drops any.
         #[test]
-        fn it_keeps_the_last_bytes(
+        fn keeps_the_most_recent_bytes(
             size in 0u64..20,
             start in 0u64..100,
             pieces in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..30), 0..10),

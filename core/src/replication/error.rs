@@ -34,7 +34,7 @@ pub enum Error {
     #[error("connection {0} is not being sent a snapshot")]
     NotSending(ReplicaId),
     /// The event belongs to a connection attempt to the primary that is no longer current.
-    #[error("attempt {found} is stale; the current one is {}", attempt(.current))]
+    #[error("attempt {found} is stale (current: {})", attempt(.current))]
     StaleAttempt {
         /// The attempt number that the caller passed.
         found: u64,

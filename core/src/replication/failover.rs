@@ -32,17 +32,18 @@ impl Server {
     /// # Errors
     /// [`Error::Failover`] if the arguments are invalid or a failover is not possible now.
     pub fn failover(&mut self, args: &[&[u8]], now_ms: u64) -> Result<(), Error> {
-        let done = match args {
+        let result = match args {
             [_, word] if word.eq_ignore_ascii_case(b"ABORT") => match self.is_failing_over() {
                 true => Ok(None),
                 false => Err("No failover in progress."),
             },
-            _ => parse(args.get(1..).unwrap_or_default(), now_ms).and_then(|wish| self.allow(wish).map(Some)),
+            _ => parse(args.get(1..).unwrap_or_default(), now_ms)
+                .and_then(|request| self.validate_failover(request).map(Some)),
         };
-        let wish = done.map_err(Error::Failover)?;
+        let request = result.map_err(Error::Failover)?;
         self.now_ms = now_ms;
-        match wish {
-            Some(wish) => *self.failover = Some(wish),
+        match request {
+            Some(request) => *self.failover = Some(request),
             None => self.abort_failover(),
         }
         self.finish();
@@ -63,8 +64,8 @@ impl Server {
         }
     }
 
-    fn allow(&self, wish: Failover) -> Result<Failover, &'static str> {
-        let target = wish
+    fn validate_failover(&self, request: Failover) -> Result<Failover, &'static str> {
+        let target = request
             .to
             .as_ref()
             .map(|to| self.replicas.attached().find(|replica| is_at(replica, to)));
@@ -72,29 +73,34 @@ impl Server {
             _ if self.is_failing_over() => "FAILOVER already in progress.",
             _ if !self.is_primary() => "FAILOVER is not valid when server is a replica.",
             _ if self.replicas.attached().next().is_none() => "FAILOVER requires connected replicas.",
-            _ if wish.force && (wish.until_ms.is_none() || target.is_none()) => {
+            _ if request.force && (request.until_ms.is_none() || target.is_none()) => {
                 "FAILOVER with force option requires both a timeout and target HOST and IP."
             }
             Some(None) => "FAILOVER target HOST and PORT is not a replica.",
             Some(Some(replica)) if !replica.is_online() => "FAILOVER target replica is not online.",
-            _ => return Ok(wish),
+            _ => return Ok(request),
         })
     }
 
     /// Steps down once the target has caught up. The target takes over when it receives `PSYNC … FAILOVER`.
     pub(super) fn advance_failover(&mut self) {
-        let Some(wish) = self.failover.as_ref().filter(|_| self.is_primary()) else {
+        let Some(request) = self.failover.as_ref().filter(|_| self.is_primary()) else {
             return;
         };
-        let late = wish.until_ms.is_some_and(|until| until <= self.now_ms);
-        if late && !wish.force {
+        let timed_out = request.until_ms.is_some_and(|until| until <= self.now_ms);
+        if timed_out && !request.force {
             return self.abort_failover();
         }
-        let wanted = |replica: &&Replica| wish.to.as_ref().is_none_or(|to| is_at(replica, to));
-        let level = |replica: &&Replica| replica.is_online() && replica.ack_offset == self.history.offset;
-        let to = match late {
-            true => wish.to.clone(),
-            false => self.replicas.attached().filter(wanted).find(level).and_then(address_of),
+        let wanted = |replica: &&Replica| request.to.as_ref().is_none_or(|to| is_at(replica, to));
+        let caught_up = |replica: &&Replica| replica.is_online() && replica.ack_offset == self.history.offset;
+        let to = match timed_out {
+            true => request.to.clone(),
+            false => self
+                .replicas
+                .attached()
+                .filter(wanted)
+                .find(caught_up)
+                .and_then(address_of),
         };
         if let Some(to) = to {
             self.replicate_from(&to.host, to.port, self.now_ms);
@@ -119,29 +125,32 @@ fn is_at(replica: &Replica, address: &PrimaryAddress) -> bool {
 }
 
 fn parse(mut options: &[&[u8]], now_ms: u64) -> Result<Failover, &'static str> {
-    const NO_NUMBER: &str = "value is not an integer or out of range";
-    let mut wish = Failover::default();
+    const NOT_AN_INTEGER: &str = "value is not an integer or out of range";
+    let mut request = Failover::default();
     while let [name, rest @ ..] = options {
         options = match (&name.to_ascii_uppercase()[..], rest) {
-            (b"TIMEOUT", [span, rest @ ..]) if wish.until_ms.is_none() => {
-                let span = u64::try_from(integer(span).ok_or(NO_NUMBER)?)
+            (b"TIMEOUT", [timeout_ms, rest @ ..]) if request.until_ms.is_none() => {
+                let timeout_ms = u64::try_from(integer(timeout_ms).ok_or(NOT_AN_INTEGER)?)
                     .ok()
-                    .filter(|span| *span > 0);
-                wish.until_ms = Some(now_ms.saturating_add(span.ok_or("FAILOVER timeout must be greater than 0")?));
+                    .filter(|timeout_ms| *timeout_ms > 0);
+                request.until_ms =
+                    Some(now_ms.saturating_add(timeout_ms.ok_or("FAILOVER timeout must be greater than 0")?));
                 rest
             }
-            (b"TO", [host, port, rest @ ..]) if wish.to.is_none() => {
-                let port = integer(port).and_then(|port| port.try_into().ok()).ok_or(NO_NUMBER)?;
+            (b"TO", [host, port, rest @ ..]) if request.to.is_none() => {
+                let port = integer(port)
+                    .and_then(|port| port.try_into().ok())
+                    .ok_or(NOT_AN_INTEGER)?;
                 let host = String::from_utf8_lossy(host).into_owned();
-                wish.to = Some(PrimaryAddress { host, port });
+                request.to = Some(PrimaryAddress { host, port });
                 rest
             }
-            (b"FORCE", rest) if !wish.force => {
-                wish.force = true;
+            (b"FORCE", rest) if !request.force => {
+                request.force = true;
                 rest
             }
             _ => return Err("syntax error"),
         };
     }
-    Ok(wish)
+    Ok(request)
 }

@@ -92,7 +92,7 @@ impl<'de> serde::Deserialize<'de> for ReplicationId {
 }
 
 /// Generates a random ID.
-pub(super) fn draw(random: &mut Random) -> ReplicationId {
+pub(super) fn generate(random: &mut Random) -> ReplicationId {
     let mut bytes = [0; DIGITS / 2];
     for chunk in bytes.chunks_mut(8) {
         let word = random.next().to_le_bytes();
@@ -114,18 +114,18 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_40_digits_is_no_id() {
+    fn parse_rejects_anything_but_40_hex_digits() {
         for text in ["", "?", "5819f5f3", &"g".repeat(40), &"a".repeat(41)] {
             assert_eq!(ReplicationId::parse(text.as_bytes()), None, "{text}");
         }
     }
 
     #[test]
-    fn a_seed_gives_the_same_ids_everywhere_and_never_twice_the_same() {
+    fn generated_ids_are_deterministic_and_distinct() {
         let (mut one, mut other) = (Random::new(7), Random::new(7));
-        let drawn: alloc::vec::Vec<_> = (0..50).map(|_| draw(&mut one)).collect();
-        assert!(drawn.iter().all(|id| *id == draw(&mut other)));
-        let distinct: alloc::collections::BTreeSet<_> = drawn.iter().collect();
-        assert_eq!(distinct.len(), drawn.len());
+        let generated: alloc::vec::Vec<_> = (0..50).map(|_| generate(&mut one)).collect();
+        assert!(generated.iter().all(|id| *id == generate(&mut other)));
+        let distinct: alloc::collections::BTreeSet<_> = generated.iter().collect();
+        assert_eq!(distinct.len(), generated.len());
     }
 }

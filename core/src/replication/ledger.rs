@@ -131,7 +131,7 @@ pub struct Ledger {
     forks: BTreeMap<ReplicationId, Fork>,
     /// The writes of each history, sorted by offset.
     writes: BTreeMap<ReplicationId, Vec<Entry>>,
-    places: BTreeMap<WriteId, (ReplicationId, u64)>,
+    locations: BTreeMap<WriteId, (ReplicationId, u64)>,
     losses: Vec<Loss>,
 }
 
@@ -184,19 +184,19 @@ impl Ledger {
         offset: u64,
         now_ms: u64,
     ) -> Result<(), DuplicateWrite> {
-        if self.places.contains_key(&write) {
+        if self.locations.contains_key(&write) {
             return Err(DuplicateWrite(write));
         }
-        self.places.insert(write, (id, offset));
+        self.locations.insert(write, (id, offset));
         // The acknowledging server has the write, unless its history has changed since.
         let position = self.servers.entry(server).or_insert(Position { id, offset });
         if position.id == id {
             position.offset = position.offset.max(offset);
         }
         let entries = self.writes.entry(id).or_default();
-        let place = entries.partition_point(|entry| entry.offset <= offset);
+        let index = entries.partition_point(|entry| entry.offset <= offset);
         entries.insert(
-            place,
+            index,
             Entry {
                 offset,
                 write,
@@ -204,8 +204,8 @@ impl Ledger {
                 lost_ms: None,
             },
         );
-        if self.reach(id) < Some(offset) {
-            self.lose(None, now_ms);
+        if self.highest_offset(id) < Some(offset) {
+            self.mark_lost(None, now_ms);
         }
         Ok(())
     }
@@ -215,7 +215,7 @@ impl Ledger {
     /// Also call this when a server's offset goes back, as after a restart from an old snapshot.
     pub fn at(&mut self, server: ServerId, history: &History, now_ms: u64) {
         if let Some(second) = history.second {
-            self.learn(history.id, second.id, second.offset.saturating_sub(1));
+            self.record_fork(history.id, second.id, second.offset.saturating_sub(1));
         }
         let position = Position {
             id: history.id,
@@ -223,7 +223,7 @@ impl Ledger {
         };
         let before = self.servers.insert(server, position);
         if before.is_some_and(|before| !self.contains(position, before)) {
-            self.lose(Some(server), now_ms);
+            self.mark_lost(Some(server), now_ms);
         }
     }
 
@@ -234,7 +234,7 @@ impl Ledger {
             && let Some(before) = self.servers.get(&server).copied()
             && before.id != history.id
         {
-            self.learn(history.id, before.id, before.offset);
+            self.record_fork(history.id, before.id, before.offset);
         }
         self.at(server, history, now_ms);
     }
@@ -244,7 +244,7 @@ impl Ledger {
     /// return with its data.
     pub fn gone(&mut self, server: ServerId, now_ms: u64) {
         if self.servers.remove(&server).is_some() {
-            self.lose(Some(server), now_ms);
+            self.mark_lost(Some(server), now_ms);
         }
     }
 
@@ -252,11 +252,11 @@ impl Ledger {
 
     /// Returns the status of a write, or `None` if it was never recorded.
     pub fn status(&self, write: WriteId) -> Option<WriteStatus> {
-        let &(id, offset) = self.places.get(&write)?;
+        let &(id, offset) = self.locations.get(&write)?;
         let entries = self.writes.get(&id)?;
         let first = entries.partition_point(|entry| entry.offset < offset);
         let entry = entries[first..].iter().find(|entry| entry.write == write)?;
-        Some(self.judge(id, entry, self.fork_limit(id)))
+        Some(self.classify(id, entry, self.fork_limit(id)))
     }
 
     /// Returns the number of writes in each status.
@@ -269,7 +269,7 @@ impl Ledger {
             let limit = self.fork_limit(id);
             for entry in entries {
                 counts.acknowledged += 1;
-                match self.judge(id, entry, limit) {
+                match self.classify(id, entry, limit) {
                     WriteStatus::Replicated { .. } => counts.replicated += 1,
                     WriteStatus::AtRisk(_) => counts.at_risk += 1,
                     WriteStatus::Lost { .. } => counts.lost += 1,
@@ -305,7 +305,7 @@ impl Ledger {
 
     /// Records a fork. Replicas of a promoted server can learn its new ID at an offset before the fork, so the highest
     /// reported offset is the true one.
-    fn learn(&mut self, id: ReplicationId, parent: ReplicationId, shared: u64) {
+    fn record_fork(&mut self, id: ReplicationId, parent: ReplicationId, shared: u64) {
         let fork = self.forks.entry(id).or_insert(Fork { parent, shared });
         if fork.parent == parent {
             fork.shared = fork.shared.max(shared);
@@ -314,26 +314,29 @@ impl Ledger {
 
     /// Returns the offset up to which `position` contains the history `id`, or `None` if it does not descend from `id`.
     fn project(&self, position: Position, id: ReplicationId) -> Option<u64> {
-        let Position { id: mut at, mut offset } = position;
+        let Position {
+            id: mut current,
+            mut offset,
+        } = position;
         // Limit the steps to the number of forks, so that contradictory IDs cannot cause an endless loop.
         for _ in 0..=self.forks.len() {
-            if at == id {
+            if current == id {
                 return Some(offset);
             }
-            let fork = self.forks.get(&at)?;
+            let fork = self.forks.get(&current)?;
             offset = offset.min(fork.shared);
-            at = fork.parent;
+            current = fork.parent;
         }
         None
     }
 
-    fn contains(&self, position: Position, what: Position) -> bool {
-        self.project(position, what.id)
-            .is_some_and(|offset| offset >= what.offset)
+    fn contains(&self, position: Position, target: Position) -> bool {
+        self.project(position, target.id)
+            .is_some_and(|offset| offset >= target.offset)
     }
 
     /// Returns the highest offset of the history `id` that any server has.
-    fn reach(&self, id: ReplicationId) -> Option<u64> {
+    fn highest_offset(&self, id: ReplicationId) -> Option<u64> {
         let projections = self.servers.values().filter_map(|&position| self.project(position, id));
         projections.max()
     }
@@ -355,7 +358,7 @@ impl Ledger {
         .unwrap_or(u64::MAX)
     }
 
-    fn judge(&self, id: ReplicationId, entry: &Entry, fork_limit: u64) -> WriteStatus {
+    fn classify(&self, id: ReplicationId, entry: &Entry, fork_limit: u64) -> WriteStatus {
         if let Some(at_ms) = entry.lost_ms {
             return WriteStatus::Lost { at_ms };
         }
@@ -370,15 +373,15 @@ impl Ledger {
     }
 
     /// Marks the writes that no server has as lost. The mark is permanent.
-    fn lose(&mut self, server: Option<ServerId>, now_ms: u64) {
+    fn mark_lost(&mut self, server: Option<ServerId>, now_ms: u64) {
         let ids: Vec<ReplicationId> = self.writes.keys().copied().collect();
         for id in ids {
-            let reach = self.reach(id);
+            let highest_offset = self.highest_offset(id);
             let Some(entries) = self.writes.get_mut(&id) else {
                 continue;
             };
-            let kept = match reach {
-                Some(reach) => entries.partition_point(|entry| entry.offset <= reach),
+            let kept = match highest_offset {
+                Some(highest_offset) => entries.partition_point(|entry| entry.offset <= highest_offset),
                 None => 0,
             };
             let mut loss: Option<Loss> = None;

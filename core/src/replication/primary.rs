@@ -139,7 +139,7 @@ impl Replicas {
         position.ok_or(Error::UnknownReplica(id))
     }
 
-    fn waits(&self, state: ReplicaState) -> bool {
+    fn any_in_state(&self, state: ReplicaState) -> bool {
         self.list.iter().any(|replica| replica.state == state)
     }
 }
@@ -187,11 +187,11 @@ impl Server {
     /// # Errors
     /// [`Error::UnknownReplica`] if the connection is not registered, or [`Error::NotReplication`] for another command.
     pub fn request(&mut self, replica: ReplicaId, args: &[&[u8]], now_ms: u64) -> Result<(), Error> {
-        let at = self.replicas.position(replica)?;
+        let index = self.replicas.position(replica)?;
         let Some(&name) = args.first() else {
             self.now_ms = now_ms;
-            if self.replicas.list[at].is_attached() {
-                self.replicas.list[at].ack_s = self.now_s();
+            if self.replicas.list[index].is_attached() {
+                self.replicas.list[index].ack_s = self.now_s();
             }
             return Ok(());
         };
@@ -200,15 +200,15 @@ impl Server {
             return Err(Error::NotReplication(String::from_utf8_lossy(name).into_owned()));
         }
         self.now_ms = now_ms;
-        self.replicas.list[at].heard_s = self.now_s();
+        self.replicas.list[index].heard_s = self.now_s();
         if is(b"PING") {
             self.out.send(replica, *b"+PONG\r\n");
         } else if is(b"REPLCONF") {
-            if let Some(answer) = self.replconf(at, &args[1..]) {
-                self.out.send(replica, answer);
+            if let Some(reply) = self.replconf(index, &args[1..]) {
+                self.out.send(replica, reply);
             }
         } else {
-            self.sync(at, args);
+            self.sync(index, args);
         }
         self.finish();
         Ok(())
@@ -219,9 +219,9 @@ impl Server {
     /// # Errors
     /// [`Error::UnknownReplica`] if the connection is not registered.
     pub fn replica_closed(&mut self, replica: ReplicaId, now_ms: u64) -> Result<(), Error> {
-        let at = self.replicas.position(replica)?;
+        let index = self.replicas.position(replica)?;
         self.now_ms = now_ms;
-        self.forget_replica(at);
+        self.remove_replica(index);
         self.finish();
         Ok(())
     }
@@ -251,7 +251,7 @@ impl Server {
                 continue;
             }
             let framing = if diskless {
-                Framing::Mark(self.draw_mark())
+                Framing::Mark(self.random_mark())
             } else {
                 self.set_replica_state(replica, ReplicaState::SendSnapshot);
                 Framing::Length
@@ -268,23 +268,23 @@ impl Server {
     /// # Errors
     /// [`Error::UnknownReplica`] if the connection is not registered, or [`Error::NotSending`] if it has no transfer.
     pub fn snapshot_sent(&mut self, replica: ReplicaId, ok: bool, now_ms: u64) -> Result<(), Error> {
-        let at = self.replicas.position(replica)?;
+        let index = self.replicas.position(replica)?;
         let streamed = self
             .replicas
             .snapshot
             .is_some_and(|snapshot| snapshot.diskless && snapshot.taken);
-        let from_disk = match self.replicas.list[at].state {
+        let from_disk = match self.replicas.list[index].state {
             ReplicaState::SendSnapshot => true,
             ReplicaState::WaitSnapshotEnd if streamed => false,
             _ => return Err(Error::NotSending(replica)),
         };
         self.now_ms = now_ms;
         if ok {
-            self.put_online(at);
+            self.put_online(index);
             if from_disk {
-                self.start_stream(at);
+                self.start_stream(index);
             } else {
-                self.replicas.list[at].starts_on_ack = true;
+                self.replicas.list[index].starts_on_ack = true;
             }
         } else {
             self.close_replica(replica);
@@ -311,14 +311,14 @@ impl Server {
     // ---- handshake
 
     /// Executes `REPLCONF`, and returns the reply if there is one (`replconfCommand`).
-    fn replconf(&mut self, at: usize, options: &[&[u8]]) -> Option<Vec<u8>> {
+    fn replconf(&mut self, index: usize, options: &[&[u8]]) -> Option<Vec<u8>> {
         if !options.len().is_multiple_of(2) {
             return Some(b"-ERR syntax error\r\n".to_vec());
         }
         for pair in options.chunks_exact(2) {
             let (option, value) = (pair[0], pair[1]);
             let is = |name: &[u8]| option.eq_ignore_ascii_case(name);
-            let replica = &mut self.replicas.list[at];
+            let replica = &mut self.replicas.list[index];
             if is(b"listening-port") {
                 match integer(value) {
                     Some(port) => replica.port = port,
@@ -338,7 +338,7 @@ impl Server {
                 replica.eof |= value.eq_ignore_ascii_case(b"eof");
                 replica.psync2 |= value.eq_ignore_ascii_case(b"psync2");
             } else if is(b"ack") {
-                self.acknowledged(at, value);
+                self.handle_ack(index, value);
                 return None;
             } else if is(b"getack") {
                 if self.link.state == LinkState::Connected {
@@ -361,9 +361,9 @@ impl Server {
 
     /// Handles `REPLCONF ACK`. Any acknowledgement makes a replica good: lag is the time since the last one, not the
     /// number of missing bytes.
-    fn acknowledged(&mut self, at: usize, value: &[u8]) {
+    fn handle_ack(&mut self, index: usize, value: &[u8]) {
         let now_s = self.now_s();
-        let replica = &mut self.replicas.list[at];
+        let replica = &mut self.replicas.list[index];
         let Some(offset) = integer(value).filter(|_| replica.is_attached()) else {
             return;
         };
@@ -378,14 +378,14 @@ impl Server {
             behind,
         });
         if starts {
-            self.start_stream(at);
+            self.start_stream(index);
         }
     }
 
     /// `syncCommand`.
-    fn sync(&mut self, at: usize, args: &[&[u8]]) {
-        let id = self.replicas.list[at].id;
-        if self.replicas.list[at].is_attached() {
+    fn sync(&mut self, index: usize, args: &[&[u8]]) {
+        let id = self.replicas.list[index].id;
+        if self.replicas.list[index].is_attached() {
             return;
         }
         let refusal = match args {
@@ -398,8 +398,8 @@ impl Server {
                     // Our primary has stepped down in our favour. Promotion disconnects the attached replicas, which
                     // shifts the indices.
                     self.promote(self.now_ms);
-                    if let Ok(at) = self.replicas.position(id) {
-                        self.sync(at, &args[..3]);
+                    if let Ok(index) = self.replicas.position(id) {
+                        self.sync(index, &args[..3]);
                     }
                     return;
                 }
@@ -447,48 +447,48 @@ impl Server {
             resync,
         });
         // The replica is attached now, so move it to the end of the list.
-        let mut replica = self.replicas.list.remove(at);
+        let mut replica = self.replicas.list.remove(index);
         *replica.used_sync = is_sync;
         self.replicas.list.push(replica);
-        let at = self.replicas.list.len() - 1;
+        let index = self.replicas.list.len() - 1;
         match resync {
-            Resync::Partial { from, .. } => self.go_on(at, from),
-            Resync::Full { .. } => self.start_anew(at),
+            Resync::Partial { from, .. } => self.start_partial_resync(index, from),
+            Resync::Full { .. } => self.start_full_resync(index),
         }
     }
 
-    fn go_on(&mut self, at: usize, from: u64) {
+    fn start_partial_resync(&mut self, index: usize, from: u64) {
         let (now_s, history) = (self.now_s(), self.history.id);
         let missing = self
             .backlog
             .as_ref()
             .and_then(|backlog| backlog.from(from))
             .unwrap_or_default();
-        let replica = &mut self.replicas.list[at];
+        let replica = &mut self.replicas.list[index];
         replica.state = ReplicaState::Online;
         replica.ack_s = now_s;
         replica.starts_on_ack = false;
-        let (id, answer) = match replica.psync2 {
+        let (id, reply) = match replica.psync2 {
             true => (replica.id, alloc::format!("+CONTINUE {history}\r\n")),
             false => (replica.id, "+CONTINUE\r\n".into()),
         };
-        self.out.send(id, answer);
+        self.out.send(id, reply);
         self.out.send(id, missing);
         let offset = self.history.offset;
         self.out.trace(|| Trace::ReplicaOnline { replica: id, offset });
         self.count_good_replicas();
     }
 
-    fn start_anew(&mut self, at: usize) {
-        self.replicas.list[at].state = ReplicaState::WaitSnapshotStart;
+    fn start_full_resync(&mut self, index: usize) {
+        self.replicas.list[index].state = ReplicaState::WaitSnapshotStart;
         if self.backlog.is_none() {
             // Writes without a backlog did not advance the offset, so the old ID no longer identifies the data.
             self.renew_history();
             self.create_backlog();
         }
-        let (id, eof) = (self.replicas.list[at].id, self.replicas.list[at].eof);
+        let (id, eof) = (self.replicas.list[index].id, self.replicas.list[index].eof);
         match self.replicas.snapshot {
-            Some(snapshot) => self.share_snapshot(at, snapshot),
+            Some(snapshot) => self.share_snapshot(index, snapshot),
             None if self.config.diskless && eof && self.config.diskless_delay_s > 0 => {
                 let delay_s = self.config.diskless_delay_s;
                 self.out.trace(|| Trace::SnapshotDelayed { replica: id, delay_s });
@@ -498,51 +498,56 @@ impl Server {
     }
 
     /// Lets a replica join a disk snapshot in progress, by copying another replica's buffered stream.
-    fn share_snapshot(&mut self, at: usize, snapshot: Snapshot) {
+    fn share_snapshot(&mut self, index: usize, snapshot: Snapshot) {
         let (id, eof, psync2) = {
-            let replica = &self.replicas.list[at];
+            let replica = &self.replicas.list[index];
             (replica.id, replica.eof, replica.psync2)
         };
-        let able = |other: &&Replica| {
+        let compatible = |other: &&Replica| {
             other.state == ReplicaState::WaitSnapshotEnd && (eof || !other.eof) && (psync2 || !other.psync2)
         };
-        let other = self.replicas.list.iter().find(able).filter(|_| !snapshot.diskless);
+        let other = self
+            .replicas
+            .list
+            .iter()
+            .find(compatible)
+            .filter(|_| !snapshot.diskless);
         let Some((offset, held)) = other.map(|other| (other.snapshot_offset, other.held.clone())) else {
             self.out.trace(|| Trace::SnapshotQueued { replica: id });
             return;
         };
-        self.replicas.list[at].held = held;
-        self.promise_snapshot(at, offset);
+        self.replicas.list[index].held = held;
+        self.set_up_full_resync(index, offset);
         self.out.trace(|| Trace::SnapshotShared { replica: id, offset });
     }
 
     // ---- snapshots
 
     /// `startBgsaveForReplication`.
-    fn start_snapshot(&mut self, all_read_marks: bool) {
+    fn start_snapshot(&mut self, all_support_eof: bool) {
         let offset = self.history.offset;
         self.replicas.snapshot = Some(Snapshot {
-            diskless: self.config.diskless && all_read_marks,
+            diskless: self.config.diskless && all_support_eof,
             taken: false,
         });
-        for at in 0..self.replicas.list.len() {
-            if self.replicas.list[at].state == ReplicaState::WaitSnapshotStart {
-                self.promise_snapshot(at, offset);
+        for index in 0..self.replicas.list.len() {
+            if self.replicas.list[index].state == ReplicaState::WaitSnapshotStart {
+                self.set_up_full_resync(index, offset);
             }
         }
         self.out.push(Output::TakeSnapshot { offset });
     }
 
     /// `replicationSetupSlaveForFullResync`.
-    fn promise_snapshot(&mut self, at: usize, offset: u64) {
-        let replica = &mut self.replicas.list[at];
+    fn set_up_full_resync(&mut self, index: usize, offset: u64) {
+        let replica = &mut self.replicas.list[index];
         replica.snapshot_offset = offset;
         replica.state = ReplicaState::WaitSnapshotEnd;
         // The new replica does not know which database is selected, so force a `SELECT`.
         self.replicas.selected = None;
         if !*replica.used_sync {
-            let answer = alloc::format!("+FULLRESYNC {} {offset}\r\n", self.history.id);
-            self.out.send(replica.id, answer);
+            let reply = alloc::format!("+FULLRESYNC {} {offset}\r\n", self.history.id);
+            self.out.send(replica.id, reply);
         }
     }
 
@@ -550,22 +555,22 @@ impl Server {
     fn end_snapshot(&mut self) {
         if let Some(snapshot) = self.replicas.snapshot
             && snapshot.taken
-            && !(snapshot.diskless && self.replicas.waits(ReplicaState::WaitSnapshotEnd))
+            && !(snapshot.diskless && self.replicas.any_in_state(ReplicaState::WaitSnapshotEnd))
         {
             self.replicas.snapshot = None;
         }
     }
 
     fn set_replica_state(&mut self, id: ReplicaId, state: ReplicaState) {
-        if let Ok(at) = self.replicas.position(id) {
-            self.replicas.list[at].state = state;
+        if let Ok(index) = self.replicas.position(id) {
+            self.replicas.list[index].state = state;
         }
     }
 
     /// `replicaPutOnline`.
-    fn put_online(&mut self, at: usize) {
+    fn put_online(&mut self, index: usize) {
         let now_s = self.now_s();
-        let replica = &mut self.replicas.list[at];
+        let replica = &mut self.replicas.list[index];
         replica.state = ReplicaState::Online;
         replica.ack_s = now_s;
         let (id, offset) = (replica.id, replica.snapshot_offset);
@@ -574,8 +579,8 @@ impl Server {
     }
 
     /// `replicaStartCommandStream`.
-    fn start_stream(&mut self, at: usize) {
-        let replica = &mut self.replicas.list[at];
+    fn start_stream(&mut self, index: usize) {
+        let replica = &mut self.replicas.list[index];
         replica.starts_on_ack = false;
         let held = core::mem::take(&mut replica.held);
         self.out.send(replica.id, held);
@@ -636,15 +641,15 @@ impl Server {
     }
 
     fn close_replica(&mut self, replica: ReplicaId) {
-        if let Ok(at) = self.replicas.position(replica) {
-            self.forget_replica(at);
+        if let Ok(index) = self.replicas.position(replica) {
+            self.remove_replica(index);
             self.out.push(Output::Close { replica });
         }
     }
 
     /// Removes a replica, and recounts the good ones at once (`freeClient`).
-    fn forget_replica(&mut self, at: usize) {
-        let replica = self.replicas.list.remove(at);
+    fn remove_replica(&mut self, index: usize) {
+        let replica = self.replicas.list.remove(index);
         if replica.is_attached() {
             if self.replicas.attached().next().is_none() {
                 self.replicas.none_since_s = self.now_s();
@@ -661,9 +666,9 @@ impl Server {
         if !self.config.counts_replicas() {
             return;
         }
-        let (now_s, most) = (self.now_s(), self.config.min_replicas_max_lag_s);
+        let (now_s, max_lag_s) = (self.now_s(), self.config.min_replicas_max_lag_s);
         let is_good = |replica: &&Replica| {
-            replica.is_online() && u64::try_from(now_s - replica.ack_s).map_or(true, |lag| lag <= most)
+            replica.is_online() && u64::try_from(now_s - replica.ack_s).map_or(true, |lag| lag <= max_lag_s)
         };
         let now = self.replicas.attached().filter(is_good).count() as u64;
         let before = core::mem::replace(&mut self.replicas.good, now);
@@ -686,7 +691,7 @@ impl Server {
         if pings && !self.is_failing_over() && self.replicas.attached().next().is_some() {
             self.propagate_command(None, &[b"PING"]);
         }
-        self.keep_waiting_replicas_awake();
+        self.send_keepalives();
         self.drop_silent_replicas();
         self.drop_unused_backlog();
         self.start_pending_snapshot();
@@ -694,7 +699,7 @@ impl Server {
     }
 
     /// Sends a newline as a keepalive to replicas that are waiting for a snapshot.
-    fn keep_waiting_replicas_awake(&mut self) {
+    fn send_keepalives(&mut self) {
         let streamed = self.replicas.snapshot.is_some_and(|snapshot| snapshot.diskless);
         for replica in &self.replicas.list {
             if replica.state == ReplicaState::WaitSnapshotStart

@@ -167,7 +167,7 @@ impl Discarded {
 /// Decides between a partial and a full resynchronization, for a server with the history `ours` and the given backlog
 /// (`masterTryPartialResynchronization`).
 pub fn decide(ours: &History, backlog: Option<&Backlog>, request: &PsyncRequest) -> Resync {
-    match refuse(ours, backlog, request) {
+    match full_resync_reason(ours, backlog, request) {
         None => {
             let from = request.has() + 1;
             let bytes = backlog.map_or(0, |backlog| backlog.next() - from);
@@ -180,7 +180,7 @@ pub fn decide(ours: &History, backlog: Option<&Backlog>, request: &PsyncRequest)
     }
 }
 
-fn refuse(ours: &History, backlog: Option<&Backlog>, request: &PsyncRequest) -> Option<FullReason> {
+fn full_resync_reason(ours: &History, backlog: Option<&Backlog>, request: &PsyncRequest) -> Option<FullReason> {
     let asked = request.offset;
     let Some(id) = request.id else {
         return Some(FullReason::Requested);

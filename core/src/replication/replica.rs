@@ -161,7 +161,7 @@ impl Server {
         let mut rest = bytes;
         // Discard the remaining bytes once the connection has ended.
         while !rest.is_empty() && self.link_attempt() == Some(attempt) {
-            rest = self.take(rest);
+            rest = self.consume(rest);
         }
         self.finish();
         Ok(())
@@ -178,7 +178,7 @@ impl Server {
         }
         self.now_ms = now_ms;
         if ok {
-            self.follow_snapshot();
+            self.finish_full_resync();
         } else {
             self.cancel_attempt("the snapshot could not be loaded");
             self.connect();
@@ -254,7 +254,7 @@ impl Server {
     }
 
     /// Closes the link in any state, because the primary changes.
-    pub(super) fn lose_link(&mut self) {
+    pub(super) fn close_link(&mut self) {
         if self.link.state == LinkState::Connected {
             self.disconnect();
             self.primary_lost();
@@ -338,12 +338,12 @@ impl Server {
     // ---- receiving
 
     /// Consumes the prefix of `bytes` that belongs to the current state, and returns the rest.
-    fn take<'a>(&mut self, bytes: &'a [u8]) -> &'a [u8] {
+    fn consume<'a>(&mut self, bytes: &'a [u8]) -> &'a [u8] {
         match self.link.state {
             LinkState::Connected => {
                 self.link.heard_s = self.now_s();
                 self.link.stream.feed(bytes);
-                self.follow();
+                self.apply_stream();
                 &[]
             }
             LinkState::Transfer if self.link.transfer.is_loading() => {
@@ -352,13 +352,13 @@ impl Server {
             }
             LinkState::Transfer if self.link.transfer.has_begun() => {
                 self.link.transfer_s = self.now_s();
-                self.take_snapshot_bytes(bytes)
+                self.consume_snapshot_bytes(bytes)
             }
-            _ => self.take_line(bytes),
+            _ => self.consume_line(bytes),
         }
     }
 
-    fn take_line<'a>(&mut self, bytes: &'a [u8]) -> &'a [u8] {
+    fn consume_line<'a>(&mut self, bytes: &'a [u8]) -> &'a [u8] {
         let (line, rest) = match memchr::memchr(b'\n', bytes) {
             Some(end) => (&bytes[..end], Some(&bytes[end + 1..])),
             None => (bytes, None),
@@ -376,15 +376,15 @@ impl Server {
             line.pop();
         }
         self.link.transfer_s = self.now_s();
-        self.answered(&line);
+        self.handle_reply(&line);
         rest
     }
 
     /// Advances the handshake by one reply (`syncWithMaster`).
-    fn answered(&mut self, line: &[u8]) {
+    fn handle_reply(&mut self, line: &[u8]) {
         let failed = line.first() == Some(&b'-');
         match self.link.state {
-            LinkState::Ping => self.ping_answered(line),
+            LinkState::Ping => self.handle_ping_reply(line),
             LinkState::Auth if failed => {
                 let reason = alloc::format!("unable to authenticate: {}", text(line));
                 self.handshake_failed(&reason);
@@ -401,22 +401,22 @@ impl Server {
                 match state {
                     LinkState::Port if self.config.announce_ip.is_some() => self.set_link_state(LinkState::Ip),
                     LinkState::Port | LinkState::Ip => self.set_link_state(LinkState::Capa),
-                    _ => self.ask_to_sync(),
+                    _ => self.send_psync(),
                 }
             }
             // An empty line is a keepalive from a busy primary.
             LinkState::Psync | LinkState::Transfer if line.is_empty() => {}
-            LinkState::Psync => self.psync_answered(line),
-            LinkState::Transfer => self.snapshot_announced(line),
+            LinkState::Psync => self.handle_psync_reply(line),
+            LinkState::Transfer => self.handle_snapshot_header(line),
             // No other state reads lines.
             _ => {}
         }
     }
 
-    fn ping_answered(&mut self, line: &[u8]) {
+    fn handle_ping_reply(&mut self, line: &[u8]) {
         // Authentication errors are expected before `AUTH`.
-        let fine: [&[u8]; 4] = [b"+", b"-NOAUTH", b"-NOPERM", b"-ERR operation not permitted"];
-        if !fine.iter().any(|start| line.starts_with(start)) {
+        let accepted: [&[u8]; 4] = [b"+", b"-NOAUTH", b"-NOPERM", b"-ERR operation not permitted"];
+        if !accepted.iter().any(|start| line.starts_with(start)) {
             let reason = alloc::format!("PING was answered with {:?}", text(line));
             self.handshake_failed(&reason);
             return;
@@ -444,7 +444,7 @@ impl Server {
         });
     }
 
-    fn ask_to_sync(&mut self) {
+    fn send_psync(&mut self) {
         let request = if self.link.cached {
             PsyncRequest::after(self.history.id, self.history.offset)
         } else {
@@ -460,7 +460,7 @@ impl Server {
     }
 
     /// Handles the reply to `PSYNC` (`slaveTryPartialResynchronization`).
-    fn psync_answered(&mut self, line: &[u8]) {
+    fn handle_psync_reply(&mut self, line: &[u8]) {
         if self.is_failing_over() && !line.starts_with(b"+") {
             return self.abort_failover();
         }
@@ -474,13 +474,13 @@ impl Server {
                     (Some(id), Some(offset)) => {
                         // Keep the data and its history until the snapshot is complete, so that a failed transfer loses
                         // nothing.
-                        self.link.transfer = Transfer::of(id, offset);
+                        self.link.transfer = Transfer::new(id, offset);
                         self.set_link_state(LinkState::Transfer);
                     }
                     _ => self.handshake_failed("FULLRESYNC does not name a history and an offset"),
                 }
             }
-            b"+CONTINUE" if self.link.cached => self.go_on_as(words.next().and_then(ReplicationId::parse)),
+            b"+CONTINUE" if self.link.cached => self.handle_continue(words.next().and_then(ReplicationId::parse)),
             b"+CONTINUE" => self.handshake_failed("CONTINUE answers one who asked to start anew"),
             // NOMASTERLINK and LOADING mean "retry later". Any other error means that the primary lacks PSYNC, which
             // every server since 2.8 has. In both cases the next cron run retries.
@@ -492,7 +492,7 @@ impl Server {
     }
 
     /// Handles `+CONTINUE`. If the replication ID changed, disconnects our own replicas so that they learn the new one.
-    fn go_on_as(&mut self, id: Option<ReplicationId>) {
+    fn handle_continue(&mut self, id: Option<ReplicationId>) {
         if let Some(id) = id.filter(|id| *id != self.history.id) {
             self.history = self.history.fork(id);
             let history = self.history;
@@ -519,12 +519,12 @@ impl Server {
 
     // ---- the snapshot
 
-    fn snapshot_announced(&mut self, line: &[u8]) {
-        match self.link.transfer.announced(line) {
+    fn handle_snapshot_header(&mut self, line: &[u8]) {
+        match self.link.transfer.parse_header(line) {
             Ok(size) => {
                 self.out.push(Output::SnapshotBegins { size });
                 // An empty snapshot is already complete.
-                self.take_snapshot_bytes(&[]);
+                self.consume_snapshot_bytes(&[]);
             }
             Err(reason) => {
                 self.cancel_attempt(&reason);
@@ -534,10 +534,10 @@ impl Server {
         }
     }
 
-    fn take_snapshot_bytes<'a>(&mut self, bytes: &'a [u8]) -> &'a [u8] {
-        let (piece, rest) = self.link.transfer.take(bytes);
-        if !piece.is_empty() {
-            self.out.push(Output::SnapshotBytes(piece));
+    fn consume_snapshot_bytes<'a>(&mut self, bytes: &'a [u8]) -> &'a [u8] {
+        let (chunk, rest) = self.link.transfer.consume(bytes);
+        if !chunk.is_empty() {
+            self.out.push(Output::SnapshotBytes(chunk));
         }
         if self.link.transfer.is_loading() {
             // `replicationAttachToNewMaster`: the old data is discarded now, so its history cannot be continued.
@@ -550,7 +550,7 @@ impl Server {
         rest
     }
 
-    fn follow_snapshot(&mut self) {
+    fn finish_full_resync(&mut self) {
         let transfer = core::mem::take(&mut self.link.transfer);
         let Some((id, offset)) = transfer.history() else {
             return;
@@ -567,7 +567,7 @@ impl Server {
             // The primary holds the stream back until we acknowledge the end of the snapshot.
             self.send_ack();
         }
-        self.follow();
+        self.apply_stream();
         if core::mem::take(&mut self.link.closed) && self.link.state == LinkState::Connected {
             self.primary_lost();
         }
@@ -576,12 +576,16 @@ impl Server {
     // ---- the stream
 
     /// Applies each complete command: advances the offset, and forwards the command to our own replicas.
-    fn follow(&mut self) {
+    fn apply_stream(&mut self) {
         loop {
             match self.link.stream.next() {
                 Ok(Some(command)) => {
-                    let is =
-                        |at: usize, name: &[u8]| command.args.get(at).is_some_and(|arg| arg.eq_ignore_ascii_case(name));
+                    let is = |index: usize, name: &[u8]| {
+                        command
+                            .args
+                            .get(index)
+                            .is_some_and(|arg| arg.eq_ignore_ascii_case(name))
+                    };
                     if is(0, b"REPLCONF") {
                         // The acknowledged offset excludes the `GETACK` itself.
                         if is(1, b"GETACK") {
@@ -606,7 +610,7 @@ impl Server {
                 Ok(None) => return,
                 Err(reason) => {
                     self.disconnect();
-                    self.primary_lost_for(&reason);
+                    self.handle_protocol_error(&reason);
                     return;
                 }
             }
@@ -614,7 +618,7 @@ impl Server {
     }
 
     /// Drops the link after a protocol error, which rules out a partial resynchronization.
-    fn primary_lost_for(&mut self, reason: &str) {
+    fn handle_protocol_error(&mut self, reason: &str) {
         let attempt = self.link.attempt;
         self.out.trace(|| Trace::AttemptFailed {
             attempt,
@@ -641,7 +645,7 @@ impl Server {
         }
         let limit_s = self.config.timeout_s;
         let now_s = self.now_s();
-        let is_over = |since_s: i64| u64::try_from(now_s - since_s).is_ok_and(|silent_s| silent_s > limit_s);
+        let timed_out = |since_s: i64| u64::try_from(now_s - since_s).is_ok_and(|silent_s| silent_s > limit_s);
         match self.link.state {
             // An empty line keeps the primary from timing out (`replicationSendNewlineToMaster`).
             LinkState::Transfer if self.link.transfer.is_loading() => {
@@ -651,17 +655,17 @@ impl Server {
                 }
                 return;
             }
-            LinkState::Transfer if is_over(self.link.transfer_s) => {
+            LinkState::Transfer if timed_out(self.link.transfer_s) => {
                 self.cancel_attempt("timeout receiving the snapshot");
                 self.connect();
             }
-            LinkState::Connected if is_over(self.link.heard_s) => {
+            LinkState::Connected if timed_out(self.link.heard_s) => {
                 let silent_s = now_s - self.link.heard_s;
                 self.out.trace(|| Trace::PrimaryTimedOut { silent_s });
                 self.disconnect();
                 self.primary_lost();
             }
-            state if (state == LinkState::Connecting || state.is_handshake()) && is_over(self.link.transfer_s) => {
+            state if (state == LinkState::Connecting || state.is_handshake()) && timed_out(self.link.transfer_s) => {
                 self.cancel_attempt("timeout connecting to the primary");
                 self.connect();
             }

@@ -71,7 +71,7 @@ impl Server {
         let config = config.checked().map_err(Error::Config)?;
         let mut random = Random::new(config.seed);
         let history = History {
-            id: id::draw(&mut random),
+            id: id::generate(&mut random),
             offset: 0,
             second: None,
         };
@@ -176,7 +176,7 @@ impl Server {
         let was_primary = self.is_primary();
         // Clear the address first, so that closing the link does not reconnect.
         self.link.primary = None;
-        self.lose_link();
+        self.close_link();
         self.waits.break_all(&mut self.out);
         self.link.primary = Some(address);
         if was_primary {
@@ -200,10 +200,10 @@ impl Server {
             return false;
         }
         self.link.primary = None;
-        self.lose_link();
+        self.close_link();
         self.link.cached = false;
         *self.failover = None;
-        self.history = self.history.fork(id::draw(&mut self.random));
+        self.history = self.history.fork(id::generate(&mut self.random));
         let history = self.history;
         self.history_changed(HistoryCause::Promoted);
         self.disconnect_replicas();
@@ -337,7 +337,7 @@ impl Server {
 
     /// Starts a history that is unrelated to the previous one (`changeReplicationId`, `clearReplicationId2`).
     pub(super) fn renew_history(&mut self) {
-        self.history.id = id::draw(&mut self.random);
+        self.history.id = id::generate(&mut self.random);
         self.history.second = None;
         self.history_changed(HistoryCause::Renewed);
     }
@@ -348,8 +348,8 @@ impl Server {
     }
 
     /// Generates the end marker of a diskless snapshot: 40 random hex digits.
-    pub(super) fn draw_mark(&mut self) -> String {
-        alloc::format!("{}", id::draw(&mut self.random))
+    pub(super) fn random_mark(&mut self) -> String {
+        alloc::format!("{}", id::generate(&mut self.random))
     }
 }
 

@@ -34,7 +34,7 @@ enum End {
 }
 
 impl Transfer {
-    pub(super) fn of(id: ReplicationId, offset: u64) -> Self {
+    pub(super) fn new(id: ReplicationId, offset: u64) -> Self {
         Self {
             history: Some((id, offset)),
             end: None,
@@ -62,7 +62,7 @@ impl Transfer {
     }
 
     /// Parses the snapshot's header line, and returns the length if it has one.
-    pub(super) fn announced(&mut self, line: &[u8]) -> Result<Option<u64>, String> {
+    pub(super) fn parse_header(&mut self, line: &[u8]) -> Result<Option<u64>, String> {
         let text = String::from_utf8_lossy(line);
         if let Some(mark) = line.strip_prefix(b"$EOF:") {
             let mark = mark
@@ -86,7 +86,7 @@ impl Transfer {
 
     /// Consumes snapshot bytes. Returns the bytes that are certain to be snapshot data, and the input after the
     /// snapshot's end.
-    pub(super) fn take<'a>(&mut self, bytes: &'a [u8]) -> (Vec<u8>, &'a [u8]) {
+    pub(super) fn consume<'a>(&mut self, bytes: &'a [u8]) -> (Vec<u8>, &'a [u8]) {
         match &mut self.end {
             None => (Vec::new(), bytes),
             Some(End::Bytes(left)) => {
@@ -100,10 +100,10 @@ impl Transfer {
                 let before = tail.len();
                 tail.extend(bytes);
                 match memchr::memmem::find(tail, mark) {
-                    Some(at) => {
+                    Some(index) => {
                         // The marker ends in the new bytes, because the old ones were already searched.
-                        let rest = (at + MARK).saturating_sub(before).min(bytes.len());
-                        tail.truncate(at);
+                        let rest = (index + MARK).saturating_sub(before).min(bytes.len());
+                        tail.truncate(index);
                         self.loading = true;
                         (core::mem::take(tail), &bytes[rest..])
                     }
@@ -131,7 +131,7 @@ pub(super) struct Stream {
     /// The bytes fed to the decoder, kept until their command is returned.
     pending: Vec<u8>,
     /// The number of bytes at the start of `pending` that were already returned.
-    given: usize,
+    returned: usize,
     /// The commands that are decoded but not returned yet, each with its length in bytes.
     decoded: VecDeque<(Vec<Vec<u8>>, usize)>,
     /// The sum of their lengths.
@@ -149,7 +149,7 @@ impl Default for Stream {
         Self {
             decoder: RequestDecoder::new(limits),
             pending: Vec::new(),
-            given: 0,
+            returned: 0,
             decoded: VecDeque::new(),
             decoded_bytes: 0,
             in_transaction: false,
@@ -159,8 +159,8 @@ impl Default for Stream {
 
 impl Stream {
     pub(super) fn feed(&mut self, bytes: &[u8]) {
-        self.pending.drain(..self.given);
-        self.given = 0;
+        self.pending.drain(..self.returned);
+        self.returned = 0;
         self.pending.extend(bytes);
         self.decoder.feed(bytes);
     }
@@ -174,7 +174,7 @@ impl Stream {
         }
         Ok(self.decoded.pop_front().map(|(args, length)| {
             let raw = self.rest()[..length].to_vec();
-            self.given += length;
+            self.returned += length;
             self.decoded_bytes -= length;
             Command { args, raw }
         }))
@@ -204,11 +204,11 @@ impl Stream {
     }
 
     fn rest(&self) -> &[u8] {
-        &self.pending[self.given..]
+        &self.pending[self.returned..]
     }
 
     #[cfg_attr(not(feature = "serde"), allow(dead_code, reason = "only deserialization uses it"))]
-    fn of(rest: &[u8]) -> Self {
+    fn from_pending(rest: &[u8]) -> Self {
         let mut stream = Self::default();
         stream.feed(rest);
         stream
@@ -248,6 +248,6 @@ impl serde::Serialize for Stream {
 #[cfg(feature = "serde")]
 impl<'de> serde::Deserialize<'de> for Stream {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Vec::<u8>::deserialize(deserializer).map(|rest| Self::of(&rest))
+        Vec::<u8>::deserialize(deserializer).map(|rest| Self::from_pending(&rest))
     }
 }

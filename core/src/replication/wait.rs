@@ -126,13 +126,13 @@ impl Server {
         self.answer_waits(|now_ms, _, wait| wait.deadline_ms.is_some_and(|deadline| now_ms >= deadline));
     }
 
-    fn answer_waits(&mut self, is_over: impl Fn(u64, u64, &Wait) -> bool) {
+    fn answer_waits(&mut self, is_done: impl Fn(u64, u64, &Wait) -> bool) {
         if self.waits.waiting.is_empty() {
             return;
         }
         for wait in core::mem::take(&mut self.waits.waiting) {
             let acknowledged = self.count_acknowledged(wait.offset);
-            if is_over(self.now_ms, acknowledged, &wait) {
+            if is_done(self.now_ms, acknowledged, &wait) {
                 self.out.push(Output::Waited {
                     client: wait.client,
                     replicas: acknowledged,

@@ -28,14 +28,14 @@ impl Message {
         let start = out.len();
         let header = &self.header;
         let ping = self.body.ping();
-        let gossips = ping.map_or(&[][..], |ping| first(&ping.gossip));
-        let extensions = ping.map_or(&[][..], |ping| first(&ping.extensions));
+        let entries = ping.map_or(&[][..], |ping| limit_count(&ping.gossip));
+        let extensions = ping.map_or(&[][..], |ping| limit_count(&ping.extensions));
         out.extend(SIGNATURE);
         out.extend([0; 4]);
         out.extend(VERSION.to_be_bytes());
         out.extend(header.port.to_be_bytes());
         out.extend((self.body.kind() as u16).to_be_bytes());
-        out.extend((gossips.len() as u16).to_be_bytes());
+        out.extend((entries.len() as u16).to_be_bytes());
         out.extend(header.current_epoch.to_be_bytes());
         out.extend(header.config_epoch.to_be_bytes());
         out.extend(header.offset.to_be_bytes());
@@ -54,15 +54,15 @@ impl Message {
             flags.set(MessageFlags::EXTENSIONS);
         }
         out.extend(flags.0);
-        self.encode_body(gossips, extensions, out);
+        self.encode_body(entries, extensions, out);
         let length = u32::try_from(out.len() - start).unwrap_or(u32::MAX);
         out[start + 4..start + 8].copy_from_slice(&length.to_be_bytes());
     }
 
-    fn encode_body(&self, gossips: &[Gossip], extensions: &[Extension], out: &mut Vec<u8>) {
+    fn encode_body(&self, entries: &[Gossip], extensions: &[Extension], out: &mut Vec<u8>) {
         match &self.body {
             Body::Ping(_) | Body::Pong(_) | Body::Meet(_) => {
-                gossips.iter().for_each(|gossip| encode_gossip(gossip, out));
+                entries.iter().for_each(|gossip| encode_gossip(gossip, out));
                 extensions.iter().for_each(|extension| encode_extension(extension, out));
             }
             Body::Fail { node } => out.extend(node.as_bytes()),
@@ -112,7 +112,7 @@ impl Message {
         let Some(kind) = MessageKind::ALL.get(usize::from(kind)).copied() else {
             return Err(BusError::Kind(kind));
         };
-        let mut body = Parts {
+        let mut body = BodyReader {
             total: bytes.len(),
             reader,
         };
@@ -157,7 +157,7 @@ fn light_kind(bytes: &[u8]) -> Option<u16> {
     (kind & 0x8000 != 0).then_some(kind)
 }
 
-fn first<T>(items: &[T]) -> &[T] {
+fn limit_count<T>(items: &[T]) -> &[T] {
     &items[..items.len().min(usize::from(u16::MAX))]
 }
 
@@ -272,12 +272,12 @@ fn decode_header(reader: &mut Reader<'_>, total: usize) -> Result<(Header, u16, 
 }
 
 /// A reader for the body, with the length of the whole message for errors.
-struct Parts<'a> {
+struct BodyReader<'a> {
     total: usize,
     reader: Reader<'a>,
 }
 
-impl<'a> Parts<'a> {
+impl<'a> BodyReader<'a> {
     /// Consumes `length` bytes. Fails if the message ends before them.
     fn take(&mut self, length: u64) -> Result<&'a [u8], BusError> {
         let error = BusError::Parts {
@@ -341,7 +341,7 @@ impl<'a> Parts<'a> {
 }
 
 fn decode_body(
-    parts: &mut Parts<'_>,
+    body: &mut BodyReader<'_>,
     kind: MessageKind,
     count: u16,
     extensions: u16,
@@ -352,43 +352,43 @@ fn decode_body(
         false => 0,
     };
     Ok(match kind {
-        MessageKind::Ping => Body::Ping(parts.ping(count, extensions)?),
-        MessageKind::Pong => Body::Pong(parts.ping(count, extensions)?),
-        MessageKind::Meet => Body::Meet(parts.ping(count, extensions)?),
+        MessageKind::Ping => Body::Ping(body.ping(count, extensions)?),
+        MessageKind::Pong => Body::Pong(body.ping(count, extensions)?),
+        MessageKind::Meet => Body::Meet(body.ping(count, extensions)?),
         MessageKind::Fail => Body::Fail {
-            node: NodeId::from_bytes(parts.reader(40)?.array().ok_or_else(|| parts.short())?),
+            node: NodeId::from_bytes(body.reader(40)?.array().ok_or_else(|| body.short())?),
         },
         MessageKind::Publish => {
-            let (channel, message) = parts.publish()?;
+            let (channel, message) = body.publish()?;
             Body::Publish { channel, message }
         }
         MessageKind::PublishShard => {
-            let (channel, message) = parts.publish()?;
+            let (channel, message) = body.publish()?;
             Body::PublishShard { channel, message }
         }
         MessageKind::AuthRequest => Body::AuthRequest,
         MessageKind::AuthAck => Body::AuthAck,
         MessageKind::ManualFailoverStart => Body::ManualFailoverStart,
         MessageKind::Update => {
-            let mut all = parts.reader(8 + 40 + 2048)?;
+            let mut all = body.reader(8 + 40 + 2048)?;
             let (Some(config_epoch), Some(node)) = (all.u64(), all.array()) else {
-                return Err(parts.short());
+                return Err(body.short());
             };
             Body::Update {
                 config_epoch,
                 node: NodeId::from_bytes(node),
-                slots: SlotSet::from_bytes(all.rest.first_chunk().ok_or_else(|| parts.short())?),
+                slots: SlotSet::from_bytes(all.rest.first_chunk().ok_or_else(|| body.short())?),
             }
         }
         MessageKind::Module => {
-            let mut head = parts.reader(13)?;
+            let mut head = body.reader(13)?;
             let (Some(module), Some(length), Some([kind])) = (head.array(), head.u32(), head.array()) else {
-                return Err(parts.short());
+                return Err(body.short());
             };
             Body::Module {
                 module: u64::from_le_bytes(module),
                 kind,
-                payload: parts.take(length.into())?.to_vec(),
+                payload: body.take(length.into())?.to_vec(),
             }
         }
     })

@@ -7,7 +7,7 @@ use core::net::IpAddr;
 
 use super::machine::Node;
 use super::output::Output;
-use super::peer::At;
+use super::peer::PeerIndex;
 use crate::cluster::bus::NodeFlags;
 use crate::cluster::{SLOTS, key_slot};
 use crate::resp::Value;
@@ -100,7 +100,7 @@ impl Node {
                 Value::SimpleString(format!("{word} {}", self.config_epoch()).into())
             }
             ("count-failure-reports", _) => match self.lookup_text(third) {
-                Some(at) => Value::Integer(self.count_reports(at).into()),
+                Some(index) => Value::Integer(self.count_reports(index).into()),
                 None => unknown_node(third),
             },
             ("countkeysinslot", _) => self.count_keys(third),
@@ -155,17 +155,17 @@ impl Node {
 
     /// Starts a handshake, unless one with the same address is in progress (`clusterStartHandshake`).
     fn start_handshake(&mut self, ip: &str, port: u16, bus_port: u16) {
-        let under_way = self.order.iter().any(|(_, at)| {
-            let peer = &self.peers[*at];
+        let in_progress = self.order.iter().any(|(_, index)| {
+            let peer = &self.peers[*index];
             let same = peer.ip.eq_ignore_ascii_case(ip) && peer.port == port && peer.bus_port == bus_port;
             peer.is(NodeFlags::HANDSHAKE) && same
         });
-        if under_way {
+        if in_progress {
             return;
         }
         let id = self.random_id();
-        if let Some(at) = self.add_peer(id, NodeFlags::HANDSHAKE.with(NodeFlags::MEET)) {
-            let peer = &mut self.peers[at];
+        if let Some(index) = self.add_peer(id, NodeFlags::HANDSHAKE.with(NodeFlags::MEET)) {
+            let peer = &mut self.peers[index];
             peer.ip = ip.into();
             peer.port = port;
             peer.bus_port = bus_port;
@@ -173,50 +173,50 @@ impl Node {
     }
 
     fn forget_command(&mut self, word: &[u8]) -> Value {
-        let Some(at) = self.lookup_text(word) else {
+        let Some(index) = self.lookup_text(word) else {
             return unknown_node(word);
         };
-        if at == self.me {
+        if index == self.me {
             return error("I tried hard but I can't forget myself...");
         }
-        if self.myself().is_replica() && self.myself().replica_of == Some(at) {
+        if self.myself().is_replica() && self.myself().replica_of == Some(index) {
             return error("Can't forget my master!");
         }
-        self.forget_for_a_while(self.peers[at].id);
-        self.remove_peer(at);
+        self.add_to_blacklist(self.peers[index].id);
+        self.remove_peer(index);
         self.todo.update_state = true;
         self.todo.save = true;
         ok()
     }
 
     fn replicate_command(&mut self, word: &[u8]) -> Value {
-        let Some(at) = self.lookup_text(word) else {
+        let Some(index) = self.lookup_text(word) else {
             return unknown_node(word);
         };
-        if at == self.me {
+        if index == self.me {
             return error("Can't replicate myself");
         }
-        if self.peers[at].is_replica() {
+        if self.peers[index].is_replica() {
             return error("I can only replicate a master, not a replica.");
         }
         let me = self.myself();
         if me.is_master() && (me.slot_count != 0 || !self.keys.is_empty()) {
             return error("To set a master the node must be empty and without assigned slots.");
         }
-        self.set_master(at);
+        self.set_master(index);
         self.todo.update_state = true;
         self.todo.save = true;
         ok()
     }
 
     fn replicas_command(&self, word: &[u8]) -> Value {
-        let Some(at) = self.lookup_text(word) else {
+        let Some(index) = self.lookup_text(word) else {
             return unknown_node(word);
         };
-        if self.peers[at].is_replica() {
+        if self.peers[index].is_replica() {
             return error("The specified node is not a master");
         }
-        let lines = self.peers[at]
+        let lines = self.peers[index]
             .replicas
             .iter()
             .map(|replica| Value::bulk(self.node_line(*replica)));
@@ -294,8 +294,12 @@ impl Node {
         self.importing.clear();
         self.reset_manual_failover();
         (0..SLOTS).for_each(|slot| self.remove_slot(slot));
-        let others: Vec<At> = self.places().into_iter().filter(|at| *at != self.me).collect();
-        others.into_iter().for_each(|at| self.remove_peer(at));
+        let others: Vec<PeerIndex> = self
+            .peer_indices()
+            .into_iter()
+            .filter(|index| *index != self.me)
+            .collect();
+        others.into_iter().for_each(|index| self.remove_peer(index));
         if hard {
             self.current_epoch = 0;
             self.peers[self.me].config_epoch = 0;
@@ -303,7 +307,7 @@ impl Node {
             let id = self.random_id();
             self.rename_peer(self.me, id);
         }
-        self.settle();
+        self.save_and_update_state();
     }
 }
 

@@ -97,15 +97,15 @@ impl Config {
     }
 
     pub(super) fn check(&self) -> Result<(), Error> {
-        let wrong = |text: &str| Err(Error::Config(text.into()));
+        let invalid = |text: &str| Err(Error::Config(text.into()));
         match self {
-            _ if !self.id.is_valid() => wrong("id must be 40 digits or lowercase letters"),
-            _ if self.node_timeout == 0 => wrong("node_timeout must be at least 1, found 0"),
-            _ if self.max_nodes == 0 || self.max_nodes == u16::MAX => wrong("max_nodes must be from 1 to 65534"),
-            _ if self.announce_ip.len() > 45 => wrong("announce_ip must have at most 45 bytes"),
-            _ if self.hostname.len() > 255 => wrong("hostname must have at most 255 bytes"),
+            _ if !self.id.is_valid() => invalid("id must be 40 digits or lowercase letters"),
+            _ if self.node_timeout == 0 => invalid("node_timeout must be at least 1, found 0"),
+            _ if self.max_nodes == 0 || self.max_nodes == u16::MAX => invalid("max_nodes must be from 1 to 65534"),
+            _ if self.announce_ip.len() > 45 => invalid("announce_ip must have at most 45 bytes"),
+            _ if self.hostname.len() > 255 => invalid("hostname must have at most 255 bytes"),
             _ if self.hostname.bytes().any(|byte| byte <= b' ' || byte == b',') => {
-                wrong("hostname must have no spaces or commas")
+                invalid("hostname must have no spaces or commas")
             }
             _ => Ok(()),
         }

@@ -28,8 +28,8 @@ impl Node {
     pub(super) fn handle_failover(&mut self) {
         let manual = self.manual.end != 0 && self.manual.can_start;
         let me = self.myself();
-        let master = me.replica_of.filter(|_| !me.is_master()).filter(|at| {
-            let master = &self.peers[*at];
+        let master = me.replica_of.filter(|_| !me.is_master()).filter(|index| {
+            let master = &self.peers[*index];
             let wanted = master.is(NodeFlags::FAIL) && !self.config.replica_no_failover;
             (wanted || manual) && master.slot_count > 0
         });
@@ -38,19 +38,19 @@ impl Node {
             return;
         };
         if !manual && self.data_is_too_old() {
-            return self.cannot(CannotFailOver::DataAge);
+            return self.trace_cannot_fail_over(CannotFailOver::DataAge);
         }
         let timeout = self.config.node_timeout.saturating_mul(2).max(2_000);
         let age = self.now.saturating_sub(self.election.time);
         if age > timeout.saturating_mul(2) {
             self.schedule();
-            if self.manual.end != 0 || !self.is_surely_first() {
+            if self.manual.end != 0 || !self.is_best_ranked() {
                 return;
             }
         }
         if !self.election.sent && self.manual.end == 0 {
-            self.follow_rank();
-            if self.now < self.election.time && self.is_surely_first() {
+            self.update_rank();
+            if self.now < self.election.time && self.is_best_ranked() {
                 self.election.time = self.now;
                 // Masters vote only if they know of the failure.
                 let node = self.peers[master].id;
@@ -58,16 +58,16 @@ impl Node {
             }
         }
         if self.now < self.election.time {
-            return self.cannot(CannotFailOver::WaitingDelay);
+            return self.trace_cannot_fail_over(CannotFailOver::WaitingDelay);
         }
         if self.now - self.election.time > timeout {
-            return self.cannot(CannotFailOver::Expired);
+            return self.trace_cannot_fail_over(CannotFailOver::Expired);
         }
         if !self.election.sent {
-            return self.ask_for_votes();
+            return self.request_votes();
         }
-        if self.election.votes < self.needed() {
-            return self.cannot(CannotFailOver::WaitingVotes);
+        if self.election.votes < self.quorum() {
+            return self.trace_cannot_fail_over(CannotFailOver::WaitingVotes);
         }
         // The votes predate a claim to these slots by this node or its current master, so a claim with their epoch
         // would lose.
@@ -120,7 +120,7 @@ impl Node {
     }
 
     /// Delays the scheduled election if the rank has grown. The rank never shrinks.
-    fn follow_rank(&mut self) {
+    fn update_rank(&mut self) {
         let rank = self.rank().max(self.election.rank);
         let shard_rank = self.shard_rank().max(*self.election.shard_rank);
         let grown = (rank - self.election.rank, shard_rank - *self.election.shard_rank);
@@ -134,20 +134,20 @@ impl Node {
     }
 
     /// Requests votes from all nodes, including those that cannot vote (`clusterRequestFailoverAuth`).
-    fn ask_for_votes(&mut self) {
+    fn request_votes(&mut self) {
         self.current_epoch = self.current_epoch.saturating_add(1);
         self.election.epoch = self.current_epoch;
         self.election.sent = true;
         self.trace(|node| Trace::ElectionStarted {
             epoch: node.current_epoch,
-            needed: node.needed(),
+            needed: node.quorum(),
         });
         let mut flags = MessageFlags::default();
         if self.manual.end != 0 {
             flags.set(MessageFlags::FORCE_ACK);
         }
         self.broadcast(&Body::AuthRequest, flags);
-        self.settle();
+        self.save_and_update_state();
     }
 
     fn win(&mut self) {
@@ -163,7 +163,7 @@ impl Node {
         self.replace_master();
     }
 
-    fn cannot(&mut self, reason: CannotFailOver) {
+    fn trace_cannot_fail_over(&mut self, reason: CannotFailOver) {
         if self.election.reason != Some(reason) {
             self.election.reason = Some(reason);
             self.trace(|_| Trace::CannotFailOver { reason });

@@ -1,13 +1,13 @@
 //! Config epochs, which order competing claims to a slot.
 
 use super::machine::Node;
-use super::peer::At;
+use super::peer::PeerIndex;
 use super::trace::Trace;
 
 impl Node {
     /// Returns the highest known epoch (`clusterGetMaxEpoch`).
     pub(super) fn max_epoch(&self) -> u64 {
-        let epochs = self.order.iter().map(|(_, at)| self.peers[*at].config_epoch);
+        let epochs = self.order.iter().map(|(_, index)| self.peers[*index].config_epoch);
         epochs.max().unwrap_or(0).max(self.current_epoch)
     }
 
@@ -25,7 +25,7 @@ impl Node {
 
     /// Resolves a config epoch collision between two masters: the one with the smaller ID takes a new epoch
     /// (`clusterHandleConfigEpochCollision`).
-    pub(super) fn settle_collision(&mut self, sender: At) {
+    pub(super) fn resolve_epoch_collision(&mut self, sender: PeerIndex) {
         let (me, other) = (self.myself(), &self.peers[sender]);
         if other.config_epoch != me.config_epoch || !other.is_master() || !me.is_master() || other.id <= me.id {
             return;
@@ -33,7 +33,7 @@ impl Node {
         self.take_next_epoch(Some(sender));
     }
 
-    fn take_next_epoch(&mut self, collided: Option<At>) {
+    fn take_next_epoch(&mut self, collided: Option<PeerIndex>) {
         self.current_epoch = self.current_epoch.saturating_add(1);
         let epoch = self.current_epoch;
         self.peers[self.me].config_epoch = epoch;
@@ -41,7 +41,7 @@ impl Node {
         self.todo.fsync = true;
         self.trace(|node| Trace::ConfigEpochChanged {
             epoch,
-            collided_with: collided.map(|at| node.peers[at].id),
+            collided_with: collided.map(|index| node.peers[index].id),
         });
     }
 }

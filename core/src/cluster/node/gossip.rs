@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::machine::{LinkId, Node};
-use super::peer::At;
+use super::peer::PeerIndex;
 use super::trace::Trace;
 use crate::cluster::bus::{
     Body, Extension, Gossip, Header, IpText, Message, MessageFlags, MessageKind, NodeFlags, Ping,
@@ -27,12 +27,12 @@ impl Node {
             offset: self.offset,
             sender: me.id,
             slots: self.peers[master].slots.clone(),
-            replica_of: me.replica_of.map(|at| self.peers[at].id),
+            replica_of: me.replica_of.map(|index| self.peers[index].id),
             ip: IpText::new(&self.config.announce_ip),
             reserved: [0; 30],
             other_port: me.other_port,
             bus_port: me.bus_port,
-            flags: me.flags.with(self.master_verdict()),
+            flags: me.flags.with(self.master_failed_flag()),
             cluster_down: self.state == super::output::ClusterState::Fail,
             message_flags: flags,
         }
@@ -41,12 +41,12 @@ impl Node {
     /// Sends a ping, pong or meet (`clusterSendPing`).
     pub(super) fn send_ping(&mut self, id: LinkId, kind: MessageKind) {
         let Some(link) = self.links.get(&id) else { return };
-        if let Some(at) = link.peer.filter(|_| !link.inbound && kind == MessageKind::Ping) {
-            self.peers[at].ping_sent = self.now;
+        if let Some(index) = link.peer.filter(|_| !link.inbound && kind == MessageKind::Ping) {
+            self.peers[index].ping_sent = self.now;
         }
         let chosen = self.choose_gossip();
         let mut ping = Ping {
-            gossip: chosen.into_iter().map(|at| self.gossip_of(at)).collect(),
+            gossip: chosen.into_iter().map(|index| self.gossip_of(index)).collect(),
             extensions: Vec::new(),
         };
         // Since Redis 7.2, this flag also announces that the sender supports extensions.
@@ -56,9 +56,9 @@ impl Node {
             ping.extensions.push(Extension::hostname(&self.myself().hostname));
         }
         let peer = self.links.get(&id).and_then(|link| link.peer);
-        if peer.is_some_and(|at| *self.peers[at].reads_extensions) {
-            ping.extensions.extend(self.forgotten_by_now());
-            self.tell_labels(&mut ping.extensions);
+        if peer.is_some_and(|index| *self.peers[index].reads_extensions) {
+            ping.extensions.extend(self.blacklist_extensions());
+            self.add_label_extensions(&mut ping.extensions);
         }
         let body = match kind {
             MessageKind::Pong => Body::Pong(ping),
@@ -73,7 +73,7 @@ impl Node {
     }
 
     /// Chooses the nodes to gossip about: a random tenth of all nodes (at least three), and every suspected node.
-    fn choose_gossip(&mut self) -> Vec<At> {
+    fn choose_gossip(&mut self) -> Vec<PeerIndex> {
         let total = self.order.len();
         let mut fresh = total.saturating_sub(2);
         let wanted = (total / 10).max(3).min(fresh);
@@ -82,24 +82,24 @@ impl Node {
             if fresh == 0 || chosen.len() >= wanted {
                 break;
             }
-            let at = self.any_peer();
-            let peer = &self.peers[at];
-            if at == self.me || peer.is(NodeFlags::PFAIL) {
+            let index = self.random_peer();
+            let peer = &self.peers[index];
+            if index == self.me || peer.is(NodeFlags::PFAIL) {
                 continue;
             }
-            let unfit = peer.is(NodeFlags::HANDSHAKE.with(NodeFlags::NO_ADDRESS));
-            if unfit || (peer.link.is_none() && peer.slot_count == 0) {
+            let ineligible = peer.is(NodeFlags::HANDSHAKE.with(NodeFlags::NO_ADDRESS));
+            if ineligible || (peer.link.is_none() && peer.slot_count == 0) {
                 fresh -= 1;
                 continue;
             }
-            if !chosen.contains(&at) {
-                chosen.push(at);
+            if !chosen.contains(&index) {
+                chosen.push(index);
                 fresh -= 1;
             }
         }
         if self.suspects > 0 {
-            let suspected = self.places().into_iter().filter(|at| {
-                let peer = &self.peers[*at];
+            let suspected = self.peer_indices().into_iter().filter(|index| {
+                let peer = &self.peers[*index];
                 peer.is(NodeFlags::PFAIL) && !peer.is(NodeFlags::HANDSHAKE.with(NodeFlags::NO_ADDRESS))
             });
             chosen.extend(suspected.take(self.suspects));
@@ -107,8 +107,8 @@ impl Node {
         chosen
     }
 
-    fn gossip_of(&self, at: At) -> Gossip {
-        let peer = &self.peers[at];
+    fn gossip_of(&self, index: PeerIndex) -> Gossip {
+        let peer = &self.peers[index];
         Gossip {
             node: peer.id,
             ping_sent: u32::try_from(peer.ping_sent / 1_000).unwrap_or(u32::MAX),
@@ -129,18 +129,18 @@ impl Node {
 
     /// Sends a pong to the replicas of the same master.
     pub(super) fn pong_siblings(&mut self) {
-        self.send_pongs(|node, at| {
-            let (peer, me) = (&node.peers[at], node.myself());
+        self.send_pongs(|node, index| {
+            let (peer, me) = (&node.peers[index], node.myself());
             peer.is_replica()
                 && peer.replica_of.is_some()
                 && (peer.replica_of == Some(node.me) || peer.replica_of == me.replica_of)
         });
     }
 
-    fn send_pongs(&mut self, wanted: impl Fn(&Self, At) -> bool) {
-        for at in self.places() {
-            let peer = &self.peers[at];
-            if at == self.me || peer.is(NodeFlags::HANDSHAKE) || !wanted(self, at) {
+    fn send_pongs(&mut self, wanted: impl Fn(&Self, PeerIndex) -> bool) {
+        for index in self.peer_indices() {
+            let peer = &self.peers[index];
+            if index == self.me || peer.is(NodeFlags::HANDSHAKE) || !wanted(self, index) {
                 continue;
             }
             if let Some(link) = peer.link {
@@ -154,66 +154,66 @@ impl Node {
         let Some(master) = self.master_of(self.me) else { return };
         let mut shard = self.peers[master].replicas.clone();
         shard.push(master);
-        for at in shard {
-            if at == self.me || self.peers[at].is(NodeFlags::HANDSHAKE) {
+        for index in shard {
+            if index == self.me || self.peers[index].is(NodeFlags::HANDSHAKE) {
                 continue;
             }
-            if let Some(link) = self.peers[at].link {
+            if let Some(link) = self.peers[index].link {
                 self.send(link, body.clone(), MessageFlags::default());
             }
         }
     }
 
     /// `clusterProcessGossipSection`.
-    pub(super) fn take_gossip(&mut self, sender: Option<At>, gossips: &[Gossip]) {
+    pub(super) fn process_gossip(&mut self, sender: Option<PeerIndex>, gossips: &[Gossip]) {
         for gossip in gossips {
             match self.lookup(&gossip.node) {
-                Some(at) => self.take_gossip_of_known(sender, at, gossip),
-                None => self.take_gossip_of_unknown(sender, gossip),
+                Some(index) => self.process_known_gossip(sender, index, gossip),
+                None => self.process_unknown_gossip(sender, gossip),
             }
         }
     }
 
-    fn take_gossip_of_known(&mut self, sender: Option<At>, at: At, gossip: &Gossip) {
+    fn process_known_gossip(&mut self, sender: Option<PeerIndex>, index: PeerIndex, gossip: &Gossip) {
         let down = gossip.flags.any(DOWN);
-        if let Some(sender) = sender.filter(|sender| self.may_report(*sender) && at != self.me) {
+        if let Some(sender) = sender.filter(|sender| self.may_report(*sender) && index != self.me) {
             match down {
                 true => {
-                    self.add_report(at, sender);
-                    self.fail_if_agreed(at);
+                    self.add_report(index, sender);
+                    self.fail_if_agreed(index);
                 }
-                false => self.withdraw_report(at, sender),
+                false => self.withdraw_report(index, sender),
             }
         }
-        if !down && self.peers[at].ping_sent == 0 && self.count_reports(at) == 0 {
+        if !down && self.peers[index].ping_sent == 0 && self.count_reports(index) == 0 {
             let heard = u64::from(gossip.pong_received) * 1_000;
-            let peer = &mut self.peers[at];
+            let peer = &mut self.peers[index];
             // Tolerate a sender whose clock is slightly ahead.
             if heard <= self.now.saturating_add(500) && heard > peer.pong_received {
                 peer.pong_received = heard;
             }
         }
-        let peer = &self.peers[at];
+        let peer = &self.peers[index];
         let ip = gossip.ip.text();
-        let elsewhere = !peer.ip.eq_ignore_ascii_case(&ip)
+        let address_changed = !peer.ip.eq_ignore_ascii_case(&ip)
             || (peer.port, peer.other_port, peer.bus_port) != (gossip.port, gossip.other_port, gossip.bus_port);
-        if peer.is(DOWN) && !down && !gossip.flags.any(NodeFlags::NO_ADDRESS) && elsewhere && at != self.me {
+        if peer.is(DOWN) && !down && !gossip.flags.any(NodeFlags::NO_ADDRESS) && address_changed && index != self.me {
             let ip = ip.into_owned();
-            self.move_peer(at, ip, gossip.port, gossip.other_port, gossip.bus_port);
+            self.move_peer(index, ip, gossip.port, gossip.other_port, gossip.bus_port);
         }
     }
 
-    fn take_gossip_of_unknown(&mut self, sender: Option<At>, gossip: &Gossip) {
+    fn process_unknown_gossip(&mut self, sender: Option<PeerIndex>, gossip: &Gossip) {
         let Some(sender) = sender else { return };
-        if gossip.flags.any(NodeFlags::NO_ADDRESS) || !gossip.node.is_valid() || self.is_forgotten(&gossip.node) {
+        if gossip.flags.any(NodeFlags::NO_ADDRESS) || !gossip.node.is_valid() || self.is_blacklisted(&gossip.node) {
             return;
         }
         // These flags describe the sender's own relation to the node, so they do not apply here.
-        let strange = NodeFlags::MYSELF.with(NodeFlags::MEET).with(NodeFlags::HANDSHAKE);
-        let Some(at) = self.add_peer(gossip.node, gossip.flags.without(strange)) else {
+        let sender_only = NodeFlags::MYSELF.with(NodeFlags::MEET).with(NodeFlags::HANDSHAKE);
+        let Some(index) = self.add_peer(gossip.node, gossip.flags.without(sender_only)) else {
             return;
         };
-        let peer = &mut self.peers[at];
+        let peer = &mut self.peers[index];
         peer.ip = gossip.ip.text().into_owned();
         peer.port = gossip.port;
         peer.other_port = gossip.other_port;
@@ -225,19 +225,19 @@ impl Node {
     }
 
     /// Updates a peer's address, and closes its link so that the next one uses the new address.
-    pub(super) fn move_peer(&mut self, at: At, ip: String, port: u16, other_port: u16, bus_port: u16) {
-        if let Some(link) = self.peers[at].link {
+    pub(super) fn move_peer(&mut self, index: PeerIndex, ip: String, port: u16, other_port: u16, bus_port: u16) {
+        if let Some(link) = self.peers[index].link {
             self.close_link(link);
         }
-        let peer = &mut self.peers[at];
+        let peer = &mut self.peers[index];
         peer.ip = ip;
         peer.port = port;
         peer.other_port = other_port;
         peer.bus_port = bus_port;
         peer.clear(NodeFlags::NO_ADDRESS);
         self.trace(|node| Trace::AddressChanged {
-            node: node.peers[at].id,
-            ip: node.peers[at].ip.clone(),
+            node: node.peers[index].id,
+            ip: node.peers[index].ip.clone(),
             port,
         });
     }

@@ -10,7 +10,7 @@ use core::fmt;
 
 use super::error::Error;
 use super::machine::{Millis, Node};
-use super::peer::At;
+use super::peer::PeerIndex;
 use crate::cluster::bus::{Extension, NodeId};
 use crate::hash::pinned;
 
@@ -59,7 +59,7 @@ impl Node {
             return Err(Error::Config(rule.into()));
         }
         self.begin(now);
-        self.name_peer(self.me, name);
+        self.set_peer_human_name(self.me, name);
         self.finish();
         Ok(())
     }
@@ -71,8 +71,8 @@ impl Node {
     }
 
     /// Returns a peer's shard ID: the one that its master announced, or else its master's node ID.
-    pub(super) fn shard_of(&self, at: At) -> NodeId {
-        let master = &self.peers[self.master_of(at).unwrap_or(at)];
+    pub(super) fn shard_of(&self, index: PeerIndex) -> NodeId {
+        let master = &self.peers[self.master_of(index).unwrap_or(index)];
         master.labels.shard.unwrap_or(master.id)
     }
 
@@ -85,14 +85,14 @@ impl Node {
 
     /// Returns a peer's labels for `nodes.conf`. Servers reject a file in which a replica's shard ID differs from its
     /// master's.
-    pub(super) fn labels_of(&self, at: At) -> Labels {
+    pub(super) fn labels_of(&self, index: PeerIndex) -> Labels {
         Labels {
-            shard: self.myself().labels.shard.map(|_| self.shard_of(at)),
-            human_name: self.peers[at].labels.human_name.clone(),
+            shard: self.myself().labels.shard.map(|_| self.shard_of(index)),
+            human_name: self.peers[index].labels.human_name.clone(),
         }
     }
 
-    pub(super) fn tell_labels(&self, into: &mut Vec<Extension>) {
+    pub(super) fn add_label_extensions(&self, into: &mut Vec<Extension>) {
         let Labels { shard, human_name } = self.labels_of(self.me);
         if !human_name.is_empty() {
             into.push(Extension::human_name(&human_name));
@@ -100,24 +100,24 @@ impl Node {
         into.extend(shard.as_ref().map(Extension::shard_id));
     }
 
-    pub(super) fn take_labels(&mut self, sender: At, extensions: &[Extension]) {
+    pub(super) fn update_labels(&mut self, sender: PeerIndex, extensions: &[Extension]) {
         let name = extensions.iter().find_map(Extension::as_human_name);
-        self.name_peer(sender, &name.filter(|name| is_human_name(name)).unwrap_or_default());
+        self.set_peer_human_name(sender, &name.filter(|name| is_human_name(name)).unwrap_or_default());
         if let Some(shard) = extensions.iter().find_map(Extension::as_shard_id) {
             self.set_shard(sender, shard);
             self.own_shard();
         }
     }
 
-    fn name_peer(&mut self, at: At, name: &str) {
-        if self.peers[at].labels.human_name != name {
-            self.peers[at].labels.human_name = name.into();
+    fn set_peer_human_name(&mut self, index: PeerIndex, name: &str) {
+        if self.peers[index].labels.human_name != name {
+            self.peers[index].labels.human_name = name.into();
             self.todo.save = true;
         }
     }
 
-    fn set_shard(&mut self, at: At, shard: NodeId) {
-        self.todo.save |= self.peers[at].labels.shard.replace(shard) != Some(shard);
+    fn set_shard(&mut self, index: PeerIndex, shard: NodeId) {
+        self.todo.save |= self.peers[index].labels.shard.replace(shard) != Some(shard);
     }
 }
 

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::machine::{LinkId, Millis, Node};
 use super::output::Output;
-use super::peer::At;
+use super::peer::PeerIndex;
 use crate::cluster::bus::{Body, BusDecoder, Message, MessageFlags, MessageKind, NodeFlags};
 use crate::hash::pinned;
 
@@ -17,7 +17,7 @@ const MAX_WAITING: usize = 1_024;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
     /// The peer at the other end, if known.
-    pub(super) peer: Option<At>,
+    pub(super) peer: Option<PeerIndex>,
     pub(super) inbound: bool,
     pub(super) created: Millis,
     /// Whether the connection is established.
@@ -31,20 +31,20 @@ pub(super) struct Link {
 
 impl Node {
     /// Opens a connection to a peer (`clusterNodeCronHandleReconnect`).
-    pub(super) fn open_link(&mut self, at: At) {
-        let link = self.new_link(Some(at), false);
-        self.peers[at].link = Some(link);
+    pub(super) fn open_link(&mut self, index: PeerIndex) {
+        let link = self.new_link(Some(index), false);
+        self.peers[index].link = Some(link);
         self.push(Output::Connect {
             link,
-            ip: self.peers[at].ip.clone(),
-            port: self.peers[at].bus_port,
+            ip: self.peers[index].ip.clone(),
+            port: self.peers[index].bus_port,
         });
     }
 
-    pub(super) fn new_link(&mut self, peer: Option<At>, inbound: bool) -> LinkId {
+    pub(super) fn new_link(&mut self, peer: Option<PeerIndex>, inbound: bool) -> LinkId {
         let link = self.next_link;
         self.next_link += 1;
-        let peer_ip = peer.map(|at| self.peers[at].ip.clone()).unwrap_or_default();
+        let peer_ip = peer.map(|index| self.peers[index].ip.clone()).unwrap_or_default();
         self.links.insert(
             link,
             Link {
@@ -62,27 +62,27 @@ impl Node {
     }
 
     /// `clusterLinkConnectHandler`.
-    pub(super) fn link_is_up(&mut self, id: LinkId) {
+    pub(super) fn handle_connected(&mut self, id: LinkId) {
         let Some(link) = self.links.get_mut(&id) else { return };
         link.up = true;
         let waiting = core::mem::take(&mut link.waiting);
-        let Some(at) = link.peer.filter(|_| !link.inbound) else {
+        let Some(index) = link.peer.filter(|_| !link.inbound) else {
             return;
         };
         for message in waiting {
             self.push(Output::Send { link: id, message });
         }
-        let pinged = self.peers[at].ping_sent;
-        let kind = match self.peers[at].is(NodeFlags::MEET) {
+        let pinged = self.peers[index].ping_sent;
+        let kind = match self.peers[index].is(NodeFlags::MEET) {
             true => MessageKind::Meet,
             false => MessageKind::Ping,
         };
         self.send_ping(id, kind);
         if pinged != 0 {
             // Keep the time of a ping that was in flight when the previous connection broke.
-            self.peers[at].ping_sent = pinged;
+            self.peers[index].ping_sent = pinged;
         }
-        self.peers[at].clear(NodeFlags::MEET);
+        self.peers[index].clear(NodeFlags::MEET);
     }
 
     /// Removes a link and asks the driver to close it (`freeClusterLink`).
@@ -97,8 +97,8 @@ impl Node {
         let Some(link) = self.links.remove(&id) else {
             return false;
         };
-        if let Some(at) = link.peer {
-            let peer = &mut self.peers[at];
+        if let Some(index) = link.peer {
+            let peer = &mut self.peers[index];
             peer.link = peer.link.filter(|known| *known != id);
             peer.inbound = peer.inbound.filter(|known| *known != id);
         }
@@ -106,13 +106,13 @@ impl Node {
     }
 
     /// Associates an inbound link with its peer (`setClusterNodeToInboundClusterLink`).
-    pub(super) fn name_link(&mut self, id: LinkId, at: At) {
-        if let Some(old) = self.peers[at].inbound {
+    pub(super) fn bind_inbound_link(&mut self, id: LinkId, index: PeerIndex) {
+        if let Some(old) = self.peers[index].inbound {
             self.close_link(old);
         }
         if let Some(link) = self.links.get_mut(&id) {
-            link.peer = Some(at);
-            self.peers[at].inbound = Some(id);
+            link.peer = Some(index);
+            self.peers[index].inbound = Some(id);
         }
     }
 
@@ -143,8 +143,8 @@ impl Node {
             header: self.header(flags),
             body: body.clone(),
         };
-        for at in self.places() {
-            let peer = &self.peers[at];
+        for index in self.peer_indices() {
+            let peer = &self.peers[index];
             if peer.is(NodeFlags::MYSELF.with(NodeFlags::HANDSHAKE)) {
                 continue;
             }

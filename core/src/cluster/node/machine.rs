@@ -10,7 +10,7 @@ use super::error::Error;
 use super::link::Link;
 use super::manual::ManualFailover;
 use super::output::{ClusterState, Output};
-use super::peer::{At, Peer, SlotTable};
+use super::peer::{Peer, PeerIndex, SlotTable};
 use super::trace::Trace;
 use crate::cluster::bus::{Body, BusError, Message, MessageFlags, NodeFlags, NodeId, SlotSet};
 use crate::cluster::{Address, Owner, SLOTS, SlotMap, SlotServing, key_slot};
@@ -59,17 +59,17 @@ pub struct Node {
     /// The time of the current input.
     pub(super) now: Millis,
     pub(super) peers: Vec<Peer>,
-    pub(super) free: Vec<At>,
+    pub(super) free: Vec<PeerIndex>,
     /// The known peers, sorted by node ID.
-    pub(super) order: Vec<(NodeId, At)>,
-    pub(super) me: At,
+    pub(super) order: Vec<(NodeId, PeerIndex)>,
+    pub(super) me: PeerIndex,
     /// The empty set that all peers without slots share.
     pub(super) no_slots: SlotSet,
     pub(super) owners: SlotTable,
     /// Slots that their owner no longer claims, and that no other node has claimed yet.
     pub(super) unclaimed: SlotSet,
-    pub(super) migrating: BTreeMap<u16, At>,
-    pub(super) importing: BTreeMap<u16, At>,
+    pub(super) migrating: BTreeMap<u16, PeerIndex>,
+    pub(super) importing: BTreeMap<u16, PeerIndex>,
     /// The key count of each non-empty slot.
     pub(super) keys: BTreeMap<u16, u64>,
     pub(super) current_epoch: u64,
@@ -96,7 +96,7 @@ pub struct Node {
     pub(super) received: [u64; 11],
     outputs: VecDeque<Item>,
     /// The index in `outputs` of the current input's first output.
-    mark: usize,
+    input_start: usize,
     /// Whether a write is queued and not polled yet: without fsync at index 0, with fsync at index 1.
     queued: [bool; 2],
     next_ticket: Ticket,
@@ -138,7 +138,7 @@ impl Node {
         let mut node = Self::empty(config, now);
         let flags = NodeFlags::MYSELF.with(NodeFlags::MASTER);
         node.me = node.add_peer(node.config.id, flags).unwrap_or(0);
-        node.settle_myself();
+        node.apply_config_to_myself();
         node.save(true);
         Ok(node)
     }
@@ -152,7 +152,7 @@ impl Node {
         config.check()?;
         let mut node = Self::empty(config, now);
         node.load(text)?;
-        node.settle_myself();
+        node.apply_config_to_myself();
         node.todo.update_state = true;
         node.finish();
         Ok(node)
@@ -194,14 +194,14 @@ impl Node {
             sent: [0; 11],
             received: [0; 11],
             outputs: VecDeque::new(),
-            mark: 0,
+            input_start: 0,
             queued: [false; 2],
             next_ticket: 1,
             waiting: None,
         }
     }
 
-    fn settle_myself(&mut self) {
+    fn apply_config_to_myself(&mut self) {
         let me = &mut self.peers[self.me];
         self.config.announce_ip.clone_into(&mut me.ip);
         me.port = self.config.port;
@@ -270,7 +270,7 @@ impl Node {
     pub fn connected(&mut self, link: LinkId, now: Millis) -> Result<(), Error> {
         self.find_link(link)?;
         self.begin(now);
-        self.link_is_up(link);
+        self.handle_connected(link);
         self.finish();
         Ok(())
     }
@@ -332,9 +332,9 @@ impl Node {
     /// keys.
     pub fn command(&mut self, argv: &[&[u8]], now: Millis) -> Value {
         self.begin(now);
-        let answer = self.run_command(argv);
+        let reply = self.run_command(argv);
         self.finish();
-        answer
+        reply
     }
 
     /// Sets this node's replication offset, in bytes, and the state of its replication link to the master.
@@ -405,7 +405,7 @@ impl Node {
 
     /// Returns the ID of this node's master, or `None` if it is a master or does not know its master.
     pub fn master(&self) -> Option<NodeId> {
-        self.myself().replica_of.map(|at| self.peers[at].id)
+        self.myself().replica_of.map(|index| self.peers[index].id)
     }
 
     /// Returns the cluster's current epoch, as far as this node knows.
@@ -435,22 +435,22 @@ impl Node {
 
     /// Returns the flags of `node` as this node sees them, or `None` if it is unknown.
     pub fn flags(&self, node: NodeId) -> Option<NodeFlags> {
-        self.lookup(&node).map(|at| self.peers[at].flags)
+        self.lookup(&node).map(|index| self.peers[index].flags)
     }
 
     /// Returns the slots of `node` as this node sees them, or `None` if it is unknown.
     pub fn slots_of(&self, node: NodeId) -> Option<&SlotSet> {
-        self.lookup(&node).map(|at| &self.peers[at].slots)
+        self.lookup(&node).map(|index| &self.peers[index].slots)
     }
 
     /// Returns the config epoch of `node` as this node sees it, or `None` if it is unknown.
     pub fn config_epoch_of(&self, node: NodeId) -> Option<u64> {
-        self.lookup(&node).map(|at| self.peers[at].config_epoch)
+        self.lookup(&node).map(|index| self.peers[index].config_epoch)
     }
 
     /// Returns the owner of a slot as this node sees it, or `None` if the slot is unassigned.
     pub fn owner(&self, slot: u16) -> Option<NodeId> {
-        self.owners.get(slot).map(|at| self.peers[at].id)
+        self.owners.get(slot).map(|index| self.peers[index].id)
     }
 
     /// Returns the owner of a key's slot as this node sees it, or `None` if the slot is unassigned.
@@ -460,28 +460,32 @@ impl Node {
 
     /// Returns a slot's owner and migration state, in the form that [`decide`](crate::cluster::decide) takes.
     pub fn serving(&self, slot: u16) -> SlotServing {
-        let address = |at: At| Address::new(self.peers[at].ip.as_str(), self.peers[at].port);
+        let address = |index: PeerIndex| Address::new(self.peers[index].ip.as_str(), self.peers[index].port);
         let owner = match self.owners.get(slot) {
             None => Owner::Nobody,
-            Some(at) if at == self.me => Owner::Me,
-            Some(at) if self.myself().replica_of == Some(at) => Owner::MyPrimary(address(at)),
-            Some(at) => Owner::Other(address(at)),
+            Some(index) if index == self.me => Owner::Me,
+            Some(index) if self.myself().replica_of == Some(index) => Owner::MyPrimary(address(index)),
+            Some(index) => Owner::Other(address(index)),
         };
         SlotServing {
             owner,
-            migrating_to: self.migrating.get(&slot).map(|at| address(*at)),
+            migrating_to: self.migrating.get(&slot).map(|index| address(*index)),
             importing: self.importing.contains_key(&slot),
         }
     }
 
     /// Iterates over the slots that this node is migrating, each with its target node.
     pub fn migrating_slots(&self) -> impl Iterator<Item = (u16, NodeId)> + '_ {
-        self.migrating.iter().map(|(slot, at)| (*slot, self.peers[*at].id))
+        self.migrating
+            .iter()
+            .map(|(slot, index)| (*slot, self.peers[*index].id))
     }
 
     /// Iterates over the slots that this node is importing, each with its source node.
     pub fn importing_slots(&self) -> impl Iterator<Item = (u16, NodeId)> + '_ {
-        self.importing.iter().map(|(slot, at)| (*slot, self.peers[*at].id))
+        self.importing
+            .iter()
+            .map(|(slot, index)| (*slot, self.peers[*index].id))
     }
 
     /// Returns the slot map that a client would get from this node.
@@ -501,7 +505,7 @@ impl Node {
     pub(super) fn begin(&mut self, now: Millis) {
         // Time 0 is reserved for "never".
         self.now = now.max(1);
-        self.mark = self.outputs.len();
+        self.input_start = self.outputs.len();
     }
 
     /// Runs the deferred work, as the server does before it waits for the next event (`clusterBeforeSleep`).
@@ -544,7 +548,7 @@ impl Node {
         match fsync {
             true => self
                 .outputs
-                .insert(self.mark.min(self.outputs.len()), Item::Persist { fsync }),
+                .insert(self.input_start.min(self.outputs.len()), Item::Persist { fsync }),
             false => self.outputs.push_back(Item::Persist { fsync }),
         }
     }

@@ -2,7 +2,7 @@
 
 use super::machine::{LinkId, Millis, Node};
 use super::output::Output;
-use super::peer::At;
+use super::peer::PeerIndex;
 use super::trace::Trace;
 use crate::cluster::bus::{Body, MessageFlags, MessageKind, NodeFlags};
 use crate::hash::pinned;
@@ -20,7 +20,7 @@ pub(super) struct ManualFailover {
     /// The deadline, or 0 if no manual failover is in progress.
     pub(super) end: Millis,
     /// On a master: the replica that is taking over.
-    pub(super) replica: Option<At>,
+    pub(super) replica: Option<PeerIndex>,
     /// On a replica: the offset at which the master paused writes.
     pub(super) offset: Option<u64>,
     /// On a replica: whether the election may start.
@@ -62,7 +62,7 @@ impl Node {
     }
 
     /// Pauses client writes at the request of one of this master's replicas.
-    pub(super) fn pause_for(&mut self, link: LinkId, sender: At) {
+    pub(super) fn pause_for(&mut self, link: LinkId, sender: PeerIndex) {
         if self.peers[sender].replica_of != Some(self.me) {
             return;
         }

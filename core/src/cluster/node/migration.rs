@@ -2,7 +2,7 @@
 
 use super::machine::{Millis, Node};
 use super::output::ClusterState;
-use super::peer::At;
+use super::peer::PeerIndex;
 use super::trace::Trace;
 use crate::cluster::bus::NodeFlags;
 
@@ -22,34 +22,34 @@ pub(super) struct Orphans {
 }
 
 impl Node {
-    pub(super) fn count_orphans(&self, at: At, orphans: &mut Orphans) {
-        let peer = &self.peers[at];
+    pub(super) fn count_orphans(&self, index: PeerIndex, orphans: &mut Orphans) {
+        let peer = &self.peers[index];
         if !self.myself().is_replica() || !peer.is_master() || peer.is(NodeFlags::FAIL) {
             return;
         }
-        let working = self.working_replicas(at);
+        let working = self.working_replicas(index);
         if working == 0 && peer.slot_count > 0 && peer.is(NodeFlags::MIGRATE_TO) {
             orphans.masters += 1;
         }
         orphans.most = orphans.most.max(working);
-        if self.myself().replica_of == Some(at) {
+        if self.myself().replica_of == Some(index) {
             orphans.own = working;
         }
     }
 
     pub(super) fn migrate_if_due(&mut self, orphans: Orphans) {
-        let helps = orphans.masters > 0 && orphans.most >= 2 && orphans.own == orphans.most;
-        if !helps || !self.config.allow_replica_migration || self.state != ClusterState::Ok {
+        let can_help = orphans.masters > 0 && orphans.most >= 2 && orphans.own == orphans.most;
+        if !can_help || !self.config.allow_replica_migration || self.state != ClusterState::Ok {
             return;
         }
         let Some(master) = self.myself().replica_of else { return };
         let down = NodeFlags::FAIL.with(NodeFlags::PFAIL);
-        let well = self.peers[master]
+        let healthy = self.peers[master]
             .replicas
             .iter()
-            .filter(|at| !self.peers[**at].is(down))
+            .filter(|index| !self.peers[**index].is(down))
             .count();
-        if well <= self.config.migration_barrier as usize {
+        if healthy <= self.config.migration_barrier as usize {
             return;
         }
         let (target, candidate) = self.find_orphan(orphans.most);
@@ -61,18 +61,22 @@ impl Node {
                 to: node.peers[target].id,
             });
             self.set_master(target);
-            self.settle();
+            self.save_and_update_state();
         }
     }
 
     /// Returns the first orphaned master, and the replica that should migrate: the one with the smallest ID among those
     /// of the masters with the most replicas.
-    fn find_orphan(&mut self, most: usize) -> (Option<At>, At) {
+    fn find_orphan(&mut self, most: usize) -> (Option<PeerIndex>, PeerIndex) {
         let (mut target, mut candidate) = (None, self.me);
-        for at in self.places() {
-            let peer = &self.peers[at];
-            let working = if peer.is_master() { self.working_replicas(at) } else { 0 };
-            let fit = !peer.is_replica() && !peer.is(NodeFlags::FAIL) && peer.is(NodeFlags::MIGRATE_TO);
+        for index in self.peer_indices() {
+            let peer = &self.peers[index];
+            let working = if peer.is_master() {
+                self.working_replicas(index)
+            } else {
+                0
+            };
+            let eligible = !peer.is_replica() && !peer.is(NodeFlags::FAIL) && peer.is(NodeFlags::MIGRATE_TO);
             if working == most {
                 for &replica in &peer.replicas {
                     if self.peers[replica].id < self.peers[candidate].id {
@@ -81,10 +85,10 @@ impl Node {
                 }
             }
             let now = self.now;
-            let peer = &mut self.peers[at];
-            if fit && working == 0 {
+            let peer = &mut self.peers[index];
+            if eligible && working == 0 {
                 if target.is_none() && peer.slot_count > 0 {
-                    target = Some(at);
+                    target = Some(index);
                 }
                 if peer.orphaned_since == 0 {
                     peer.orphaned_since = now;

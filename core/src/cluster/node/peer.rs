@@ -12,7 +12,7 @@ use crate::cluster::bus::{Extension, NodeFlags, NodeId, SlotSet};
 use crate::hash::{Pinned, Text, pinned};
 
 /// An index into [`Node::peers`]. It stays valid until the peer is removed.
-pub(super) type At = usize;
+pub(super) type PeerIndex = usize;
 
 #[pinned(
     "Peer id created flags config_epoch slots slot_count replicas replica_of ping_sent pong_received data_received
@@ -29,8 +29,8 @@ pub(super) struct Peer {
     pub(super) slots: SlotSet,
     pub(super) slot_count: u16,
     /// In the order in which they were added.
-    pub(super) replicas: Vec<At>,
-    pub(super) replica_of: Option<At>,
+    pub(super) replicas: Vec<PeerIndex>,
+    pub(super) replica_of: Option<PeerIndex>,
     /// The time of the pending ping, or 0 if there is none.
     pub(super) ping_sent: Millis,
     pub(super) pong_received: Millis,
@@ -48,7 +48,7 @@ pub(super) struct Peer {
     pub(super) link: Option<LinkId>,
     pub(super) inbound: Option<LinkId>,
     /// Failure reports about this peer: the reporter, and the time of its latest report.
-    pub(super) reports: Vec<(At, Millis)>,
+    pub(super) reports: Vec<(PeerIndex, Millis)>,
     /// Whether the peer announced support for ping extensions.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) reads_extensions: Added<bool>,
@@ -119,88 +119,91 @@ impl Node {
     }
 
     /// Finds a peer by node ID (`clusterLookupNode`).
-    pub(super) fn lookup(&self, id: &NodeId) -> Option<At> {
-        let place = self.order.binary_search_by(|(known, _)| known.cmp(id)).ok()?;
-        Some(self.order[place].1)
+    pub(super) fn lookup(&self, id: &NodeId) -> Option<PeerIndex> {
+        let position = self.order.binary_search_by(|(known, _)| known.cmp(id)).ok()?;
+        Some(self.order[position].1)
     }
 
-    pub(super) fn lookup_text(&self, text: &[u8]) -> Option<At> {
+    pub(super) fn lookup_text(&self, text: &[u8]) -> Option<PeerIndex> {
         self.lookup(&NodeId::parse_bytes(text)?)
     }
 
     /// Returns the indices of all peers, sorted by node ID.
-    pub(super) fn places(&self) -> Vec<At> {
-        self.order.iter().map(|(_, at)| *at).collect()
+    pub(super) fn peer_indices(&self) -> Vec<PeerIndex> {
+        self.order.iter().map(|(_, index)| *index).collect()
     }
 
     /// Returns a random peer (`dictGetRandomKey`). There is always at least one: the node itself.
-    pub(super) fn any_peer(&mut self) -> At {
+    pub(super) fn random_peer(&mut self) -> PeerIndex {
         let chosen = self.random.below(self.order.len() as u64);
         self.order[chosen as usize].1
     }
 
     /// Adds a peer. Returns `None` if `max_nodes` is reached or the ID is taken.
-    pub(super) fn add_peer(&mut self, id: NodeId, flags: NodeFlags) -> Option<At> {
+    pub(super) fn add_peer(&mut self, id: NodeId, flags: NodeFlags) -> Option<PeerIndex> {
         if self.order.len() >= usize::from(self.config.max_nodes) {
             return None;
         }
-        let place = self.order.binary_search_by(|(known, _)| known.cmp(&id)).err()?;
+        let position = self.order.binary_search_by(|(known, _)| known.cmp(&id)).err()?;
         let peer = Peer::new(id, flags, self.no_slots.clone(), self.now);
-        let at = match self.free.pop() {
-            Some(at) => {
-                self.peers[at] = peer;
-                at
+        let index = match self.free.pop() {
+            Some(index) => {
+                self.peers[index] = peer;
+                index
             }
             None => {
                 self.peers.push(peer);
                 self.peers.len() - 1
             }
         };
-        self.order.insert(place, (id, at));
-        Some(at)
+        self.order.insert(position, (id, index));
+        Some(index)
     }
 
     /// Removes a peer and every reference to it (`clusterDelNode`, `freeClusterNode`).
-    pub(super) fn remove_peer(&mut self, at: At) {
-        self.importing.retain(|_, from| *from != at);
-        self.migrating.retain(|_, to| *to != at);
-        self.drop_slots_of(at);
+    pub(super) fn remove_peer(&mut self, index: PeerIndex) {
+        self.importing.retain(|_, from| *from != index);
+        self.migrating.retain(|_, to| *to != index);
+        self.drop_slots_of(index);
         for peer in &mut self.peers {
-            peer.reports.retain(|(by, _)| *by != at);
+            peer.reports.retain(|(by, _)| *by != index);
         }
-        for replica in core::mem::take(&mut self.peers[at].replicas) {
+        for replica in core::mem::take(&mut self.peers[index].replicas) {
             self.peers[replica].replica_of = None;
         }
-        if let Some(master) = self.peers[at].replica_of.take() {
-            self.remove_replica(master, at);
+        if let Some(master) = self.peers[index].replica_of.take() {
+            self.remove_replica(master, index);
         }
-        if self.manual.replica == Some(at) {
+        if self.manual.replica == Some(index) {
             self.manual.replica = None;
             self.resume_writes();
         }
-        for link in [self.peers[at].link, self.peers[at].inbound].into_iter().flatten() {
+        for link in [self.peers[index].link, self.peers[index].inbound]
+            .into_iter()
+            .flatten()
+        {
             self.close_link(link);
         }
-        let id = self.peers[at].id;
-        if let Ok(place) = self.order.binary_search_by(|(known, _)| known.cmp(&id)) {
-            self.order.remove(place);
+        let id = self.peers[index].id;
+        if let Ok(position) = self.order.binary_search_by(|(known, _)| known.cmp(&id)) {
+            self.order.remove(position);
         }
-        self.peers[at] = Peer::new(NodeId::NULL, NodeFlags::NONE, self.no_slots.clone(), 0);
-        self.free.push(at);
+        self.peers[index] = Peer::new(NodeId::NULL, NodeFlags::NONE, self.no_slots.clone(), 0);
+        self.free.push(index);
         self.trace(|_| Trace::NodeRemoved { node: id });
     }
 
     /// Changes a peer's node ID (`clusterRenameNode`). Returns false if the ID is taken or invalid.
-    pub(super) fn rename_peer(&mut self, at: At, id: NodeId) -> bool {
-        let Err(place) = self.order.binary_search_by(|(known, _)| known.cmp(&id)) else {
+    pub(super) fn rename_peer(&mut self, index: PeerIndex, id: NodeId) -> bool {
+        let Err(position) = self.order.binary_search_by(|(known, _)| known.cmp(&id)) else {
             return false;
         };
         if !id.is_valid() {
             return false;
         }
-        self.order.insert(place, (id, at));
-        self.order.retain(|(known, place)| *place != at || *known == id);
-        self.peers[at].id = id;
+        self.order.insert(position, (id, index));
+        self.order.retain(|(known, other)| *other != index || *known == id);
+        self.peers[index].id = id;
         true
     }
 
@@ -214,7 +217,7 @@ impl Node {
     }
 
     /// `clusterNodeAddSlave`.
-    pub(super) fn add_replica(&mut self, master: At, replica: At) {
+    pub(super) fn add_replica(&mut self, master: PeerIndex, replica: PeerIndex) {
         let master = &mut self.peers[master];
         if !master.replicas.contains(&replica) {
             master.replicas.push(replica);
@@ -223,7 +226,7 @@ impl Node {
     }
 
     /// `clusterNodeRemoveSlave`.
-    pub(super) fn remove_replica(&mut self, master: At, replica: At) {
+    pub(super) fn remove_replica(&mut self, master: PeerIndex, replica: PeerIndex) {
         let master = &mut self.peers[master];
         let before = master.replicas.len();
         master.replicas.retain(|known| *known != replica);
@@ -233,54 +236,56 @@ impl Node {
     }
 
     /// Returns the number of a master's replicas that have not failed (`clusterCountNonFailingSlaves`).
-    pub(super) fn working_replicas(&self, master: At) -> usize {
+    pub(super) fn working_replicas(&self, master: PeerIndex) -> usize {
         let replicas = self.peers[master].replicas.iter();
-        replicas.filter(|at| !self.peers[**at].is(NodeFlags::FAIL)).count()
+        replicas
+            .filter(|index| !self.peers[**index].is(NodeFlags::FAIL))
+            .count()
     }
 
     /// Returns the peer's master, or the peer itself if it is a master. Returns `None` if a replica's master is
     /// unknown.
-    pub(super) fn master_of(&self, at: At) -> Option<At> {
-        match self.peers[at].is_master() {
-            true => Some(at),
-            false => self.peers[at].replica_of,
+    pub(super) fn master_of(&self, index: PeerIndex) -> Option<PeerIndex> {
+        match self.peers[index].is_master() {
+            true => Some(index),
+            false => self.peers[index].replica_of,
         }
     }
 
     // ---- the blacklist
 
     /// Prevents gossip from adding the node again for a minute (`clusterBlacklistAddNode`).
-    pub(super) fn forget_for_a_while(&mut self, id: NodeId) {
-        self.forget_old();
+    pub(super) fn add_to_blacklist(&mut self, id: NodeId) {
+        self.expire_blacklist();
         self.forgotten.insert(id, self.now / 1_000 + 60);
     }
 
     /// `clusterBlacklistExists`.
-    pub(super) fn is_forgotten(&mut self, id: &NodeId) -> bool {
-        self.forget_old();
+    pub(super) fn is_blacklisted(&mut self, id: &NodeId) -> bool {
+        self.expire_blacklist();
         self.forgotten.contains_key(id)
     }
 
     /// Returns a ping extension for each unexpired blacklist entry.
-    pub(super) fn forgotten_by_now(&self) -> impl Iterator<Item = Extension> {
+    pub(super) fn blacklist_extensions(&self) -> impl Iterator<Item = Extension> {
         let seconds = self.now / 1_000;
         let forgotten = self.forgotten.iter().filter(move |(_, until)| **until >= seconds);
         forgotten.map(move |(id, until)| Extension::forgotten(id, until - seconds))
     }
 
     /// Forgets a node that a peer has forgotten, unless it is this node or its master (`clusterProcessPingExtensions`).
-    pub(super) fn forget_too(&mut self, id: &NodeId, seconds: u64) {
-        let Some(at) = self.lookup(id) else { return };
-        if at == self.me || self.myself().is_replica() && self.myself().replica_of == Some(at) {
+    pub(super) fn handle_forgotten_node(&mut self, id: &NodeId, seconds: u64) {
+        let Some(index) = self.lookup(id) else { return };
+        if index == self.me || self.myself().is_replica() && self.myself().replica_of == Some(index) {
             return;
         }
         self.forgotten.insert(*id, (self.now / 1_000).saturating_add(seconds));
-        self.remove_peer(at);
+        self.remove_peer(index);
         self.todo.update_state = true;
         self.todo.save = true;
     }
 
-    fn forget_old(&mut self) {
+    fn expire_blacklist(&mut self) {
         let seconds = self.now / 1_000;
         self.forgotten.retain(|_, until| *until >= seconds);
     }
@@ -296,14 +301,14 @@ impl SlotTable {
         Self(alloc::vec![u16::MAX; usize::from(SLOTS)])
     }
 
-    pub(super) fn get(&self, slot: u16) -> Option<At> {
+    pub(super) fn get(&self, slot: u16) -> Option<PeerIndex> {
         let owner = self.0.get(usize::from(slot)).copied()?;
         (owner != u16::MAX).then_some(usize::from(owner))
     }
 
-    pub(super) fn set(&mut self, slot: u16, owner: Option<At>) {
-        if let Some(place) = self.0.get_mut(usize::from(slot)) {
-            *place = owner.and_then(|at| u16::try_from(at).ok()).unwrap_or(u16::MAX);
+    pub(super) fn set(&mut self, slot: u16, owner: Option<PeerIndex>) {
+        if let Some(entry) = self.0.get_mut(usize::from(slot)) {
+            *entry = owner.and_then(|index| u16::try_from(index).ok()).unwrap_or(u16::MAX);
         }
     }
 }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::error::Error;
 use super::machine::Node;
-use super::peer::At;
+use super::peer::PeerIndex;
 use crate::cluster::SLOTS;
 use crate::cluster::address::number;
 use crate::cluster::bus::{NodeFlags, NodeId};
@@ -52,17 +52,17 @@ impl Node {
         Ok(())
     }
 
-    fn load_node(&mut self, words: &[&str], found: &mut Option<At>) -> Result<(), String> {
-        let [id, place, flags, master, ping, pong, epoch, _link, slots @ ..] = words else {
+    fn load_node(&mut self, words: &[&str], found: &mut Option<PeerIndex>) -> Result<(), String> {
+        let [id, address, flags, master, ping, pong, epoch, _link, slots @ ..] = words else {
             return Err("expected at least eight fields".into());
         };
-        let at = self.named(id)?;
-        self.load_place(at, place)?;
-        self.load_flags(at, flags, found)?;
+        let index = self.find_or_add_peer(id)?;
+        self.load_address(index, address)?;
+        self.load_flags(index, flags, found)?;
         if *master != "-" {
-            let master = self.named(master)?;
-            self.peers[at].replica_of = Some(master);
-            self.add_replica(master, at);
+            let master = self.find_or_add_peer(master)?;
+            self.peers[index].replica_of = Some(master);
+            self.add_replica(master, index);
         }
         let now = self.now;
         let (ping, pong, epoch): (u64, u64, u64) = match (
@@ -73,20 +73,20 @@ impl Node {
             (Some(ping), Some(pong), Some(epoch)) => (ping, pong, epoch),
             _ => return Err("expected numbers for ping, pong and epoch".into()),
         };
-        let peer = &mut self.peers[at];
+        let peer = &mut self.peers[index];
         peer.ping_sent = if ping == 0 { 0 } else { now };
         peer.pong_received = if pong == 0 { 0 } else { now };
         peer.config_epoch = match peer.is_replica() && peer.replica_of.is_some() {
             true => 0,
             false => epoch,
         };
-        slots.iter().try_for_each(|word| self.load_slots(at, word))
+        slots.iter().try_for_each(|word| self.load_slots(index, word))
     }
 
-    fn named(&mut self, id: &str) -> Result<At, String> {
+    fn find_or_add_peer(&mut self, id: &str) -> Result<PeerIndex, String> {
         let id = NodeId::parse(id).ok_or("expected a node ID of 40 digits or lowercase letters")?;
         match self.lookup(&id) {
-            Some(at) => Ok(at),
+            Some(index) => Ok(index),
             None => self
                 .add_peer(id, NodeFlags::NONE)
                 .ok_or_else(|| "more nodes than max_nodes".into()),
@@ -94,20 +94,23 @@ impl Node {
     }
 
     /// Parses `ip:port[@bus-port][,hostname[,name=value...]]`.
-    fn load_place(&mut self, at: At, place: &str) -> Result<(), String> {
-        let wrong = "expected an address as ip:port@bus-port";
-        let mut parts = place.split(',');
-        let (ip, ports) = parts.next().and_then(|address| address.rsplit_once(':')).ok_or(wrong)?;
+    fn load_address(&mut self, index: PeerIndex, address: &str) -> Result<(), String> {
+        let expected = "expected an address as ip:port@bus-port";
+        let mut parts = address.split(',');
+        let (ip, ports) = parts
+            .next()
+            .and_then(|endpoint| endpoint.rsplit_once(':'))
+            .ok_or(expected)?;
         let (port, bus_port) = ports
             .split_once('@')
             .map_or((ports, None), |(port, bus)| (port, Some(bus)));
-        let port: u16 = number(port.as_bytes()).ok_or(wrong)?;
+        let port: u16 = number(port.as_bytes()).ok_or(expected)?;
         let bus_port = match bus_port {
-            Some(bus) => number(bus.as_bytes()).ok_or(wrong)?,
+            Some(bus) => number(bus.as_bytes()).ok_or(expected)?,
             // Redis before 4.0 did not write the bus port.
             None => port.saturating_add(10_000),
         };
-        let peer = &mut self.peers[at];
+        let peer = &mut self.peers[index];
         ip.clone_into(&mut peer.ip);
         peer.port = port;
         peer.bus_port = bus_port;
@@ -122,22 +125,22 @@ impl Node {
         Ok(())
     }
 
-    fn load_flags(&mut self, at: At, flags: &str, found: &mut Option<At>) -> Result<(), String> {
+    fn load_flags(&mut self, index: PeerIndex, flags: &str, found: &mut Option<PeerIndex>) -> Result<(), String> {
         let now = self.now;
         for flag in flags.to_ascii_lowercase().split(',') {
             let flag = match flag {
-                "myself" if found.is_some_and(|known| known != at) => {
+                "myself" if found.is_some_and(|known| known != index) => {
                     return Err("a second node with the flag myself".into());
                 }
                 "myself" => {
-                    *found = Some(at);
+                    *found = Some(index);
                     NodeFlags::MYSELF
                 }
                 "master" => NodeFlags::MASTER,
                 "slave" => NodeFlags::REPLICA,
                 "fail?" => NodeFlags::PFAIL,
                 "fail" => {
-                    self.peers[at].fail_time = now;
+                    self.peers[index].fail_time = now;
                     NodeFlags::FAIL
                 }
                 "handshake" => NodeFlags::HANDSHAKE,
@@ -146,23 +149,27 @@ impl Node {
                 "noflags" => NodeFlags::NONE,
                 _ => return Err("unknown flag".into()),
             };
-            self.peers[at].set(flag);
+            self.peers[index].set(flag);
         }
         Ok(())
     }
 
     /// Parses `5`, `0-5460`, `[93->-id]` or `[77-<-id]`.
-    fn load_slots(&mut self, at: At, word: &str) -> Result<(), String> {
-        let wrong = "expected slots as 5, 0-5460, [93->-id] or [77-<-id]";
-        let slot = |text: &str| number::<u16>(text.as_bytes()).filter(|slot| *slot < SLOTS).ok_or(wrong);
+    fn load_slots(&mut self, index: PeerIndex, word: &str) -> Result<(), String> {
+        let expected = "expected slots as 5, 0-5460, [93->-id] or [77-<-id]";
+        let slot = |text: &str| {
+            number::<u16>(text.as_bytes())
+                .filter(|slot| *slot < SLOTS)
+                .ok_or(expected)
+        };
         if let Some(open) = word.strip_prefix('[') {
-            let open = open.strip_suffix(']').ok_or(wrong)?;
+            let open = open.strip_suffix(']').ok_or(expected)?;
             if let Some((number, peer)) = open.split_once("->-") {
-                let (number, peer) = (slot(number)?, self.named(peer)?);
+                let (number, peer) = (slot(number)?, self.find_or_add_peer(peer)?);
                 self.migrating.insert(number, peer);
             } else {
-                let (number, peer) = open.split_once("-<-").ok_or(wrong)?;
-                let (number, peer) = (slot(number)?, self.named(peer)?);
+                let (number, peer) = open.split_once("-<-").ok_or(expected)?;
+                let (number, peer) = (slot(number)?, self.find_or_add_peer(peer)?);
                 self.importing.insert(number, peer);
             }
             return Ok(());
@@ -172,7 +179,7 @@ impl Node {
             if self.owners.get(slot).is_some() {
                 return Err("slot is already assigned".into());
             }
-            self.add_slot(at, slot);
+            self.add_slot(index, slot);
         }
         Ok(())
     }

@@ -6,14 +6,14 @@ use super::peer::Peer;
 use crate::cluster::bus::NodeFlags;
 
 /// The time allowed for a `FAIL` message to propagate.
-const SPREAD: Millis = 500;
+const PROPAGATION_DELAY: Millis = 500;
 
 impl Node {
     /// Returns the unit of election delays. In Valkey it shrinks with the node timeout (valkey#2449).
     fn delay_unit(&self) -> Millis {
         match self.config.profile {
-            Profile::Redis => SPREAD,
-            Profile::Valkey => SPREAD.min(self.config.node_timeout / 30),
+            Profile::Redis => PROPAGATION_DELAY,
+            Profile::Valkey => PROPAGATION_DELAY.min(self.config.node_timeout / 30),
         }
     }
 
@@ -22,7 +22,7 @@ impl Node {
     pub(super) fn base_delay(&mut self) -> Millis {
         let unit = self.delay_unit();
         let is_new = self.config.profile == Profile::Valkey && self.offset == 0;
-        unit + self.random.below(unit.max(1)) + if is_new { SPREAD } else { 0 }
+        unit + self.random.below(unit.max(1)) + if is_new { PROPAGATION_DELAY } else { 0 }
     }
 
     /// Returns the delay for a rank: two units for each replica ahead of this one, and one for each shard.
@@ -33,12 +33,13 @@ impl Node {
     /// Returns the number of sibling replicas with a higher offset (`clusterGetSlaveRank`). Valkey breaks ties in
     /// favour of the smaller node ID.
     pub(super) fn rank(&self) -> u32 {
-        let by_name = self.config.profile == Profile::Valkey;
+        let break_ties_by_id = self.config.profile == Profile::Valkey;
         let goes_first = |other: &&Peer| {
-            other.offset > self.offset || (by_name && other.offset == self.offset && other.id < self.myself().id)
+            other.offset > self.offset
+                || (break_ties_by_id && other.offset == self.offset && other.id < self.myself().id)
         };
-        let able = self.siblings().filter(|other| !other.is(NodeFlags::NO_FAILOVER));
-        able.filter(goes_first).count() as u32
+        let eligible = self.siblings().filter(|other| !other.is(NodeFlags::NO_FAILOVER));
+        eligible.filter(goes_first).count() as u32
     }
 
     /// Returns the number of shards with a smaller ID that also need an election. Two elections at once would split the
@@ -48,19 +49,19 @@ impl Node {
             return 0;
         }
         let own = self.shard_of(self.me);
-        let patience = u64::from(self.config.replica_validity_factor).saturating_mul(self.config.node_timeout);
-        let before = self.order.iter().filter(|(_, at)| {
-            let master = &self.peers[*at];
-            let given_up = patience != 0 && self.now.saturating_sub(master.fail_time) > patience;
-            let elects = master.is(NodeFlags::FAIL) && master.is_voting() && !master.replicas.is_empty();
-            elects && !given_up && self.shard_of(*at) < own
+        let max_wait = u64::from(self.config.replica_validity_factor).saturating_mul(self.config.node_timeout);
+        let before = self.order.iter().filter(|(_, index)| {
+            let master = &self.peers[*index];
+            let expired = max_wait != 0 && self.now.saturating_sub(master.fail_time) > max_wait;
+            let needs_election = master.is(NodeFlags::FAIL) && master.is_voting() && !master.replicas.is_empty();
+            needs_election && !expired && self.shard_of(*index) < own
         });
         before.count() as u32
     }
 
     /// Returns whether the delay can be skipped: this replica ranks first, and every sibling has reported its final
     /// offset (valkey#2227).
-    pub(super) fn is_surely_first(&self) -> bool {
+    pub(super) fn is_best_ranked(&self) -> bool {
         self.config.profile == Profile::Valkey
             && self.offset != 0
             && (self.election.rank, *self.election.shard_rank) == (0, 0)
@@ -68,11 +69,11 @@ impl Node {
     }
 
     /// Returns the flag that announces to siblings that this replica's master has failed, so its offset is final.
-    pub(super) fn master_verdict(&self) -> NodeFlags {
+    pub(super) fn master_failed_flag(&self) -> NodeFlags {
         let failed = self
             .myself()
             .replica_of
-            .is_some_and(|at| self.peers[at].is(NodeFlags::FAIL));
+            .is_some_and(|index| self.peers[index].is(NodeFlags::FAIL));
         match self.config.profile {
             Profile::Valkey if failed => NodeFlags::MY_PRIMARY_FAIL,
             _ => NodeFlags::NONE,
@@ -84,7 +85,9 @@ impl Node {
             .myself()
             .replica_of
             .into_iter()
-            .flat_map(|at| &self.peers[at].replicas);
-        replicas.filter(|at| **at != self.me).map(|at| &self.peers[*at])
+            .flat_map(|index| &self.peers[index].replicas);
+        replicas
+            .filter(|index| **index != self.me)
+            .map(|index| &self.peers[*index])
     }
 }

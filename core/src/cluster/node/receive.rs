@@ -6,7 +6,7 @@ use alloc::string::String;
 use super::config::Profile;
 use super::machine::{LinkId, Node};
 use super::output::Output;
-use super::peer::At;
+use super::peer::PeerIndex;
 use super::trace::Trace;
 use crate::cluster::bus::{Body, Extension, Header, Message, MessageFlags, MessageKind, NodeFlags, Ping};
 
@@ -14,40 +14,40 @@ impl Node {
     pub(super) fn process(&mut self, link: LinkId, message: &Message) {
         self.received[message.body.kind() as usize] += 1;
         let sender = self.sender(link, &message.header);
-        if let Some(at) = sender {
-            self.peers[at].data_received = self.now;
-            if !self.peers[at].is(NodeFlags::HANDSHAKE) {
-                self.take_epochs(at, &message.header);
+        if let Some(index) = sender {
+            self.peers[index].data_received = self.now;
+            if !self.peers[index].is(NodeFlags::HANDSHAKE) {
+                self.update_epochs(index, &message.header);
             }
         }
         match &message.body {
             Body::Ping(ping) | Body::Pong(ping) | Body::Meet(ping) => {
-                self.take_ping(link, sender, &message.header, ping, message.body.kind());
+                self.handle_ping(link, sender, &message.header, ping, message.body.kind());
             }
             body => {
                 // Other message types are ignored if the sender is unknown.
-                if let Some(at) = sender {
-                    self.take_other(link, at, &message.header, body);
+                if let Some(index) = sender {
+                    self.handle_other_message(link, index, &message.header, body);
                 }
             }
         }
     }
 
     /// Identifies the sender: the link's peer if known, or else the node named in the header (`getNodeFromLinkAndMsg`).
-    fn sender(&mut self, id: LinkId, header: &Header) -> Option<At> {
+    fn sender(&mut self, id: LinkId, header: &Header) -> Option<PeerIndex> {
         let link = self.links.get(&id)?;
-        if let Some(at) = link.peer.filter(|at| !self.peers[*at].is(NodeFlags::HANDSHAKE)) {
-            return Some(at);
+        if let Some(index) = link.peer.filter(|index| !self.peers[*index].is(NodeFlags::HANDSHAKE)) {
+            return Some(index);
         }
-        let nameless = link.peer.is_none();
+        let unbound = link.peer.is_none();
         let sender = self.lookup(&header.sender)?;
-        if nameless {
-            self.name_link(id, sender);
+        if unbound {
+            self.bind_inbound_link(id, sender);
         }
         Some(sender)
     }
 
-    fn take_epochs(&mut self, sender: At, header: &Header) {
+    fn update_epochs(&mut self, sender: PeerIndex, header: &Header) {
         self.current_epoch = self.current_epoch.max(header.current_epoch);
         let peer = &mut self.peers[sender];
         peer.offset = header.offset;
@@ -64,9 +64,9 @@ impl Node {
             self.todo.fsync = true;
             self.check_overtaken(sender, header);
         }
-        let waits = self.manual.end != 0 && self.manual.offset.is_none();
+        let is_waiting = self.manual.end != 0 && self.manual.offset.is_none();
         let paused = header.message_flags.has(MessageFlags::PAUSED);
-        if waits && paused && self.myself().is_replica() && self.myself().replica_of == Some(sender) {
+        if is_waiting && paused && self.myself().is_replica() && self.myself().replica_of == Some(sender) {
             self.manual.offset = Some(header.offset);
             self.todo.manual_failover = true;
             self.trace(|_| Trace::ManualFailoverOffset { offset: header.offset });
@@ -75,7 +75,7 @@ impl Node {
 
     /// Abandons an election whose epoch another node has won. Valkey starts the next at once; Redis waits for the
     /// timeout.
-    fn check_overtaken(&mut self, sender: At, header: &Header) {
+    fn check_overtaken(&mut self, sender: PeerIndex, header: &Header) {
         let claims = header.replica_of.is_none() && header.config_epoch >= self.election.epoch;
         if self.config.profile == Profile::Valkey && self.election.sent && self.election.time != 0 && claims {
             self.election.time = 0;
@@ -87,43 +87,45 @@ impl Node {
         }
     }
 
-    fn take_ping(&mut self, id: LinkId, sender: Option<At>, header: &Header, ping: &Ping, kind: MessageKind) {
+    fn handle_ping(&mut self, id: LinkId, sender: Option<PeerIndex>, header: &Header, ping: &Ping, kind: MessageKind) {
         if kind != MessageKind::Pong {
-            self.take_question(id, sender, header, ping, kind);
+            self.answer_ping(id, sender, header, ping, kind);
         }
         let Some(link) = self.links.get(&id) else { return };
         let target = link.peer.filter(|_| !link.inbound);
         if let Some(target) = target
-            && !self.check_name(id, target, sender, header)
+            && !self.check_sender_id(id, target, sender, header)
         {
             return;
         }
-        if let Some(at) = sender {
-            let peer = &mut self.peers[at];
+        if let Some(index) = sender {
+            let peer = &mut self.peers[index];
             peer.flags = peer.flags.without(NodeFlags::NO_FAILOVER);
             peer.set(NodeFlags(header.flags.0 & NodeFlags::NO_FAILOVER.0));
             if kind == MessageKind::Ping && !peer.is(NodeFlags::HANDSHAKE) {
-                self.take_address(id, at, header);
+                self.update_address(id, index, header);
             }
         }
         if kind == MessageKind::Pong
             && let Some(target) = target
         {
-            self.answered(target);
+            self.record_pong(target);
         }
-        let Some(at) = sender else { return };
-        self.take_role(at, header);
-        self.take_slots(at, header);
-        if self.myself().is_master() && self.peers[at].is_master() && header.config_epoch == self.myself().config_epoch
+        let Some(index) = sender else { return };
+        self.update_role(index, header);
+        self.update_slots(index, header);
+        if self.myself().is_master()
+            && self.peers[index].is_master()
+            && header.config_epoch == self.myself().config_epoch
         {
-            self.settle_collision(at);
+            self.resolve_epoch_collision(index);
         }
-        self.take_gossip(sender, &ping.gossip);
-        *self.peers[at].reads_extensions |= header.message_flags.has(MessageFlags::EXTENSIONS);
+        self.process_gossip(sender, &ping.gossip);
+        *self.peers[index].reads_extensions |= header.message_flags.has(MessageFlags::EXTENSIONS);
         for (id, seconds) in ping.extensions.iter().filter_map(Extension::as_forgotten) {
-            self.forget_too(&id, seconds);
+            self.handle_forgotten_node(&id, seconds);
         }
-        if at != self.me && self.lookup(&header.sender) == Some(at) {
+        if index != self.me && self.lookup(&header.sender) == Some(index) {
             // A ping without a hostname clears the stored one.
             let hostname = ping
                 .extensions
@@ -131,43 +133,43 @@ impl Node {
                 .filter_map(|extension| extension.as_hostname())
                 .next_back();
             let hostname = hostname.filter(|name| is_hostname(name));
-            self.peers[at].hostname = hostname.map(|name| name.into_owned()).unwrap_or_default();
-            self.take_labels(at, &ping.extensions);
+            self.peers[index].hostname = hostname.map(|name| name.into_owned()).unwrap_or_default();
+            self.update_labels(index, &ping.extensions);
         }
     }
 
     /// Answers a ping or a meet with a pong. A meet from an unknown sender also starts a handshake.
-    fn take_question(&mut self, id: LinkId, sender: Option<At>, header: &Header, ping: &Ping, kind: MessageKind) {
+    fn answer_ping(&mut self, id: LinkId, sender: Option<PeerIndex>, header: &Header, ping: &Ping, kind: MessageKind) {
         let Some(link) = self.links.get(&id) else { return };
         let (own_ip, peer_ip) = (link.own_ip.clone(), link.peer_ip.clone());
         let meet = kind == MessageKind::Meet;
         // A meet was sent to this node's correct address. Use a ping's destination only if no address is known.
-        let learns = (meet || self.myself().ip.is_empty()) && self.config.announce_ip.is_empty();
-        if learns && !own_ip.is_empty() && own_ip != self.myself().ip {
+        let may_learn_ip = (meet || self.myself().ip.is_empty()) && self.config.announce_ip.is_empty();
+        if may_learn_ip && !own_ip.is_empty() && own_ip != self.myself().ip {
             self.peers[self.me].ip = own_ip;
             self.todo.save = true;
         }
         if meet && sender.is_none() {
             let id = self.random_id();
-            if let Some(at) = self.add_peer(id, NodeFlags::HANDSHAKE) {
-                let peer = &mut self.peers[at];
+            if let Some(index) = self.add_peer(id, NodeFlags::HANDSHAKE) {
+                let peer = &mut self.peers[index];
                 peer.ip = announced(header, &peer_ip);
                 peer.port = header.port;
                 peer.other_port = header.other_port;
                 peer.bus_port = header.bus_port;
                 self.todo.save = true;
             }
-            self.take_gossip(None, &ping.gossip);
+            self.process_gossip(None, &ping.gossip);
         }
         self.send_ping(id, MessageKind::Pong);
     }
 
     /// Checks the sender's ID on an outbound link, and completes a handshake. Returns whether to process the message.
-    fn check_name(&mut self, id: LinkId, target: At, sender: Option<At>, header: &Header) -> bool {
+    fn check_sender_id(&mut self, id: LinkId, target: PeerIndex, sender: Option<PeerIndex>, header: &Header) -> bool {
         if self.peers[target].is(NodeFlags::HANDSHAKE) {
             if let Some(known) = sender {
                 // The node is already known, possibly under another address.
-                self.take_address(id, known, header);
+                self.update_address(id, known, header);
                 self.remove_peer(target);
                 return false;
             }
@@ -198,25 +200,25 @@ impl Node {
     }
 
     /// `nodeUpdateAddressIfNeeded`.
-    fn take_address(&mut self, id: LinkId, at: At, header: &Header) {
-        let Some(link) = self.links.get(&id).filter(|_| self.peers[at].link != Some(id)) else {
+    fn update_address(&mut self, id: LinkId, index: PeerIndex, header: &Header) {
+        let Some(link) = self.links.get(&id).filter(|_| self.peers[index].link != Some(id)) else {
             return;
         };
         let ip = announced(header, &link.peer_ip);
-        let peer = &self.peers[at];
+        let peer = &self.peers[index];
         let same = (peer.port, peer.other_port, peer.bus_port) == (header.port, header.other_port, header.bus_port);
-        if ip.is_empty() || at == self.me || (same && peer.ip == ip) {
+        if ip.is_empty() || index == self.me || (same && peer.ip == ip) {
             return;
         }
-        self.move_peer(at, ip, header.port, header.other_port, header.bus_port);
+        self.move_peer(index, ip, header.port, header.other_port, header.bus_port);
         self.todo.save = true;
         self.todo.update_state = true;
-        if self.myself().replica_of == Some(at) {
-            self.replicate(at);
+        if self.myself().replica_of == Some(index) {
+            self.replicate(index);
         }
     }
 
-    fn take_slots(&mut self, sender: At, header: &Header) {
+    fn update_slots(&mut self, sender: PeerIndex, header: &Header) {
         let Some(master) = self.master_of(sender) else { return };
         if self.peers[master].slots == header.slots {
             // Share one allocation, so that the next comparison only compares pointers.
@@ -224,16 +226,16 @@ impl Node {
             return;
         }
         if self.peers[sender].is_master() {
-            self.take_claim(sender, header.config_epoch, &header.slots);
+            self.apply_claim(sender, header.config_epoch, &header.slots);
         }
         self.correct_claim(sender, header.config_epoch, &header.slots);
     }
 
-    fn take_other(&mut self, link: LinkId, sender: At, header: &Header, body: &Body) {
+    fn handle_other_message(&mut self, link: LinkId, sender: PeerIndex, header: &Header, body: &Body) {
         match body {
             Body::Fail { node } => {
-                if let Some(at) = self.lookup(node) {
-                    self.take_fail(at, sender);
+                if let Some(index) = self.lookup(node) {
+                    self.handle_fail(index, sender);
                 }
             }
             Body::Publish { channel, message } | Body::PublishShard { channel, message } => {
@@ -243,23 +245,23 @@ impl Node {
                     sharded: matches!(body, Body::PublishShard { .. }),
                 });
             }
-            Body::AuthRequest => self.vote_if_due(sender, header),
-            Body::AuthAck => self.take_vote(sender, header),
+            Body::AuthRequest => self.handle_vote_request(sender, header),
+            Body::AuthAck => self.handle_vote(sender, header),
             Body::ManualFailoverStart => self.pause_for(link, sender),
             Body::Update {
                 config_epoch,
                 node,
                 slots,
             } => {
-                let Some(at) = self.lookup(node) else { return };
-                if self.peers[at].config_epoch >= *config_epoch {
+                let Some(index) = self.lookup(node) else { return };
+                if self.peers[index].config_epoch >= *config_epoch {
                     return;
                 }
-                self.set_as_master(at);
-                self.peers[at].config_epoch = *config_epoch;
+                self.set_as_master(index);
+                self.peers[index].config_epoch = *config_epoch;
                 self.todo.save = true;
                 self.todo.fsync = true;
-                self.take_claim(at, *config_epoch, slots);
+                self.apply_claim(index, *config_epoch, slots);
             }
             Body::Module { module, kind, payload } => self.push(Output::ModuleMessage {
                 from: self.peers[sender].id,

@@ -2,30 +2,30 @@
 
 use super::machine::{Node, ReplicationLink};
 use super::output::Output;
-use super::peer::At;
+use super::peer::PeerIndex;
 use super::trace::Trace;
 use crate::cluster::bus::{Header, NodeFlags};
 
 impl Node {
     /// Records that a node is now a master (`clusterSetNodeAsMaster`).
-    pub(super) fn set_as_master(&mut self, at: At) {
-        if self.peers[at].is_master() {
+    pub(super) fn set_as_master(&mut self, index: PeerIndex) {
+        if self.peers[index].is_master() {
             return;
         }
-        if let Some(master) = self.peers[at].replica_of.take() {
-            self.remove_replica(master, at);
-            if at != self.me {
-                self.peers[at].set(NodeFlags::MIGRATE_TO);
+        if let Some(master) = self.peers[index].replica_of.take() {
+            self.remove_replica(master, index);
+            if index != self.me {
+                self.peers[index].set(NodeFlags::MIGRATE_TO);
             }
         }
-        self.peers[at].clear(NodeFlags::REPLICA);
-        self.peers[at].set(NodeFlags::MASTER);
+        self.peers[index].clear(NodeFlags::REPLICA);
+        self.peers[index].set(NodeFlags::MASTER);
         self.todo.save = true;
         self.todo.update_state = true;
     }
 
     /// Updates the sender's role and master from a message header.
-    pub(super) fn take_role(&mut self, sender: At, header: &Header) {
+    pub(super) fn update_role(&mut self, sender: PeerIndex, header: &Header) {
         let Some(master) = header.replica_of else {
             return self.set_as_master(sender);
         };
@@ -48,8 +48,8 @@ impl Node {
     }
 
     /// Makes this node a replica of the given peer (`clusterSetMaster`).
-    pub(super) fn set_master(&mut self, at: At) {
-        if at == self.me {
+    pub(super) fn set_master(&mut self, index: PeerIndex) {
+        if index == self.me {
             return;
         }
         if self.myself().is_master() {
@@ -60,23 +60,23 @@ impl Node {
         } else if let Some(old) = self.myself().replica_of {
             self.remove_replica(old, self.me);
         }
-        self.peers[self.me].replica_of = Some(at);
-        self.add_replica(at, self.me);
+        self.peers[self.me].replica_of = Some(index);
+        self.add_replica(index, self.me);
         if self.myself().labels.shard.is_some() {
             self.own_shard();
         }
-        self.replicate(at);
+        self.replicate(index);
         self.reset_manual_failover();
         self.trace(|node| Trace::ReplicaOf {
-            node: node.peers[at].id,
+            node: node.peers[index].id,
         });
     }
 
     /// Asks the driver to replicate the given master.
-    pub(super) fn replicate(&mut self, at: At) {
+    pub(super) fn replicate(&mut self, index: PeerIndex) {
         self.replicating = true;
         self.replication = ReplicationLink::Down { since: self.now };
-        let peer = &self.peers[at];
+        let peer = &self.peers[index];
         self.push(Output::BecomeReplicaOf {
             node: peer.id,
             ip: peer.ip.clone(),
@@ -94,7 +94,7 @@ impl Node {
         self.push(Output::BecomePrimary);
         self.move_all_slots(old, self.me);
         self.update_state();
-        self.settle();
+        self.save_and_update_state();
         self.broadcast_pong();
         self.reset_manual_failover();
     }

@@ -4,7 +4,7 @@ use alloc::format;
 
 use super::command::{error, integer, ok, text_of, unknown_node};
 use super::machine::Node;
-use super::peer::At;
+use super::peer::PeerIndex;
 use crate::cluster::SLOTS;
 use crate::cluster::bus::SlotSet;
 use crate::resp::Value;
@@ -17,11 +17,11 @@ impl Node {
         }
         let mut chosen = SlotSet::new();
         for slot in words.iter().filter_map(|word| read_slot(word).ok()) {
-            if let Err(refusal) = self.choose(slot, delete, &mut chosen) {
+            if let Err(refusal) = self.select_slot(slot, delete, &mut chosen) {
                 return refusal;
             }
         }
-        self.deal(&chosen, delete)
+        self.apply_slot_changes(&chosen, delete)
     }
 
     /// Executes `ADDSLOTSRANGE` or `DELSLOTSRANGE`, for all of the slots or none.
@@ -38,16 +38,16 @@ impl Node {
                 ));
             }
             for slot in first..=last {
-                if let Err(refusal) = self.choose(slot, delete, &mut chosen) {
+                if let Err(refusal) = self.select_slot(slot, delete, &mut chosen) {
                     return refusal;
                 }
             }
         }
-        self.deal(&chosen, delete)
+        self.apply_slot_changes(&chosen, delete)
     }
 
     /// `checkSlotAssignmentsOrReply`.
-    fn choose(&self, slot: u16, delete: bool, chosen: &mut SlotSet) -> Result<(), Value> {
+    fn select_slot(&self, slot: u16, delete: bool, chosen: &mut SlotSet) -> Result<(), Value> {
         match (delete, self.owners.get(slot)) {
             (true, None) => Err(error(&format!("Slot {slot} is already unassigned"))),
             (false, Some(_)) => Err(error(&format!("Slot {slot} is already busy"))),
@@ -57,7 +57,7 @@ impl Node {
     }
 
     /// `clusterUpdateSlots`.
-    fn deal(&mut self, chosen: &SlotSet, delete: bool) -> Value {
+    fn apply_slot_changes(&mut self, chosen: &SlotSet, delete: bool) -> Value {
         for slot in chosen.iter() {
             self.importing.remove(&slot);
             match delete {
@@ -118,24 +118,24 @@ impl Node {
         Ok(())
     }
 
-    fn other_master(&self, node: &[u8]) -> Result<At, Value> {
+    fn other_master(&self, node: &[u8]) -> Result<PeerIndex, Value> {
         let unknown = || error(&format!("I don't know about node {}", text_of(node)));
-        let at = self.lookup_text(node).ok_or_else(unknown)?;
-        self.master_only(at)
+        let index = self.lookup_text(node).ok_or_else(unknown)?;
+        self.master_only(index)
     }
 
-    fn master_only(&self, at: At) -> Result<At, Value> {
-        match self.peers[at].is_replica() {
+    fn master_only(&self, index: PeerIndex) -> Result<PeerIndex, Value> {
+        match self.peers[index].is_replica() {
             true => Err(error("Target node is not a master")),
-            false => Ok(at),
+            false => Ok(index),
         }
     }
 
     fn set_owner(&mut self, slot: u16, node: &[u8]) -> Result<(), Value> {
-        let at = self.lookup_text(node).ok_or_else(|| unknown_node(node))?;
-        let at = self.master_only(at)?;
+        let index = self.lookup_text(node).ok_or_else(|| unknown_node(node))?;
+        let index = self.master_only(index)?;
         let was_mine = self.owners.get(slot) == Some(self.me);
-        if was_mine && at != self.me && self.keys_in(slot) != 0 {
+        if was_mine && index != self.me && self.keys_in(slot) != 0 {
             return Err(error(&format!(
                 "Can't assign hashslot {slot} to a different node while I still hold keys for this hash slot."
             )));
@@ -144,12 +144,12 @@ impl Node {
             self.migrating.remove(&slot);
         }
         self.remove_slot(slot);
-        self.add_slot(at, slot);
-        if was_mine && at != self.me && self.myself().slot_count == 0 && self.config.allow_replica_migration {
-            self.set_master(at);
-            self.settle();
+        self.add_slot(index, slot);
+        if was_mine && index != self.me && self.myself().slot_count == 0 && self.config.allow_replica_migration {
+            self.set_master(index);
+            self.save_and_update_state();
         }
-        if at == self.me && self.importing.remove(&slot).is_some() {
+        if index == self.me && self.importing.remove(&slot).is_some() {
             // Bump the epoch, so that the other nodes accept the new owner.
             self.bump_epoch();
             self.broadcast_pong();

@@ -2,45 +2,45 @@
 
 use super::machine::Node;
 use super::output::Output;
-use super::peer::At;
+use super::peer::PeerIndex;
 use super::trace::Trace;
 use crate::cluster::bus::{Body, MessageFlags, NodeFlags, SlotSet};
 
 impl Node {
     /// Assigns a slot to a peer, if it is unassigned (`clusterAddSlot`).
-    pub(super) fn add_slot(&mut self, at: At, slot: u16) {
+    pub(super) fn add_slot(&mut self, index: PeerIndex, slot: u16) {
         if self.owners.get(slot).is_some() {
             return;
         }
-        self.owners.set(slot, Some(at));
-        if self.peers[at].slots.insert(slot) {
-            self.peers[at].slot_count += 1;
+        self.owners.set(slot, Some(index));
+        if self.peers[index].slots.insert(slot) {
+            self.peers[index].slot_count += 1;
             // Its first slot makes a master eligible for replica migration, if other masters have replicas
             // (redis#3043).
-            if self.peers[at].slot_count == 1 && self.masters_have_replicas() {
-                self.peers[at].set(NodeFlags::MIGRATE_TO);
+            if self.peers[index].slot_count == 1 && self.masters_have_replicas() {
+                self.peers[index].set(NodeFlags::MIGRATE_TO);
             }
         }
     }
 
     /// Unassigns a slot (`clusterDelSlot`).
     pub(super) fn remove_slot(&mut self, slot: u16) {
-        let Some(at) = self.owners.get(slot) else { return };
-        if self.peers[at].slots.remove(slot) {
-            self.peers[at].slot_count -= 1;
+        let Some(index) = self.owners.get(slot) else { return };
+        if self.peers[index].slots.remove(slot) {
+            self.peers[index].slot_count -= 1;
         }
         self.owners.set(slot, None);
         self.unclaimed.remove(slot);
     }
 
     /// `clusterDelNodeSlots`.
-    pub(super) fn drop_slots_of(&mut self, at: At) {
-        let slots = self.peers[at].slots.clone();
+    pub(super) fn drop_slots_of(&mut self, index: PeerIndex) {
+        let slots = self.peers[index].slots.clone();
         slots.iter().for_each(|slot| self.remove_slot(slot));
     }
 
     /// Reassigns all slots of `from` to `to`.
-    pub(super) fn move_all_slots(&mut self, from: At, to: At) {
+    pub(super) fn move_all_slots(&mut self, from: PeerIndex, to: PeerIndex) {
         for slot in self.peers[from].slots.clone().iter() {
             self.remove_slot(slot);
             self.add_slot(to, slot);
@@ -48,12 +48,12 @@ impl Node {
     }
 
     fn masters_have_replicas(&self) -> bool {
-        let mut peers = self.order.iter().map(|(_, at)| &self.peers[*at]);
+        let mut peers = self.order.iter().map(|(_, index)| &self.peers[*index]);
         peers.any(|peer| !peer.is_replica() && !peer.replicas.is_empty())
     }
 
     /// Returns the owner of a slot, unless the owner no longer claims it (`isSlotUnclaimed`).
-    pub(super) fn claimed_owner(&self, slot: u16) -> Option<At> {
+    pub(super) fn claimed_owner(&self, slot: u16) -> Option<PeerIndex> {
         self.owners.get(slot).filter(|_| !self.unclaimed.contains(slot))
     }
 
@@ -63,7 +63,7 @@ impl Node {
 
     /// Applies a master's claim at `epoch`. It gets each claimed slot that has no owner, or one with a smaller config
     /// epoch.
-    pub(super) fn take_claim(&mut self, claimant: At, epoch: u64, claimed: &SlotSet) {
+    pub(super) fn apply_claim(&mut self, claimant: PeerIndex, epoch: u64, claimed: &SlotSet) {
         if claimant == self.me {
             return;
         }
@@ -79,7 +79,7 @@ impl Node {
             if self.importing.contains_key(&slot) {
                 continue;
             }
-            let owner_epoch = self.claimed_owner(slot).map(|at| self.peers[at].config_epoch);
+            let owner_epoch = self.claimed_owner(slot).map(|index| self.peers[index].config_epoch);
             if owner_epoch.is_some_and(|known| known >= epoch) {
                 continue;
             }
@@ -99,19 +99,19 @@ impl Node {
             self.peers[claimant].slots = claimed.clone();
         }
         if moved > 0 {
-            self.settle();
+            self.save_and_update_state();
             self.trace(|node| Trace::SlotsMoved {
                 to: node.peers[claimant].id,
                 epoch,
                 count: moved,
             });
         }
-        self.follow_slots(claimant, current, ours, claimed, dirty);
+        self.handle_lost_slots(claimant, current, ours, claimed, dirty);
     }
 
     /// Marks the slots that their owner no longer claims. It keeps them until another node claims them, but `UPDATE`
     /// messages leave them out.
-    fn note_unclaimed(&mut self, claimant: At, claimed: &SlotSet) {
+    fn note_unclaimed(&mut self, claimant: PeerIndex, claimed: &SlotSet) {
         if self.peers[claimant].slots == *claimed {
             return;
         }
@@ -127,31 +127,38 @@ impl Node {
 
     /// Makes this node replicate the claimant if it, or its master, lost its last slot. Otherwise reports lost slots
     /// that hold keys.
-    fn follow_slots(&mut self, claimant: At, current: Option<At>, ours: u32, claimed: &SlotSet, dirty: SlotSet) {
-        let emptied = ours > 0 && current.is_some_and(|at| self.peers[at].slot_count == 0);
+    fn handle_lost_slots(
+        &mut self,
+        claimant: PeerIndex,
+        current: Option<PeerIndex>,
+        ours: u32,
+        claimed: &SlotSet,
+        dirty: SlotSet,
+    ) {
+        let emptied = ours > 0 && current.is_some_and(|index| self.peers[index].slot_count == 0);
         let allowed = self.config.allow_replica_migration || u32::from(claimed.len()) == ours;
-        let grandmaster = self.myself().replica_of.and_then(|at| self.peers[at].replica_of);
+        let grandmaster = self.myself().replica_of.and_then(|index| self.peers[index].replica_of);
         if emptied && allowed {
             self.set_master(claimant);
-            self.settle();
-        } else if let Some(grandmaster) = grandmaster.filter(|at| *at != self.me) {
+            self.save_and_update_state();
+        } else if let Some(grandmaster) = grandmaster.filter(|index| *index != self.me) {
             // Our master became a replica without losing a slot to the claimant, so follow its master.
             self.set_master(grandmaster);
-            self.settle();
+            self.save_and_update_state();
         } else if !dirty.is_empty() {
             self.push(Output::SlotsLost { slots: dirty });
         }
     }
 
     /// Defers a write with fsync and an update of the cluster state to the end of the input.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn save_and_update_state(&mut self) {
         self.todo.save = true;
         self.todo.fsync = true;
         self.todo.update_state = true;
     }
 
     /// Sends an `UPDATE` if the sender claims a slot whose owner has a higher config epoch (`clusterSendUpdate`).
-    pub(super) fn correct_claim(&mut self, sender: At, epoch: u64, claimed: &SlotSet) {
+    pub(super) fn correct_claim(&mut self, sender: PeerIndex, epoch: u64, claimed: &SlotSet) {
         let later = claimed.iter().find_map(|slot| {
             let owner = self.claimed_owner(slot).filter(|owner| *owner != sender)?;
             (self.peers[owner].config_epoch > epoch).then_some(owner)

@@ -24,15 +24,15 @@ impl Node {
 
         let mut reachable = 0;
         self.size = 0;
-        for (_, at) in &self.order {
-            let peer = &self.peers[*at];
+        for (_, index) in &self.order {
+            let peer = &self.peers[*index];
             if peer.is_voting() {
                 self.size += 1;
                 reachable += u32::from(!peer.is(NodeFlags::FAIL.with(NodeFlags::PFAIL)));
             }
         }
         // In a minority partition, the majority may already have reassigned any slot.
-        if reachable < self.needed() {
+        if reachable < self.quorum() {
             state = ClusterState::Fail;
             self.among_minority = Some(self.now);
         }
@@ -58,8 +58,8 @@ impl Node {
     /// Returns whether every slot has an owner that is not FAIL. A PFAIL owner still counts.
     fn is_covered(&self) -> bool {
         let mut slots = 0_u32;
-        for (_, at) in &self.order {
-            let peer = &self.peers[*at];
+        for (_, index) in &self.order {
+            let peer = &self.peers[*index];
             if !peer.is(NodeFlags::FAIL) {
                 slots += u32::from(peer.slot_count);
             }

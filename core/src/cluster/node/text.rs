@@ -7,7 +7,7 @@ use core::fmt::Write;
 use super::labels::Labels;
 use super::machine::Node;
 use super::output::ClusterState;
-use super::peer::At;
+use super::peer::PeerIndex;
 use crate::cluster::SLOTS;
 use crate::cluster::bus::{MessageKind, NodeFlags};
 use crate::resp::Value;
@@ -16,8 +16,8 @@ impl Node {
     /// Returns the text of `CLUSTER NODES`, sorted by node ID.
     pub fn nodes_text(&self) -> String {
         let mut text = String::new();
-        for (_, at) in &self.order {
-            text.push_str(&self.node_line(*at));
+        for (_, index) in &self.order {
+            text.push_str(&self.node_line(*index));
             text.push('\n');
         }
         text
@@ -26,9 +26,9 @@ impl Node {
     /// Returns the text of `nodes.conf`: like `CLUSTER NODES`, but without nodes that are still in the handshake.
     pub(super) fn file_text(&self) -> String {
         let mut text = String::new();
-        for (_, at) in &self.order {
-            if !self.peers[*at].is(NodeFlags::HANDSHAKE) {
-                text.push_str(&self.labelled_line(*at, &self.labels_of(*at)));
+        for (_, index) in &self.order {
+            if !self.peers[*index].is(NodeFlags::HANDSHAKE) {
+                text.push_str(&self.labelled_line(*index, &self.labels_of(*index)));
                 text.push('\n');
             }
         }
@@ -41,12 +41,12 @@ impl Node {
     }
 
     /// `clusterGenNodeDescription`.
-    pub(super) fn node_line(&self, at: At) -> String {
-        self.labelled_line(at, &Labels::default())
+    pub(super) fn node_line(&self, index: PeerIndex) -> String {
+        self.labelled_line(index, &Labels::default())
     }
 
-    fn labelled_line(&self, at: At, labels: &Labels) -> String {
-        let peer = &self.peers[at];
+    fn labelled_line(&self, index: PeerIndex, labels: &Labels) -> String {
+        let peer = &self.peers[index];
         let mut line = String::new();
         let _ = write!(line, "{} {}:{}@{}", peer.id, peer.ip, peer.port, peer.bus_port);
         if !peer.hostname.is_empty() || *labels != Labels::default() {
@@ -72,31 +72,31 @@ impl Node {
                 false => write!(line, " {first}-{last}"),
             };
         }
-        if at == self.me {
+        if index == self.me {
             self.write_open_slots(&mut line);
         }
         line
     }
 
     fn write_open_slots(&self, line: &mut String) {
-        let migrating = self.migrating.iter().map(|(slot, at)| (*slot, "->-", *at));
+        let migrating = self.migrating.iter().map(|(slot, index)| (*slot, "->-", *index));
         let importing = self
             .importing
             .iter()
             .filter(|(slot, _)| !self.migrating.contains_key(slot));
-        let mut open: Vec<(u16, &str, At)> = migrating.collect();
-        open.extend(importing.map(|(slot, at)| (*slot, "-<-", *at)));
+        let mut open: Vec<(u16, &str, PeerIndex)> = migrating.collect();
+        open.extend(importing.map(|(slot, index)| (*slot, "-<-", *index)));
         open.sort_unstable();
-        for (slot, arrow, at) in open {
-            let _ = write!(line, " [{slot}{arrow}{}]", self.peers[at].id);
+        for (slot, arrow, index) in open {
+            let _ = write!(line, " [{slot}{arrow}{}]", self.peers[index].id);
         }
     }
 
     /// Returns the text of `CLUSTER INFO`.
     pub fn info_text(&self) -> String {
         let (mut assigned, mut suspected, mut failed) = (0_u32, 0_u32, 0_u32);
-        for (_, at) in &self.order {
-            let peer = &self.peers[*at];
+        for (_, index) in &self.order {
+            let peer = &self.peers[*index];
             let count = u32::from(peer.slot_count);
             assigned += count;
             match peer.is(NodeFlags::FAIL) {
@@ -128,34 +128,34 @@ impl Node {
 
     /// `CLUSTER SLOTS`.
     pub(super) fn slots_value(&self) -> Value {
-        let mut ranges: Vec<(u16, u16, At)> = Vec::new();
+        let mut ranges: Vec<(u16, u16, PeerIndex)> = Vec::new();
         for slot in 0..SLOTS {
-            let Some(at) = self.owners.get(slot) else { continue };
+            let Some(index) = self.owners.get(slot) else { continue };
             match ranges.last_mut() {
-                Some((_, last, owner)) if *owner == at && *last + 1 == slot => *last = slot,
-                _ => ranges.push((slot, slot, at)),
+                Some((_, last, owner)) if *owner == index && *last + 1 == slot => *last = slot,
+                _ => ranges.push((slot, slot, index)),
             }
         }
-        let ranges = ranges.into_iter().map(|(first, last, at)| {
+        let ranges = ranges.into_iter().map(|(first, last, index)| {
             let mut range = Vec::from([
                 Value::Integer(first.into()),
                 Value::Integer(last.into()),
-                self.endpoint(at),
+                self.endpoint(index),
             ]);
-            let replicas = self.peers[at].replicas.iter();
+            let replicas = self.peers[index].replicas.iter();
             let replicas = replicas.filter(|replica| !self.peers[**replica].is(NodeFlags::FAIL));
             range.extend(
                 replicas
-                    .filter(|at| self.offset_of(**at) != 0)
-                    .map(|at| self.endpoint(*at)),
+                    .filter(|index| self.offset_of(**index) != 0)
+                    .map(|index| self.endpoint(*index)),
             );
             Value::Array(range.into())
         });
         Value::Array(ranges.collect())
     }
 
-    fn endpoint(&self, at: At) -> Value {
-        let peer = &self.peers[at];
+    fn endpoint(&self, index: PeerIndex) -> Value {
+        let peer = &self.peers[index];
         let mut metadata = Vec::new();
         if !peer.hostname.is_empty() {
             metadata.push((Value::bulk("hostname"), Value::bulk(peer.hostname.as_str())));
@@ -171,11 +171,11 @@ impl Node {
         )
     }
 
-    fn offset_of(&self, at: At) -> u64 {
-        if at == self.me {
+    fn offset_of(&self, index: PeerIndex) -> u64 {
+        if index == self.me {
             self.offset
         } else {
-            self.peers[at].offset
+            self.peers[index].offset
         }
     }
 
@@ -184,15 +184,15 @@ impl Node {
         let masters = self
             .order
             .iter()
-            .map(|(_, at)| *at)
-            .filter(|at| self.peers[*at].is_master());
+            .map(|(_, index)| *index)
+            .filter(|index| self.peers[*index].is_master());
         let shards = masters.map(|master| {
             let ranges = self.peers[master].slots.ranges().into_iter();
             let slots = ranges
                 .flat_map(|(first, last)| [first, last])
                 .map(|slot| Value::Integer(slot.into()));
             let mut nodes = Vec::from([self.shard_node(master)]);
-            nodes.extend(self.peers[master].replicas.iter().map(|at| self.shard_node(*at)));
+            nodes.extend(self.peers[master].replicas.iter().map(|index| self.shard_node(*index)));
             Value::Map(
                 [
                     (Value::bulk("slots"), Value::Array(slots.collect())),
@@ -204,9 +204,9 @@ impl Node {
         Value::Array(shards.collect())
     }
 
-    fn shard_node(&self, at: At) -> Value {
-        let peer = &self.peers[at];
-        let offset = self.offset_of(at);
+    fn shard_node(&self, index: PeerIndex) -> Value {
+        let peer = &self.peers[index];
+        let offset = self.offset_of(index);
         let mut fields = Vec::from([
             (Value::bulk("id"), Value::bulk(peer.id.as_bytes().as_slice())),
             (Value::bulk("port"), Value::Integer(peer.port.into())),
@@ -258,10 +258,10 @@ impl Node {
     }
 }
 
-fn write_counts(text: &mut String, way: &str, counts: &[u64; 11]) {
+fn write_counts(text: &mut String, direction: &str, counts: &[u64; 11]) {
     for (kind, count) in MessageKind::ALL.iter().zip(counts).filter(|(_, count)| **count != 0) {
-        let _ = write!(text, "cluster_stats_messages_{}_{way}:{count}\r\n", kind.name());
+        let _ = write!(text, "cluster_stats_messages_{}_{direction}:{count}\r\n", kind.name());
     }
     let total: u64 = counts.iter().sum();
-    let _ = write!(text, "cluster_stats_messages_{way}:{total}\r\n");
+    let _ = write!(text, "cluster_stats_messages_{direction}:{total}\r\n");
 }

@@ -1,15 +1,15 @@
 //! Voting in failover elections (`clusterSendFailoverAuthIfNeeded`).
 
 use super::machine::Node;
-use super::peer::At;
+use super::peer::PeerIndex;
 use super::trace::{Trace, VoteRefusal};
 use crate::cluster::bus::{Body, Header, MessageFlags, NodeFlags};
 
 impl Node {
     /// Handles a vote request. A granted vote is sent only after it is on disk.
-    pub(super) fn vote_if_due(&mut self, candidate: At, request: &Header) {
+    pub(super) fn handle_vote_request(&mut self, candidate: PeerIndex, request: &Header) {
         let to = self.peers[candidate].id;
-        let master = match self.judge(candidate, request) {
+        let master = match self.check_vote_request(candidate, request) {
             Ok(master) => master,
             Err(reason) => return self.trace(|_| Trace::VoteRefused { to, reason }),
         };
@@ -27,7 +27,7 @@ impl Node {
     }
 
     /// Runs the server's checks on a vote request, in its order. Returns the candidate's master if all pass.
-    fn judge(&self, candidate: At, request: &Header) -> Result<At, VoteRefusal> {
+    fn check_vote_request(&self, candidate: PeerIndex, request: &Header) -> Result<PeerIndex, VoteRefusal> {
         if !self.myself().is_voting() {
             return Err(VoteRefusal::NotVoting);
         }
@@ -71,7 +71,7 @@ impl Node {
     }
 
     /// Handles a vote. It counts if it is from a master with slots, and not from an earlier election.
-    pub(super) fn take_vote(&mut self, sender: At, header: &Header) {
+    pub(super) fn handle_vote(&mut self, sender: PeerIndex, header: &Header) {
         let from = self.peers[sender].id;
         if !self.peers[sender].is_voting() || header.current_epoch < self.election.epoch {
             return self.trace(|_| Trace::VoteIgnored { from });
