@@ -1,12 +1,12 @@
-//! Fields that machines did not have in the first version of their states.
+//! Wrappers for fields that were added after the first version of the saved state format.
 
 use core::fmt::{self, Debug};
 use core::ops::{Deref, DerefMut};
 
 use crate::hash::{Pinned, Text};
 
-/// A field that was added to a machine since states of it were stored. While it has its default value the machine hashes as before, and states
-/// without it open. `SINCE` is the first version of states that has it.
+/// A field that was added after states of its machine had been saved. While it has its default value, the state hash is
+/// unchanged, and older states without it still load. `SINCE` is the first format version that has the field.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Added<T, const SINCE: usize = 2>(pub(crate) T);
 
@@ -80,7 +80,8 @@ mod as_serde {
 
     use super::Added;
 
-    /// By which a reader of earlier states knows that there is nothing to be read: the names of fields since version 2, 3 and so on.
+    /// The serde newtype names of fields added in version 2, 3 and so on. The reader uses them to skip fields that an
+    /// older state lacks.
     pub(crate) const NAMES: [&str; 3] = ["Added", "Added3", "Added4"];
 
     /// The name under which a field of version 4 is written while it has its default value. Version 3 can hold such a state.

@@ -23,7 +23,7 @@ pub(crate) fn same_host(one: &str, other: &str) -> bool {
     (one.contains(':') || other.contains(':')) && parse(one).is_some_and(|ip| Some(ip) == parse(other))
 }
 
-/// Returns one spelling for all hosts that [`same_host`] takes for equal, to sort or group by.
+/// Returns one canonical form for all hosts that [`same_host`] considers equal, for sorting or grouping.
 #[cfg(feature = "cluster")]
 pub(crate) fn normalized(host: &str) -> String {
     match host.parse::<IpAddr>() {

@@ -10,10 +10,10 @@
 //!
 //! let mut request = Vec::new();
 //! resp::encode_command(&[b"GET", b"foo"], &mut request);    // write these bytes
-//! assert_eq!(cluster::key_slot(b"foo"), 12182);             // to the node that has this slot
+//! assert_eq!(cluster::key_slot(b"foo"), 12182);             // to the node that serves this slot
 //!
 //! let mut decoder = resp::Decoder::default();
-//! decoder.feed(b"$3\r\nbar\r\n");                           // feed what the socket gives
+//! decoder.feed(b"$3\r\nbar\r\n");                           // feed the received bytes
 //! while let Some(reply) = decoder.poll()? {
 //!     assert_eq!(reply.as_bytes(), Some(&b"bar"[..]));
 //! }
@@ -21,30 +21,31 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! | module | what it is |
+//! | Module | Contents |
 //! |---|---|
-//! | [`resp`] | the wire of Redis: replies and requests, RESP2 and RESP3 |
-//! | [`cluster`] | Redis Cluster: slots, who serves them, routing, planning, and the node |
-//! | [`client`] | a client of a server, without its sockets |
-//! | [`raft`] | a member of a Raft group |
-//! | [`replication`] | what a Redis server owes its replicas and its primary, and what is lost |
-//! | [`revision`] | etcd's history of every key |
-//! | [`sentinel`] | the monitor of Redis masters and replicas, its votes and failovers |
-//! | [`text`] | the lines of files and pasted answers, without what editors and terminals add |
-//! | `saved` | machines as bytes, the same in every language (feature `serde`) |
+//! | [`resp`] | The Redis protocol: encoding and decoding of RESP2 and RESP3 |
+//! | [`cluster`] | Redis Cluster: hash slots, slot maps, routing, resharding plans, and the cluster node |
+//! | [`client`] | A Redis client for a standalone server, Sentinel or a cluster |
+//! | [`raft`] | A member of a Raft group |
+//! | [`replication`] | Redis replication between a primary and its replicas, and tracking of lost writes |
+//! | [`revision`] | etcd's multi-version key-value store |
+//! | [`sentinel`] | Redis Sentinel: monitoring, leader election and failover |
+//! | [`text`] | Line splitting and decoding for configuration files and pasted server output |
+//! | `saved` | Saving and restoring machines, in a format shared by all languages (feature `serde`) |
 //!
 //! # Features
-//! - `resp`, `client`, `cluster`, `sentinel`, `replication`, `raft`, `revision`: the module of that name. All are on by default; with `resp` come also the
-//!   slots of [`cluster`].
+//! - `resp`, `client`, `cluster`, `sentinel`, `replication`, `raft`, `revision`: the module of that name. All are
+//!   enabled by default. `resp` also enables the hash slot functions of [`cluster`].
 //! - `serde`: `Serialize` and `Deserialize` on values, limits, errors and machine states.
-//! - `gateway`: requests, answers and news of etcd as the JSON of its gateway.
-//! - `codec`: replies and commands as frames of tokio-util, which needs the standard library.
-//! - `broken-rules`: rules of Raft can be broken, so that tests see what each is good for. Never in what is shipped.
+//! - `gateway`: etcd's requests, responses and watch events in the JSON format of its gRPC gateway.
+//! - `codec`: tokio-util codecs for replies and commands. Requires the standard library.
+//! - `broken-rules`: lets tests disable individual Raft rules, to show why each is needed. Never enable it in
+//!   production.
 #![no_std]
-// Says at each item which feature it needs.
+// Labels each item in the docs with the feature that it needs.
 #![cfg_attr(docsrs, feature(doc_cfg))]
 #![deny(unsafe_code)]
-// What modules share is more than each of them needs.
+// With only some features enabled, parts of the shared code are unused.
 #![cfg_attr(
     not(all(
         feature = "cluster",

@@ -12,7 +12,7 @@ impl Random {
         Self(seed)
     }
 
-    /// What [`new`](Self::new) makes the same again of.
+    /// Returns the seed from which [`new`](Self::new) recreates this generator.
     pub(crate) fn state(&self) -> u64 {
         self.0
     }
@@ -24,7 +24,7 @@ impl Random {
         mixed ^ (mixed >> 31)
     }
 
-    /// A number below `bound`, which is not 0. The bias is below 2^-40 for the bounds in use here.
+    /// Returns a number below `bound`, which must not be 0. The bias is below 2^-40 for the bounds in use here.
     pub(crate) fn below(&mut self, bound: u64) -> u64 {
         ((u128::from(self.next()) * u128::from(bound)) >> 64) as u64
     }

@@ -10,7 +10,7 @@ use tokio::net::{TcpStream, lookup_host};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-/// After how much idle time the system probes a connection.
+/// The idle time after which TCP keepalive probes start.
 const KEEPALIVE: Duration = Duration::from_secs(15);
 
 pub(crate) async fn connect(host: &str, port: u16, timeout_ms: u64) -> io::Result<TcpStream> {

@@ -1,4 +1,4 @@
-//! The task that moves the bytes of all, and what it shares with those who ask.
+//! The task that performs all IO, and the state that it shares with callers.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
@@ -20,7 +20,7 @@ use crate::messages::{Message, Messages, Missed};
 pub(crate) type Reply = Result<Value, crate::Error>;
 pub(crate) type Replies = Result<Vec<Value>, crate::Error>;
 
-/// How much is read at once.
+/// The size of the read buffer in bytes.
 const PIECE: usize = 8 << 10;
 
 const MAX_SLEEP_MS: u64 = 24 * 3_600_000;
@@ -28,19 +28,19 @@ const MAX_SLEEP_MS: u64 = 24 * 3_600_000;
 pub(crate) struct State {
     pub(crate) client: Client,
     waiting: HashMap<u64, oneshot::Sender<Reply>>,
-    /// Pipelines by their first request; the others of each follow it.
+    /// Pipelines by their first request ID. A pipeline's IDs are consecutive.
     groups: BTreeMap<u64, Group>,
     listeners: BTreeMap<(Channels, Vec<u8>), Vec<Listener>>,
-    /// Sessions that want to know what a server is asked.
+    /// The senders of `MONITOR` lines, by session ID.
     pub(crate) monitors: BTreeMap<u64, mpsc::Sender<Vec<u8>>>,
-    /// How many listeners there ever were.
+    /// The ID of the most recent listener.
     listened: u64,
     /// Wakes the driver.
     driver: Option<Waker>,
     is_closed: bool,
 }
 
-/// Commands that are waited for together.
+/// A pipeline whose replies are collected and returned together.
 struct Group {
     replies: Vec<Value>,
     left: usize,
@@ -92,10 +92,10 @@ impl Shared {
         u64::try_from(self.start.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// Tells the client something, and wakes the driver, which does what it says to that.
+    /// Runs `update` with the state locked, then wakes the driver to process the client's outputs.
     pub(crate) fn locked<T>(&self, tell: impl FnOnce(&mut State, u64) -> T) -> T {
         let now = self.now();
-        // Nothing is half done where a panic may come from.
+        // A poisoned lock is safe to use: the state is consistent wherever a panic can occur.
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
         let told = tell(&mut state, now);
         let driver = state.driver.take();
@@ -119,7 +119,7 @@ impl Shared {
         })
     }
 
-    /// Asks for several things in one write; `None` for none. Either all are taken or none.
+    /// Submits a pipeline. Either all commands are accepted or none. Returns `None` if `commands` is empty.
     pub(crate) fn ask_all<A: AsRef<[u8]>>(
         &self,
         commands: &[Vec<A>],
@@ -146,7 +146,7 @@ impl Shared {
         self.locked(|state, now| {
             if let Some(group) = state.groups.remove(&first) {
                 for request in first..first + group.replies.len() as u64 {
-                    // It may be over.
+                    // The request may have completed already.
                     _ = state.client.cancel(request, now);
                 }
             }
@@ -156,7 +156,7 @@ impl Shared {
     pub(crate) fn cancel(&self, request: u64) {
         self.locked(|state, now| {
             state.waiting.remove(&request);
-            // It may be over.
+            // The request may have completed already.
             _ = state.client.cancel(request, now);
         });
     }
@@ -230,7 +230,7 @@ impl State {
 
     fn answer(&mut self, request: u64, reply: Reply, now: u64) {
         if let Some(waiting) = self.waiting.remove(&request) {
-            // Who does not wait any more has no use for it.
+            // The caller may have dropped its receiver.
             _ = waiting.send(reply);
             return;
         }
@@ -251,7 +251,7 @@ impl State {
         if (group.left == 0 || error.is_some())
             && let Some(group) = self.groups.remove(&first)
         {
-            // The caller is told of the failure, so the rest must not run later.
+            // The caller gets the error now, so the remaining commands must not run later.
             for request in (first..first + group.replies.len() as u64).filter(|_| group.left > 0) {
                 _ = self.client.cancel(request, now);
             }
@@ -268,7 +268,7 @@ impl State {
     }
 }
 
-/// Ready when the last client is gone.
+/// The IO task. It completes when the last client is dropped.
 pub(crate) struct Driver {
     shared: Arc<Shared>,
     links: Vec<Link>,
@@ -288,7 +288,7 @@ impl Driver {
         }
     }
 
-    /// Lets each connection do what it can, and says whether something came of it.
+    /// Polls each connection for connect, write and read progress. Returns whether the client received any input.
     fn move_bytes(&mut self, state: &mut State, now: u64, context: &mut Context<'_>) -> bool {
         let mut is_news = false;
         let buffer = &mut self.buffer;
@@ -297,7 +297,7 @@ impl Driver {
                 if let Poll::Ready(opened) = link.poll_open(context) {
                     opened?;
                     is_news = true;
-                    // It may have been given up meanwhile: then nothing more is said of it.
+                    // The client may have abandoned the connection meanwhile; it then rejects the input.
                     _ = state.client.connected(link.number, now);
                 }
                 // A server may reply and close before it has read everything, so a failed write is reported after the reads.
@@ -308,7 +308,7 @@ impl Driver {
                     _ = state
                         .client
                         .received(link.number, buffer.get(..length).unwrap_or_default(), now);
-                    // Behind a connection that is encrypted there may be more all the same.
+                    // With TLS, a short read does not mean that the socket is drained.
                     if length < PIECE && !link.is_encrypted() {
                         break;
                     }
@@ -327,11 +327,11 @@ impl Driver {
         is_news
     }
 
-    /// Does what the client says.
+    /// Processes all outputs of the client.
     fn drain(&mut self, state: &mut State, now: u64) {
         let connect_timeout_ms = state.client.connect_timeout_ms();
         loop {
-            // What is given out may refer to the client, so that it is made one's own first.
+            // Outputs borrow from the client, so they are copied before `state` is used again.
             let mut answered = None;
             let mut published = None;
             let Some(output) = state.client.poll() else { return };
@@ -421,7 +421,7 @@ impl Future for Driver {
         let next = loop {
             now = shared.now();
             self.drain(&mut state, now);
-            // What is said to what came is written at once.
+            // New input may produce output, which is written immediately.
             if self.move_bytes(&mut state, now, context) {
                 continue;
             }
@@ -435,12 +435,12 @@ impl Future for Driver {
         if let Some(at) = next {
             // A far deadline would overflow `Instant`. An early wakeup sets the timer again.
             let at = shared.start + Duration::from_millis(at.min(now + MAX_SLEEP_MS));
-            // One that comes too early does no harm, and is cheaper than to set it each time.
+            // An early wakeup is harmless, and cheaper than resetting the timer on every poll.
             if at < self.timer.deadline() || self.timer.is_elapsed() {
                 self.timer.as_mut().reset(at);
             }
             if self.timer.as_mut().poll(context).is_ready() {
-                // Between the last look at the clock and this one its time came.
+                // The deadline passed after the clock was last read.
                 context.waker().wake_by_ref();
             }
         }

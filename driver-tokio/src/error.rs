@@ -1,35 +1,35 @@
-//! What can go wrong.
+//! The driver's error type.
 
 use quorate::client::{self, UrlError};
 use quorate::cluster::RouteError;
 use quorate::resp::{TypeError, Value};
 
-/// Why there is no reply, or none that is wanted.
+/// The reason why a call failed.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
-    /// The URL cannot be used.
+    /// The URL is invalid.
     #[error(transparent)]
     Url(#[from] UrlError),
-    /// The server answered with this error: its first word is what it is.
+    /// The server returned this error reply. Its first word is the error code, such as `WRONGTYPE`.
     #[error("{0}")]
     Reply(String),
-    /// There is no reply, or the command was not taken.
+    /// The command was rejected by the client, or failed without a reply.
     #[error(transparent)]
     Client(#[from] client::Error),
-    /// No server would answer the command: at the first attempt, or until its deadline.
+    /// No server answered the command, on the first connection attempt or by its deadline, and the cause is known.
     #[error("{error}: {cause}")]
     Unreachable {
-        /// Which server.
+        /// The client's error, such as an unreachable address or a timeout.
         #[source]
         error: client::Error,
-        /// What the system says.
+        /// The message from the operating system, the TLS library or the server.
         cause: String,
     },
-    /// The reply is not of the type that was wanted.
+    /// The reply cannot be converted to the requested type.
     #[error(transparent)]
     Type(#[from] TypeError),
-    /// The client's runtime ended.
+    /// The client's tokio runtime has shut down.
     #[error("the client was closed")]
     Closed,
 }
@@ -51,7 +51,7 @@ impl Error {
         }
     }
 
-    /// Whether the command may have been carried out all the same. If not, it can be given again without harm.
+    /// Returns whether the command may have run despite the error. If not, it is safe to retry.
     pub fn may_be_done(&self) -> bool {
         match self {
             Self::Client(error) | Self::Unreachable { error, .. } => error.may_be_done(),

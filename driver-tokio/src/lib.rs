@@ -29,10 +29,10 @@ pub use messages::{Message, Messages};
 #[cfg(feature = "tls")]
 pub use tokio_rustls::rustls;
 
-/// A client of the server at `url`, as [`Config::from_url`] reads it. The connection is made when there is something to do.
+/// Creates a client from a URL, which [`Config::from_url`] parses. It connects lazily, on the first command.
 ///
 /// # Errors
-/// [`Error::Url`].
+/// [`Error::Url`] if the URL is invalid.
 ///
 /// # Panics
 /// Outside of a tokio runtime, as [`tokio::spawn`] does.
@@ -40,11 +40,12 @@ pub fn connect(url: &str) -> Result<Redis, Error> {
     Ok(Redis::new(Config::from_url(url)?))
 }
 
-/// What [`connect`] gives. Clones share its connections, which are closed when the last of them is dropped.
+/// An asynchronous Redis client, created by [`connect`]. Clones share its connections, which close when the last clone
+/// is dropped.
 #[derive(Clone, Debug)]
 pub struct Redis(Arc<Owner>);
 
-/// Ends the driver when nobody is left.
+/// Stops the driver task when the last clone of the client is dropped.
 #[derive(Debug)]
 struct Owner(Arc<Shared>);
 
@@ -55,7 +56,7 @@ impl Drop for Owner {
 }
 
 impl Redis {
-    /// A client with settings of one's own.
+    /// Creates a client with the given settings.
     ///
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
@@ -63,7 +64,7 @@ impl Redis {
         Self::begin(config, Tls::default())
     }
 
-    /// A client whose connections are encrypted with these settings, whatever [`Config::tls`] says.
+    /// Creates a client that uses TLS with the given rustls settings, regardless of [`Config::tls`].
     ///
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
@@ -80,28 +81,30 @@ impl Redis {
         Self(Arc::new(Owner(shared)))
     }
 
-    /// Sends a command, its name and arguments, and gives the reply. If the future is dropped, nobody waits for it any more, and it is not sent if it was
-    /// not yet.
+    /// Sends a command, given as its name and arguments, and returns the reply. Dropping the future cancels the
+    /// request: if the command is still unsent, it never will be sent.
     ///
     /// # Errors
-    /// [`Error::Reply`] for an error of the server's, [`Error::Client`] where there is no reply; [`Error::may_be_done`] says whether the command may have
-    /// been carried out.
+    /// [`Error::Reply`] for an error reply; [`Error::Client`] or [`Error::Unreachable`] if there is no reply.
+    /// [`Error::may_be_done`] returns whether the command may have run.
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
         self.ask(|client, now| client.submit(argv, now))?.await
     }
 
-    /// As [`call`](Self::call), with the reply as a type of one's own: numbers, text, `Option`, lists, maps and structs that implement `Deserialize`.
+    /// Sends a command like [`call`](Self::call), and converts the reply to `T`: a number, string, `Option`, list, map,
+    /// or struct that implements `Deserialize`.
     ///
     /// # Errors
-    /// As [`call`](Self::call), and [`Error::Type`] for a reply that is something else.
+    /// The same as for [`call`](Self::call), and [`Error::Type`] if the reply cannot be converted.
     pub async fn call_as<T: DeserializeOwned>(&self, argv: &[impl AsRef<[u8]>]) -> Result<T, Error> {
         Ok(self.call(argv).await?.to_typed()?)
     }
 
-    /// Sends commands in one write, and gives their replies, and errors of the server's, in their order.
+    /// Sends commands as a pipeline, in one write, and returns their replies in order. Error replies are returned as
+    /// values.
     ///
     /// # Errors
-    /// [`Error::Client`] as soon as one has no reply.
+    /// [`Error::Client`] or [`Error::Unreachable`] as soon as one command fails without a reply.
     pub async fn pipeline<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Vec<Value>, Error> {
         match self.0.0.ask_all(commands)? {
             None => Ok(Vec::new()),
@@ -115,26 +118,27 @@ impl Redis {
         }
     }
 
-    /// Carries out commands as one, without `MULTI` and `EXEC`, and gives their replies and single errors.
+    /// Runs commands as a transaction, and returns the reply of `EXEC`, which includes the errors of individual
+    /// commands. Pass the commands without `MULTI` and `EXEC`.
     ///
     /// # Errors
-    /// As [`call`](Self::call).
+    /// The same as for [`call`](Self::call).
     pub async fn transaction<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Value, Error> {
         self.ask(|client, now| client.submit_transaction(commands, now))?.await
     }
 
-    /// Listens to a channel, or to those that a pattern matches, until what it gives is dropped. Who reads too slowly misses the newest messages beyond
-    /// `limit`.
+    /// Subscribes to a channel or a pattern until the returned [`Messages`] is dropped. Up to `limit` unread messages
+    /// are buffered; while the buffer is full, new ones are dropped.
     ///
     /// # Errors
-    /// As [`call`](Self::call).
+    /// The same as for [`call`](Self::call).
     pub async fn subscribe(&self, channels: Channels, name: &str, limit: usize) -> Result<Messages, Error> {
         let listening = self.0.0.listen(channels, name.as_bytes(), limit)?;
         self.asked(listening.confirmation).await?;
         Ok(listening.messages)
     }
 
-    /// A connection of one's own, for `WATCH`.
+    /// Starts a session, which has a dedicated connection, for use with `WATCH`.
     pub fn session(&self) -> Session {
         Session {
             number: self.0.0.locked(|state, _| state.client.session()),
@@ -142,10 +146,11 @@ impl Redis {
         }
     }
 
-    /// What a server is asked by anybody, line by line, until what it gives is dropped or its connection lost.
+    /// Runs `MONITOR`, which streams every command that the server receives, until the returned [`Monitor`] is dropped
+    /// or its connection is lost. Up to `limit` unread lines are buffered.
     ///
     /// # Errors
-    /// As [`call`](Self::call).
+    /// The same as for [`call`](Self::call).
     pub async fn monitor(&self, limit: usize) -> Result<Monitor, Error> {
         let session = self.session();
         let lines = self.0.0.locked(|state, _| state.monitor(session.number, limit));
@@ -156,7 +161,8 @@ impl Redis {
         })
     }
 
-    /// Changes the credentials of open and future connections, except for open sessions. Without `username`, the user stays the same.
+    /// Updates the credentials of open and future connections, except for open sessions. Without `username`, the user
+    /// stays the same.
     pub fn login(&self, username: Option<&str>, password: &str) {
         self.0
             .0
@@ -180,8 +186,9 @@ impl Redis {
     }
 }
 
-/// What [`Redis::session`] gives. What is watched is forgotten when it is dropped. If its connection is lost, so is what was watched
-/// ([`SessionLost`](quorate::client::Error::SessionLost)), and one begins another.
+/// A dedicated connection for `WATCH` and transactions, created by [`Redis::session`]. Dropping it unwatches its keys.
+/// If the connection is lost, so are the watched keys: calls fail with
+/// [`SessionLost`](quorate::client::Error::SessionLost), and the caller must start a new session.
 #[derive(Debug)]
 pub struct Session {
     redis: Redis,
@@ -189,10 +196,11 @@ pub struct Session {
 }
 
 impl Session {
-    /// As [`Redis::call`]. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD` are taken, too.
+    /// Sends a command in this session, and returns the reply. Unlike [`Redis::call`], it also accepts `WATCH`,
+    /// `UNWATCH`, `MULTI`, `EXEC` and `DISCARD`.
     ///
     /// # Errors
-    /// As [`Redis::call`].
+    /// The same as for [`Redis::call`].
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
         let submit = |client: &mut Client, now| client.submit_in(self.number, argv, now);
         self.redis.ask(submit)?.await
@@ -201,7 +209,7 @@ impl Session {
 
 impl Drop for Session {
     fn drop(&mut self) {
-        // It may be over.
+        // The session may have ended already.
         let end = |state: &mut driver::State, now| {
             state.monitors.remove(&self.number);
             state.client.end_session(self.number, now)
@@ -210,7 +218,7 @@ impl Drop for Session {
     }
 }
 
-/// What [`Redis::monitor`] gives.
+/// A stream of `MONITOR` output, created by [`Redis::monitor`].
 #[derive(Debug)]
 pub struct Monitor {
     lines: mpsc::Receiver<Vec<u8>>,
@@ -218,14 +226,14 @@ pub struct Monitor {
 }
 
 impl Monitor {
-    /// The next line: the time, the database, who asked, and what. `None` when the connection is lost. Lines beyond the limit that are not read in time are
-    /// left out.
+    /// Returns the next line, with the time, database, client address and command, or `None` once the connection is
+    /// lost. Lines that arrive while the buffer is full are dropped.
     pub async fn next(&mut self) -> Option<Vec<u8>> {
         self.lines.recv().await
     }
 }
 
-/// A command that is under way.
+/// The future of a command in flight. Dropping it cancels the command.
 struct Asked<'a> {
     shared: &'a Shared,
     request: u64,
@@ -253,7 +261,7 @@ impl Future for Asked<'_> {
     }
 }
 
-/// A pipeline that is under way.
+/// The future of a pipeline in flight. Dropping it cancels the remaining commands.
 struct Group<'a> {
     shared: &'a Shared,
     group: (u64, oneshot::Receiver<Replies>),
@@ -270,7 +278,7 @@ impl Future for Group<'_> {
 
 impl Drop for Group<'_> {
     fn drop(&mut self) {
-        // It may be over.
+        // This does nothing if the pipeline has completed.
         self.shared.cancel_all(self.group.0);
     }
 }

@@ -1,4 +1,4 @@
-//! One connection, which never waits.
+//! One non-blocking connection, over TCP or TLS.
 
 use std::future::Future;
 use std::io;
@@ -32,7 +32,7 @@ impl Stream {
         }
     }
 
-    /// Sends what was written, where that is not done at once.
+    /// Flushes any data that the stream has buffered.
     fn poll_flush(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         match self {
             Self::Plain(stream) => Pin::new(stream).poll_flush(context),
@@ -60,7 +60,7 @@ enum State {
 pub(crate) struct Link {
     pub(crate) number: u64,
     state: State,
-    /// What is to be written.
+    /// The outgoing bytes, of which the first `written` have been written.
     pub(crate) out: Vec<u8>,
     written: usize,
 }
@@ -74,7 +74,7 @@ async fn open(Address { host, port }: Address, is_encrypted: bool, tls: Tls, tim
         #[cfg(not(feature = "tls"))]
         true => {
             let () = tls;
-            let reason = "quorate-tokio encrypts with its feature `tls`";
+            let reason = "TLS requires the `tls` feature of quorate-tokio";
             Err(io::Error::new(io::ErrorKind::Unsupported, reason))
         }
     }
@@ -94,7 +94,7 @@ impl Link {
         !matches!(self.state, State::Up(Stream::Plain(_)))
     }
 
-    /// Ready once, when it stands.
+    /// Polls the connection attempt. Returns `Ready` only once, when the attempt completes.
     pub(crate) fn poll_open(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let State::Opening(opening) = &mut self.state else {
             return Poll::Pending;
@@ -103,7 +103,7 @@ impl Link {
         Poll::Ready(Ok(()))
     }
 
-    /// Writes what can be written now.
+    /// Writes as many outgoing bytes as the socket accepts.
     pub(crate) fn poll_flush(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let State::Up(stream) = &mut self.state else {
             return Poll::Pending;
@@ -122,7 +122,7 @@ impl Link {
         Poll::Ready(Ok(()))
     }
 
-    /// What came, into `buffer`; an error when nothing will come any more.
+    /// Reads into `buffer`, and returns the number of bytes read. End of stream is an error.
     pub(crate) fn poll_read(&mut self, context: &mut Context<'_>, buffer: &mut [u8]) -> Poll<io::Result<usize>> {
         let State::Up(stream) = &mut self.state else {
             return Poll::Pending;

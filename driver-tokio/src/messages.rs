@@ -1,4 +1,4 @@
-//! What is published.
+//! Pub/sub messages and subscriptions.
 
 use std::future::poll_fn;
 use std::pin::pin;
@@ -12,17 +12,17 @@ use tokio::sync::{Notify, mpsc};
 use crate::Error;
 use crate::driver::{Shared, State};
 
-/// Something that was published.
+/// A pub/sub message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Message {
-    /// The channel.
+    /// The channel that the message was published to.
     pub channel: Vec<u8>,
-    /// What was published.
+    /// The published data.
     pub payload: Vec<u8>,
 }
 
-/// What was missed by one who listens.
+/// The counts of a listener's dropped messages and interruptions.
 #[derive(Debug, Default)]
 pub(crate) struct Missed {
     pub(crate) messages: AtomicU64,
@@ -40,7 +40,7 @@ impl Missed {
     }
 }
 
-/// What [`subscribe`](crate::Redis::subscribe) gives. The subscription ends when it is dropped.
+/// The messages of a subscription, created by [`subscribe`](crate::Redis::subscribe). Dropping it unsubscribes.
 #[derive(Debug)]
 pub struct Messages {
     pub(crate) shared: Arc<Shared>,
@@ -52,8 +52,8 @@ pub struct Messages {
 }
 
 impl Messages {
-    /// Returns the next message, or `None` when the client is closed. It also waits while a server refuses to resume the subscription;
-    /// [`recv`](Self::recv) reports that.
+    /// Returns the next message, or `None` when the client is closed. It keeps waiting while a server refuses to resume
+    /// the subscription; [`recv`](Self::recv) reports that as an error.
     pub async fn next(&mut self) -> Option<Message> {
         self.messages.recv().await
     }
@@ -80,12 +80,13 @@ impl Messages {
         }
     }
 
-    /// How many were dropped because they were not read in time.
+    /// Returns the number of messages that were dropped because the buffer was full.
     pub fn missed(&self) -> u64 {
         self.missed.messages.load(Ordering::Relaxed)
     }
 
-    /// How often the connection was lost: what was published then is missed, and nobody knows how much it was.
+    /// Returns how many times the subscription was interrupted, such as by a lost connection. An unknown number of
+    /// messages may have been missed each time.
     pub fn interruptions(&self) -> u64 {
         self.missed.interruptions.load(Ordering::Relaxed)
     }

@@ -1,4 +1,4 @@
-//! Encryption by rustls, with the certificates that the system trusts.
+//! TLS through rustls, by default with the system's root certificates.
 
 use std::io;
 use std::sync::Arc;
@@ -11,7 +11,7 @@ use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 use tokio_rustls::{TlsConnector, rustls};
 
-/// A client's TLS settings: those that it was given, or else the default ones from its first connection on.
+/// A client's TLS settings: the given ones, or else the defaults, which are loaded on the first connection.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Settings(Arc<OnceCell<Arc<ClientConfig>>>);
 
@@ -25,9 +25,9 @@ impl From<Arc<ClientConfig>> for Settings {
 fn default_config() -> io::Result<Arc<ClientConfig>> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    // What the program chose for itself comes first.
+    // Prefer the provider that the application has installed.
     let chosen = CryptoProvider::get_default().cloned();
-    #[allow(deprecated, reason = "others take a C compiler minutes")]
+    #[allow(deprecated, reason = "the other providers take minutes to compile")]
     let provider = chosen.unwrap_or_else(|| Arc::new(rustls::crypto::ring::default_provider()));
     let config = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
@@ -35,7 +35,7 @@ fn default_config() -> io::Result<Arc<ClientConfig>> {
     Ok(Arc::new(config.with_root_certificates(roots).with_no_client_auth()))
 }
 
-/// Encrypts a connection to the server of that name.
+/// Performs the TLS handshake, verifying the server's certificate against `host`.
 pub(crate) async fn encrypt(
     stream: TcpStream,
     host: String,

@@ -25,7 +25,8 @@ pub fn pinned(argument: proc_macro::TokenStream, item: proc_macro::TokenStream) 
     or_compile_error(expand(argument.into(), item.clone().into()), item)
 }
 
-/// As [`macro@pinned`], but only keeps the serde names: for a type that is not hashed, or is hashed by hand.
+/// Keeps a type's serde names like [`macro@pinned`], but does not implement `Pinned`. Use it for a type that is not
+/// hashed, or is hashed by hand.
 #[proc_macro_attribute]
 pub fn serde_names(argument: proc_macro::TokenStream, item: proc_macro::TokenStream) -> proc_macro::TokenStream {
     let renamed = with_stored_names(argument.into(), item.clone().into());

@@ -4,23 +4,25 @@ use alloc::vec::Vec;
 
 use super::machine::Client;
 
-/// The bounds of the time between two attempts, in milliseconds (section 5).
+/// The bounds of the delay between two connection attempts, in milliseconds (section 5).
 const MIN_DELAY_MS: u64 = 10;
 const MAX_DELAY_MS: u64 = 250;
 
-/// How to connect to a host name. Attempts run side by side, and the first to succeed is kept.
+/// A schedule of connection attempts to the addresses of a host name. Attempts run concurrently, and the first to
+/// succeed is kept.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Attempts {
     /// The indexes of the addresses, in the order in which they are tried.
     pub order: Vec<usize>,
-    /// After so many milliseconds, or as soon as an attempt fails, the next one starts.
+    /// The delay between attempts in milliseconds. If an attempt fails sooner, start the next one immediately.
     pub delay_ms: u64,
 }
 
 impl Attempts {
-    /// Plans the attempts at a name's addresses, given in the resolver's order. Address families alternate (section 4), and every
-    /// address gets its turn within [`connect_timeout_ms`](super::Config::connect_timeout_ms).
+    /// Plans the connection attempts. `is_ipv6` has one entry per address, in the resolver's order. Address families
+    /// alternate (RFC 8305, section 4), and every address is tried within
+    /// [`connect_timeout_ms`](super::Config::connect_timeout_ms).
     ///
     /// ```
     /// use quorate::client::Attempts;
@@ -42,7 +44,7 @@ impl Attempts {
 }
 
 impl Client {
-    /// Returns how many milliseconds a connection may take, which [`Attempts::new`] needs.
+    /// Returns the connect timeout in milliseconds, for [`Attempts::new`].
     pub fn connect_timeout_ms(&self) -> u64 {
         self.config.connect_timeout_ms
     }

@@ -1,10 +1,10 @@
 //! Client-side caching: replies are kept until the server invalidates their keys (`CLIENT TRACKING`).
 //!
-//! Invalidations alone give no bound, so an entry is served only while all of these hold:
+//! Invalidations alone do not bound staleness, so an entry is served only while all of these hold:
 //!
-//! - Its connection has answered a command that was queued at most `cache_stale_ms` ago. Earlier invalidations precede that reply.
-//!   Otherwise the read goes to the server, which renews this for all entries.
-//! - Its key's TTL has not passed. Redis invalidates an expired key only when it happens to find it.
+//! - Its connection has answered a command that was queued at most `cache_stale_ms` ago. Earlier invalidations precede
+//!   that reply. Otherwise the read goes to the server, and its reply revalidates all entries of the connection.
+//! - Its key's TTL has not passed. Redis invalidates an expired key only when it gets around to deleting it.
 //! - It is younger than `cache_max_age_ms`.
 
 use alloc::collections::BTreeMap;
@@ -65,7 +65,7 @@ const CACHEABLE: &[&str] = &[
     "zscore",
 ];
 
-/// The approximate size of an entry without its texts.
+/// The approximate size of an entry in bytes, without its key, command and reply.
 const OVERHEAD: usize = 160;
 
 #[derive(Clone, Debug)]
@@ -85,7 +85,7 @@ impl Entry {
     }
 }
 
-/// A read that missed. It becomes an entry when its reply and then its key's TTL have come.
+/// A cache miss. It becomes an entry once its reply and then its key's TTL have arrived.
 #[derive(Clone, Debug)]
 struct Miss {
     key: Vec<u8>,
@@ -158,7 +158,7 @@ impl Cache {
         None
     }
 
-    /// Drops what a command may change: the entries of its keys, and the misses that were sent before it.
+    /// Drops everything that a command may make stale: the entries of its keys, and earlier misses of those keys.
     pub(super) fn invalidate_written(&mut self, argv: &[&[u8]]) {
         let info = CommandInfo::find(argv);
         if info.is_some_and(CommandInfo::is_readonly) {
@@ -207,7 +207,7 @@ impl Cache {
         Some(miss)
     }
 
-    /// Records a reply that came over a socket with tracking.
+    /// Records a reply that was received on a socket with tracking enabled.
     pub(super) fn replied(&mut self, request: u64, link: u64, reply: &View<'_>) {
         if let Some(miss) = self.misses.get_mut(&request) {
             let (bytes, is_null) = (reply.raw().to_vec(), reply.is_null());
@@ -215,7 +215,7 @@ impl Cache {
         }
     }
 
-    /// Makes an entry of a miss, given the reply to the `PTTL` that was queued behind it at `asked_at`.
+    /// Turns a miss into an entry, given the reply to the `PTTL` that was queued after it at `asked_at`.
     pub(super) fn ttl_replied(&mut self, request: u64, link: Option<u64>, asked_at: u64, ttl: &View<'_>) {
         let Some(Miss {
             key,
@@ -258,7 +258,7 @@ impl Cache {
         }
     }
 
-    /// Records that a socket has answered a command that was queued at that time.
+    /// Records that a socket has answered a command that was queued at `queued_at`.
     pub(super) fn verified(&mut self, link: u64, queued_at: u64) {
         self.verified.insert(link, queued_at);
     }
@@ -296,7 +296,7 @@ impl Cache {
 }
 
 impl Client {
-    /// Queues `PTTL` behind a request, if that is a miss of the cache.
+    /// Queues `PTTL` after a request, if that request is a cache miss.
     pub(super) fn request_ttl(&mut self, index: usize, request: u64) {
         if let Some(miss) = self.cache.as_ref().and_then(|cache| cache.misses.get(&request)) {
             let (key, pending) = (miss.key.clone(), PendingRequest::internal(RequestKind::Ttl(request)));
@@ -314,13 +314,13 @@ impl Client {
         let (Some(cache), Some(b"invalidate")) = (&mut self.cache, kind) else {
             return;
         };
-        // After `FLUSHALL`, a null stands for all keys.
+        // After `FLUSHALL`, a null means all keys.
         let Some(keys) = items.next().filter(|keys| !keys.is_null()) else {
             cache.clear();
             return self.events.push_back(Event::Invalidated(None));
         };
         for key in keys.items().filter_map(|key| key.as_bytes()) {
-            // A reply that is still to come is newer than this change, or gets its own invalidation.
+            // A reply that has not arrived yet is newer than this change, or gets its own invalidation.
             cache.invalidate(key, |miss| miss.reply.is_some());
             self.events.push_back(Event::Invalidated(Some(key.to_vec())));
         }

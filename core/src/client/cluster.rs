@@ -1,4 +1,4 @@
-//! A cluster: the router decides what goes to which node, and each node has its own connections.
+//! Cluster support: the router assigns commands to nodes, and each node has its own connections.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -26,17 +26,17 @@ pub(super) struct Cluster {
     pub(super) pipelines: Pipelines,
     /// The shared connections, by node and by whether the node is read from as a replica.
     connections: BTreeMap<(Address, bool), usize>,
-    /// The callers' requests by the router's numbers, and for each of them that number and its size in bytes.
+    /// The callers' requests by router request ID, and the reverse map, which also has each request's size in bytes.
     requests: BTreeMap<u64, PendingRequest>,
     router_requests: BTreeMap<u64, (u64, usize)>,
     /// The sum of those sizes.
     routed_bytes: usize,
-    /// When and why a node last failed to serve.
+    /// The time and cause of the latest node failure.
     last_failure: Option<(u64, String)>,
 }
 
 impl Cluster {
-    /// Returns `None` unless the settings name a cluster's seeds.
+    /// Returns `None` unless the settings list a cluster's seed nodes.
     pub(super) fn new(config: &Config) -> Option<Self> {
         let Servers::Cluster { seeds } = &config.servers else {
             return None;
@@ -46,7 +46,7 @@ impl Cluster {
             reads: config.reads.clone(),
             retry_writes: config.retry_writes,
             seed: config.seed,
-            // Only its deadline ends a request.
+            // Retries are limited only by the request's deadline.
             max_retries: u32::MAX - 1,
             ..RouterConfig::default()
         });
@@ -70,7 +70,7 @@ impl Cluster {
         earlier(self.router.next_tick_ms(), self.topology.deadline)
     }
 
-    /// Returns the bytes of the commands that the router has, or that pipelines hold back.
+    /// Returns the size in bytes of the commands that are in the router or held back by pipelines.
     pub(super) fn waiting(&self) -> usize {
         self.routed_bytes + self.pipelines.held_bytes
     }
@@ -100,7 +100,8 @@ impl Cluster {
         Some(pending)
     }
 
-    /// Ends a request without a deadline when its attempts have reached no node for too long. Call this after each failed one.
+    /// Expires a request without a deadline if its attempts have reached no node for too long. Call this after each
+    /// failed attempt.
     fn limit_outage(&mut self, send: u64, has_reached_node: bool, config: &Config, now: u64) {
         if let Some(request) = self.router.request_of(send)
             && let Some(pending) = self.requests.get_mut(&request)
@@ -114,7 +115,7 @@ impl Cluster {
         }
     }
 
-    /// Tells the router that a send will get no reply.
+    /// Reports to the router that a send will get no reply.
     fn lost(&mut self, send: u64, was_sent: bool, config: &Config, now: u64) {
         self.limit_outage(send, was_sent, config, now);
         let pending = self.request_of(send).copied();
@@ -129,7 +130,7 @@ impl Cluster {
 impl Client {
     // ---- requests
 
-    /// Gives a command to the router, unless its pipeline holds it back.
+    /// Submits a command to the router, unless its pipeline holds it back.
     pub(super) fn route_command<A: AsRef<[u8]>>(
         &mut self,
         pending: PendingRequest,
@@ -186,7 +187,8 @@ impl Client {
         cluster.cancel(request).is_some() || cluster.pipelines.cancel(request) || self.cluster_scans.cancel(request)
     }
 
-    /// Returns the caller's request behind an entry of a connection's queue. On a node's connection, the entry is only a send.
+    /// Returns the caller's request for an entry of a connection's queue. On a node connection, the entry is only a
+    /// router send.
     pub(super) fn original(&self, connection: &Connection, pending: &PendingRequest) -> PendingRequest {
         match (&self.cluster, connection.purpose) {
             (Some(cluster), Purpose::Node { .. }) => {
@@ -267,7 +269,7 @@ impl Client {
         let is_late = pending.deadline <= self.now;
         match error {
             RouteError::Plan(PlanError::NoNodes) => self.no_map_error(),
-            // The router takes `PING` for a write.
+            // The router treats `PING` as a write.
             RouteError::Unknown if pending.can_resend() => self.with_node_failure(Error::Cluster(RouteError::TimedOut)),
             RouteError::TimedOut => self.with_node_failure(Error::Cluster(error)),
             RouteError::Unknown if is_late && self.config.names_causes => Error::write_timed_out(pending.name),
@@ -316,7 +318,7 @@ impl Client {
         self.cluster.as_ref().and_then(|cluster| cluster.connections.get(&key)) == Some(&index)
     }
 
-    /// Connects in a cluster. A session goes to the node of its first key, and a subscriber to any node; the map says which there are.
+    /// Connects in a cluster, using the slot map: a session to the node of its first key, and a subscriber to any node.
     pub(super) fn connect_to_node(&mut self, index: usize) {
         let connection = &self.connections[index];
         if !connection.is_placed && !matches!(connection.purpose, Purpose::Node { .. }) {
@@ -338,7 +340,7 @@ impl Client {
 
     pub(super) fn pass_to_router(&mut self, send: u64, reply: Value) {
         if let Some(cluster) = &mut self.cluster {
-            // The router refuses replies to sends that it has given up.
+            // The router rejects replies to sends that it has abandoned.
             _ = cluster.router.reply(send, reply, self.now);
         }
     }
@@ -376,7 +378,7 @@ impl Client {
         processed
     }
 
-    /// Handles a reply that must not reach the router as it is. Returns whether this was one.
+    /// Handles a reply that must not reach the router unchanged. Returns whether it did.
     fn intercept(&mut self, index: usize, send: u64, outcome: Outcome, is_rejected: bool) -> bool {
         let Some(pending) = self
             .cluster
@@ -424,7 +426,7 @@ impl Client {
         let connection = &self.connections[index];
         let Some(cluster) = &mut self.cluster else { return };
         cluster.topology.refusal = Some(error.clone());
-        // Other parts of a split command may have run, which only the router can tell.
+        // Other parts of a split command may have run, which only the router knows.
         let sends = connection
             .queue
             .iter()
@@ -437,7 +439,7 @@ impl Client {
         }
     }
 
-    /// Handles the loss of a node's socket. The router decides what becomes of its sends.
+    /// Handles the loss of a node's socket. The router decides whether its sends are retried.
     pub(super) fn node_lost(&mut self, index: usize) {
         let connection = &mut self.connections[index];
         let Some(cluster) = &mut self.cluster else { return };
@@ -454,7 +456,7 @@ impl Client {
         self.report_lost_sends(lost);
     }
 
-    /// Moves the sends that can be repeated off a node's silent connection, and lets the next send open a new one.
+    /// Moves the retryable sends off a node's silent connection, and lets the next send open a new one.
     pub(super) fn retire_node(&mut self, index: usize) {
         let queue = &mut self.connections[index].queue;
         let Some(cluster) = &mut self.cluster else { return };

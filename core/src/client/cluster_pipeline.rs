@@ -1,11 +1,12 @@
-//! Keeps the commands of a cluster's pipeline in order where they have a key in common.
+//! Preserves the order of commands that share a key in a cluster pipeline.
 //!
 //! Such commands share a connection, so only three things can reorder them:
 //!
-//! - A blocking command has its own connection, and a module's command waits until the router has looked up its keys. These run alone:
-//!   the commands behind them are held back.
+//! - A blocking command has its own connection, and a module command waits until the router has looked up its keys.
+//!   These run alone: later commands are held back.
 //! - A read may go to a replica. In these pipelines, reads go to primaries.
-//! - A node may reject a command and accept a later one. A read that overtook is repeated. After a write that did, the rest fails.
+//! - A node may reject a command and accept a later one. If the later one is a read, it is repeated. If it is a write,
+//!   the rest of the pipeline fails.
 //!
 //! With `strict_pipelines`, every command runs alone, which orders them across keys and nodes too.
 
@@ -20,7 +21,7 @@ use super::queue::{PendingRequest, command_size};
 use crate::cluster::Router;
 use crate::resp::Value;
 
-/// The send of a delayed command that has not succeeded yet.
+/// The placeholder send ID of a delayed command that has not succeeded yet.
 const UNFINISHED: u64 = u64::MAX;
 
 #[derive(Clone, Debug)]
@@ -34,7 +35,7 @@ struct HeldBack {
 #[derive(Clone, Debug)]
 struct Pipeline {
     requests: Range<u64>,
-    /// How many of its commands the router has, and whether that is one which runs alone.
+    /// The number of its commands in the router, and whether that is a single command which runs alone.
     routed: usize,
     is_exclusive: bool,
     is_strict: bool,
@@ -81,7 +82,7 @@ impl Pipelines {
         self.all.insert(requests.start, pipeline);
     }
 
-    /// Forgets a pipeline. Returns its request numbers, and those of the commands that it held back.
+    /// Removes a pipeline. Returns its request IDs, and those of the commands that it held back.
     pub(super) fn remove(&mut self, first: u64) -> Option<(Range<u64>, Vec<u64>)> {
         let pipeline = self.all.remove(&first)?;
         self.holding_back.retain(|other| *other != first);
@@ -210,7 +211,7 @@ impl Pipelines {
                     has_overtaken = true;
                     break;
                 }
-                // Later commands need only compare themselves with this one.
+                // Later commands only need to be compared with this one.
                 earlier.remove();
             }
             commands.insert(pending.request, send);
@@ -236,7 +237,8 @@ impl Client {
         true
     }
 
-    /// Checks the order of a send that has got its reply. Returns a reply to give the router in its place, if it overtook a command.
+    /// Checks the order of an answered send. If it overtook an earlier command, returns a substitute reply for the
+    /// router.
     pub(super) fn check_order(&mut self, pending: &PendingRequest, send: u64, is_rejected: bool) -> Option<Value> {
         let cluster = self.cluster.as_mut()?;
         if is_rejected {
@@ -255,7 +257,7 @@ impl Client {
         Some(Value::Null)
     }
 
-    /// Ends a request that has left the router, and with it the unfinished commands of its pipeline.
+    /// Fails a request that has left the router, together with the unfinished commands of its pipeline.
     pub(super) fn fail_routed(&mut self, pending: &PendingRequest, mut error: Error) {
         let mut failed = Vec::from([pending.request]);
         if let (Some(first), Some(cluster)) = (pending.pipeline(), &mut self.cluster) {

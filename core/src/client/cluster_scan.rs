@@ -1,7 +1,9 @@
-//! `SCAN` of a cluster whose slots move. It scans nodes, some of them again, until [every slot is covered](super::scan_progress).
+//! A cluster-wide `SCAN` that tolerates slot migration. It scans nodes, some of them repeatedly, until [every slot is
+//! covered](super::scan_progress).
 //!
-//! A cursor has the router's format: the node's cursor, then a slot of that node. The client remembers the scan's position under it.
-//! If another position has that cursor, the next slot is taken. Unknown cursors are left to the router.
+//! A cursor has the router's format: the node's cursor, then a slot of that node. The client stores the scan's position
+//! under that cursor. If another position already uses it, the next slot is used. Unknown cursors are left to the
+//! router.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -17,7 +19,7 @@ use super::scan_progress::{Ownership, Progress};
 use crate::cluster::{RouteError, SLOTS, SlotMap, key_slot, scan_cursor};
 use crate::resp::{Value, encode_command};
 
-/// For how many milliseconds a scan repeats passes that cover nothing, before it fails.
+/// How long a scan may repeat passes that cover no new slot before it fails, in milliseconds.
 const MAX_STALL_MS: u64 = 60_000;
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -48,7 +50,7 @@ impl Position {
 struct ClusterScan {
     argv: Vec<Vec<u8>>,
     position: Position,
-    /// The send that ended the pass, and its keys. They wait for the node's view of the cluster.
+    /// The send that ended the pass, and its keys, held until the node's view of the cluster arrives.
     last_page: Option<(u64, Vec<Value>)>,
 }
 
@@ -66,7 +68,8 @@ impl ClusterScan {
 pub(super) struct ClusterScans {
     in_flight: BTreeMap<u64, ClusterScan>,
     positions: RecentCursors<Position>,
-    /// The pages that end a pass which covered nothing, by request. Each waits until its time, so that the scan backs off.
+    /// The last pages of passes that covered no new slot, by request. Each is held until its due time, so that the scan
+    /// backs off.
     delayed_pages: BTreeMap<u64, (u64, Event)>,
 }
 
@@ -144,7 +147,7 @@ fn page(reply: Value) -> Option<(u64, Vec<Value>)> {
 }
 
 impl Client {
-    /// Asks a node for its view of the cluster, if this request begins a pass of it.
+    /// Requests a node's view of the cluster, if this request begins a pass of that node.
     pub(super) fn begin_pass(&mut self, index: usize, request: u64) {
         let scan = self.cluster_scans.in_flight.get(&request);
         if scan.is_some_and(|scan| scan.position.node_cursor == 0) {
@@ -158,7 +161,8 @@ impl Client {
         });
     }
 
-    /// Reads the decoder's last reply as a node's view. Where `CLUSTER NODES` is forbidden, the router's map takes its place.
+    /// Parses the decoder's last reply as a node's view. If `CLUSTER NODES` is forbidden, uses the router's map
+    /// instead.
     fn view(&self, index: usize) -> (Ownership, SlotMap) {
         let connection = &self.connections[index];
         let reply = connection.socket.decoder.last().next();
@@ -180,7 +184,7 @@ impl Client {
         }
     }
 
-    /// Handles the decoder's last reply, which answers a send of a scan. Returns false if the router should have it.
+    /// Handles the decoder's last reply, which answers a send of a scan. Returns false if it should go to the router.
     pub(super) fn scan_replied(&mut self, index: usize, send: u64, pending: PendingRequest) -> bool {
         let Some(mut scan) = self.cluster_scans.in_flight.remove(&pending.request) else {
             return false;
@@ -210,7 +214,7 @@ impl Client {
             if node_cursor == 0 {
                 scan.last_page = Some((send, keys));
                 self.cluster_scans.in_flight.insert(pending.request, scan);
-                // It stands for the send, so the router repeats the page if the connection is lost.
+                // The view request reuses the send's ID, so the router repeats the page if the connection is lost.
                 let request = PendingRequest::internal(RequestKind::Command);
                 self.ask_for_view(
                     index,
@@ -267,7 +271,7 @@ impl Client {
         let Some(since) = stalled_since else {
             return self.events.push_back(page);
         };
-        // As long as the stall has lasted, so that the delay doubles.
+        // Wait as long as the stall has lasted, so that the delay doubles.
         let delay = self.now.saturating_sub(since).max(self.config.backoff_ms);
         let due_at = self.now.saturating_add(delay.min(self.config.max_backoff_ms));
         let delayed = &mut self.cluster_scans.delayed_pages;

@@ -9,28 +9,28 @@ use crate::secrets::debug_without_secrets;
 
 const DEFAULT_TIMEOUT_MS: u64 = 60_000;
 
-/// The servers that a client talks to.
+/// The deployment that a client connects to: a standalone server, a Sentinel-managed master or a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Servers {
-    /// One server.
+    /// A standalone server.
     One(Address),
-    /// The master that sentinels know by a name, whichever server that is.
+    /// A master that is discovered through Sentinel, and followed across failovers.
     Sentinels {
-        /// The master's name.
+        /// The master's name in the Sentinel configuration.
         name: String,
-        /// Sentinels that are asked first; they name the others. At least one.
+        /// The initial sentinels, through which the others are discovered. At least one.
         sentinels: Vec<Address>,
     },
-    /// A cluster.
+    /// A Redis Cluster.
     Cluster {
-        /// Nodes that are asked for the map first. At least one.
+        /// The nodes from which the slot map is first fetched. At least one.
         seeds: Vec<Address>,
     },
 }
 
 impl Servers {
-    /// Returns the first address.
+    /// Returns the first configured address: the server, the first sentinel or the first seed node.
     pub fn first(&self) -> &Address {
         const NONE: &Address = &Address {
             host: String::new(),
@@ -43,7 +43,8 @@ impl Servers {
     }
 }
 
-/// Settings of a [`Client`](super::Client). Read them [from a URL](Self::from_url), or begin with the defaults, and change what you like.
+/// The settings of a [`Client`](super::Client). Parse them [from a URL](Self::from_url) or start from the defaults,
+/// then set individual fields.
 ///
 /// ```
 /// use quorate::client::Config;
@@ -57,63 +58,71 @@ impl Servers {
 #[derive(Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Config {
-    /// The servers. Default one server, `localhost:6379`.
+    /// The deployment to connect to. Default a standalone server at `localhost:6379`.
     pub servers: Servers,
-    /// Whether connections are encrypted. Default false.
+    /// Whether connections use TLS. Default false.
     pub tls: bool,
-    /// The ACL user. Without one, a password is that of the user `default`. Without a password, an empty one is sent.
+    /// The ACL username. Default none, which means the user `default`. A username without a password is sent with an
+    /// empty password.
     pub username: Option<String>,
-    /// The password. Default none.
+    /// The password for the data servers. Default none.
     pub password: Option<String>,
-    /// The ACL user for sentinels. Default none.
+    /// The ACL username for sentinels. Default none.
     pub sentinel_username: Option<String>,
     /// The password for sentinels. Default none.
     pub sentinel_password: Option<String>,
-    /// Where read-only commands go. With sentinels, every policy but [`ReadPolicy::Primary`], the default, means a healthy replica if
-    /// there is one.
+    /// The policy for routing read-only commands. Default [`ReadPolicy::Primary`]. With Sentinel, every other policy
+    /// selects a healthy replica if there is one.
     pub reads: ReadPolicy,
-    /// The number of the database. Default 0.
+    /// The database number to `SELECT`. Default 0.
     pub database: u32,
-    /// The name of the connections in `CLIENT LIST`. Default none.
+    /// The client name, as shown by `CLIENT LIST`. Default none.
     pub name: Option<String>,
-    /// How long a connection may take, handshake included, in milliseconds. Default 5,000.
+    /// The timeout for connecting, including the handshake, in milliseconds. Default 5,000.
     pub connect_timeout_ms: u64,
-    /// How long a command may take from [`submit`](super::Client::submit) to its end, in milliseconds. A blocking command's own timeout
-    /// is added. 0 is no limit. Default 60,000: a failover at the servers' default settings takes less.
+    /// The command timeout in milliseconds, measured from [`submit`](super::Client::submit). A blocking command's own
+    /// timeout is added. 0 means no limit. Default 60,000, which outlasts a failover at the servers' default settings.
     pub timeout_ms: u64,
-    /// How many milliseconds a command without a deadline waits for a connection. 0 is no limit. The default, `None`, means
-    /// `timeout_ms`, or 60,000 if that is 0.
+    /// How long a command without a deadline waits for a connection, in milliseconds. 0 means no limit. The default,
+    /// `None`, means `timeout_ms`, or 60,000 if that is 0.
     pub outage_timeout_ms: Option<u64>,
-    /// After so many milliseconds without an expected reply, a connection is replaced and its reads are sent again. Its writes wait
-    /// for their deadlines; without one, they fail. Health checks use it too. 0 is never. Default 10,000.
+    /// How long a connection may go without an expected reply, in milliseconds, before it is replaced and its reads are
+    /// retried. Its writes keep waiting until their deadlines, or fail if they have none. Health checks use the same
+    /// limit. 0 means no limit. Default 10,000.
     pub silence_ms: u64,
-    /// Makes silence fail writes before their deadlines, and keeps the order of sentinels. The simulator's saved runs depend on both.
+    /// Whether an unresponsive connection fails writes before their deadlines, and sentinels keep their order. The
+    /// simulator's saved runs depend on both.
     #[doc(hidden)]
     pub has_legacy_rules: bool,
-    /// After so many idle milliseconds, a connection for blocking commands, sessions or subscriptions is closed. 0 is never. Default 10,000.
+    /// How long a connection for blocking commands, sessions or subscriptions may stay idle before it is closed, in
+    /// milliseconds. 0 means no limit. Default 10,000.
     pub idle_timeout_ms: u64,
-    /// Whether errors come as [`Error::WithCause`](super::Error::WithCause) where the cause is known. Default false; all drivers set it.
+    /// Whether errors are wrapped in [`Error::WithCause`](super::Error::WithCause) when their underlying cause is
+    /// known. Default false; all drivers enable it.
     pub names_causes: bool,
-    /// Milliseconds before the second attempt to connect; they double with each that fails. Default 8.
+    /// The initial reconnect backoff in milliseconds. It doubles with each failed attempt. Default 8.
     pub backoff_ms: u64,
-    /// The most milliseconds between two attempts. Default 1,000.
+    /// The maximum reconnect backoff in milliseconds. Default 1,000.
     pub max_backoff_ms: u64,
-    /// Whether a write is sent again when its outcome is unknown. Default false.
+    /// Whether a write with an unknown outcome is retried, at the risk of running twice. Default false.
     pub retry_writes: bool,
-    /// Whether every pipeline takes effect in order, also across the keys of a cluster, where each command then costs a round trip.
-    /// Default false.
+    /// Whether every pipeline runs strictly in order, even across different keys of a cluster, where each command then
+    /// costs a round trip. Default false.
     pub strict_pipelines: bool,
-    /// The most bytes of commands that wait for their replies; beyond it, commands are refused. Default 256 MiB.
+    /// The maximum total size of the commands awaiting replies, in bytes. Above it, new commands are rejected. Default
+    /// 256 MiB.
     pub max_waiting: usize,
     /// The size of the client-side cache in bytes (Redis 6 and later). 0, the default, turns it off.
     pub cache_bytes: usize,
-    /// The most milliseconds for which a cached reply is served after another client has changed its key. 0 is no bound. Default 500.
+    /// The maximum time for which a cached reply is served after another client has changed its key, in milliseconds. 0
+    /// means no limit. Default 500.
     pub cache_stale_ms: u64,
-    /// The most milliseconds for which a reply is cached. 0 is no bound. Default 60,000.
+    /// The maximum age of a cached reply in milliseconds. 0 means no limit. Default 60,000.
     pub cache_max_age_ms: u64,
-    /// Bounds on replies.
+    /// The limits on the size and nesting depth of replies.
     pub limits: Limits,
-    /// Seeds the backoff's jitter and the choice among replicas. Give each client another. Default 0, for which drivers draw one.
+    /// The seed for backoff jitter and replica selection. Use a different one for each client. Default 0, which drivers
+    /// replace with a random seed.
     pub seed: u64,
 }
 
@@ -151,7 +160,7 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Returns the defaults, for a server at that address.
+    /// Returns the default settings for a standalone server at `address`.
     pub fn new(address: Address) -> Self {
         Self {
             servers: Servers::One(address),
@@ -159,7 +168,8 @@ impl Config {
         }
     }
 
-    /// Returns the settings as a driver uses them: errors name their causes, and `random` is the seed unless one was set.
+    /// Returns the settings adjusted for a driver: enables `names_causes`, and uses `random` as the seed unless one was
+    /// set.
     #[must_use]
     pub fn for_driver(self, random: u64) -> Self {
         Self {

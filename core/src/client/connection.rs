@@ -1,4 +1,4 @@
-//! A connection, which outlives the sockets that carry it. The [module](super#the-states-of-a-connection) shows its states.
+//! A logical connection, which survives reconnects. The [module](super#the-states-of-a-connection) shows its states.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -14,23 +14,23 @@ use super::transaction::QueuedReplies;
 use crate::cluster::Address;
 use crate::resp::{Decoder, Limits};
 
-/// What a connection carries.
+/// The kind of traffic that a connection carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Purpose {
     /// The commands of all callers.
     Shared,
-    /// The reads that a replica may answer, with sentinels.
+    /// With Sentinel, the reads that a replica may answer.
     Reader,
     /// One blocking command or pipeline at a time.
     Dedicated,
     /// The commands of one caller, who may change the connection's state.
     Session(SessionState),
     Subscriptions,
-    /// The sends of the cluster router.
+    /// The commands that the cluster router sends to one node.
     Node {
         is_dedicated: bool,
     },
-    /// The questions of sentinel discovery, which calls the connection `link`.
+    /// The queries of Sentinel discovery. `link` is discovery's ID for the connection.
     Discovery {
         link: u64,
         is_sentinel: bool,
@@ -43,11 +43,11 @@ pub(super) enum Purpose {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum State {
-    /// It has no socket. If requests wait, it connects at `retry_at`.
+    /// There is no socket. If requests are pending, it connects at `retry_at`.
     Disconnected {
         retry_at: u64,
     },
-    /// It waits for sentinels or a slot map to name its server.
+    /// It is waiting for sentinels or a slot map to provide the server's address.
     Resolving,
     Connecting {
         deadline: u64,
@@ -68,7 +68,7 @@ pub(super) struct Connection {
     pub(super) address: Address,
     pub(super) queue: RequestQueue,
     pub(super) retries: Retries,
-    /// The replies to a pipeline that may have to be sent again.
+    /// The held replies of a pipeline that may have to be retried.
     pub(super) held: Vec<HeldReply>,
     pub(super) socket: Socket,
     /// The subscriptions that a server has confirmed, on this socket or an earlier one.
@@ -77,32 +77,33 @@ pub(super) struct Connection {
     pub(super) slot: Option<u16>,
     /// In a cluster, whether `address` is known to serve `slot`.
     pub(super) is_placed: bool,
-    /// Whether it went silent with writes in flight, and another connection has taken its place.
+    /// Whether it became unresponsive with writes in flight, and another connection has replaced it.
     pub(super) is_retired: bool,
     /// Whether the next handshake leaves out `HELLO`, because a server closed the socket on it.
     pub(super) skips_hello: bool,
     /// Whether `HELLO` was tried again after a handshake had succeeded without it.
     pub(super) has_retried_hello: bool,
-    /// The sockets lost since the last successful handshake, and why the latest was.
+    /// The number of sockets lost since the last successful handshake, and the cause of the latest loss.
     pub(super) failures: u32,
     pub(super) last_failure: Option<String>,
     /// When the first of those sockets was lost.
     pub(super) down_since: u64,
-    /// Since the last reply, the sockets closed for silence, and those that the server closed with requests in flight.
+    /// Counts since the last reply: sockets closed as unresponsive, and sockets that the server closed with requests in
+    /// flight.
     pub(super) silences: u32,
     pub(super) drops: u32,
-    /// When bytes last came, or when the wait for a reply began.
+    /// When bytes were last received, or when the wait for a reply began.
     pub(super) last_heard: u64,
     /// Whether it is among the connections that `poll` will process.
     pub(super) is_scheduled: bool,
 }
 
-/// What starts afresh with each socket.
+/// The state that is reset for each new socket.
 #[derive(Clone, Debug)]
 pub(super) struct Socket {
-    /// The driver's number for the socket, while there is one.
+    /// The driver's ID for the socket, while there is one.
     pub(super) link: Option<u64>,
-    /// Discovery's number for the socket, if discovery opened it.
+    /// Discovery's ID for the socket, if discovery opened it.
     pub(super) discovery_link: Option<u64>,
     pub(super) decoder: Decoder,
     pub(super) handshake: Handshake,
@@ -162,7 +163,7 @@ impl Connection {
         matches!(self.purpose, Purpose::Dedicated | Purpose::Node { is_dedicated: true })
     }
 
-    /// Returns whether its request numbers are those of callers.
+    /// Returns whether its queue holds callers' request IDs, rather than the router's or discovery's.
     pub(super) fn has_callers(&self) -> bool {
         !matches!(self.purpose, Purpose::Node { .. } | Purpose::Discovery { .. })
     }
@@ -171,7 +172,7 @@ impl Connection {
         self.queue.is_empty() && self.retries.due_at().is_none() && self.state != State::Draining
     }
 
-    /// Removes the first request, whose final reply has come.
+    /// Removes the first request after its final reply.
     pub(super) fn pop(&mut self) {
         (self.silences, self.drops) = (0, 0);
         if self.socket.queued.count > 0 {

@@ -1,4 +1,4 @@
-//! How a command may end without a reply, and why an input is refused.
+//! The errors of failed requests and rejected inputs.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -7,89 +7,87 @@ use crate::cluster::{Address, Instead, RouteError};
 use crate::resp;
 use crate::sentinel::discovery::Failure;
 
-/// Why a request has no reply, or why an input was refused.
+/// The reason why a request failed without a reply, or why an input was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
-    /// The settings lack an address, or the master's name.
-    #[error("sentinels need an address and the master's name, and a cluster needs an address")]
+    /// The settings lack a sentinel or seed address, or the master name.
+    #[error("Sentinel needs an address and a master name; a cluster needs a seed address")]
     NoServers,
     /// The command is empty.
     #[error("a command needs at least its name")]
     EmptyCommand,
     /// The command would change the state of a shared connection.
-    #[error("{command} changes the connection that it goes over, which others share: {instead}")]
+    #[error("{command} would change the state of a shared connection: {instead}")]
     ChangesConnection {
-        /// Which command.
+        /// The command name.
         command: String,
-        /// The method to use instead.
+        /// The recommended alternative.
         instead: Instead,
     },
     /// The pending commands exceed [`Config::max_waiting`](super::Config::max_waiting).
-    #[error("{0} bytes of commands wait for their replies already: wait for some of them first")]
+    #[error("{0} bytes of commands are already pending; wait for some replies first")]
     Full(usize),
-    /// The first connection could not be made. Nothing was sent.
+    /// The connection to the server could not be established. Nothing was sent.
     #[error("{0} cannot be reached")]
     Unreachable(Address),
-    /// Sentinels were asked for the master, and it was not found. Nothing was sent.
+    /// Sentinel discovery did not find the master. Nothing was sent.
     #[error("no connection to the master {name:?}: {failure}")]
     NoMaster {
-        /// The master's name.
+        /// The master's name in the Sentinel configuration.
         name: String,
-        /// Why.
+        /// The reason why discovery failed.
         failure: Box<Failure>,
     },
     /// A cluster could not route or serve the command.
     #[error(transparent)]
     Cluster(RouteError),
-    /// The server refused the login, the name or the database. Nothing was sent.
-    #[error("{address} refuses the connection: {message}")]
+    /// The server rejected the credentials, the client name or the database. Nothing was sent.
+    #[error("{address} refused the connection: {message}")]
     Refused {
-        /// Which server.
+        /// The server's address.
         address: Address,
-        /// Its error reply.
+        /// The server's error reply.
         message: String,
     },
     /// The command's deadline has passed.
-    #[error("{address} did not answer {command} in time{}", match sent { true => ", and the command may have been carried out", false => "; nothing was sent" })]
+    #[error("{address} did not answer {command} in time{}", match sent { true => "; the command may have run", false => "; nothing was sent" })]
     TimedOut {
-        /// Which command, by its name.
+        /// The command name.
         command: String,
-        /// Which server.
+        /// The server's address.
         address: Address,
-        /// Whether the command was sent.
+        /// Whether the command was sent, and so may have run.
         sent: bool,
     },
-    /// The connection was lost after a write was sent.
-    #[error(
-        "the connection to {address} was lost behind {command}, and nobody knows whether it was carried out: read what is there"
-    )]
+    /// The connection was lost after a write was sent, so the write may or may not have run.
+    #[error("the connection to {address} was lost after sending {command}; the command may have run")]
     Unknown {
-        /// Which command, by its name.
+        /// The command name.
         command: String,
-        /// Which server.
+        /// The server's address.
         address: Address,
     },
-    /// The connection of a session was lost, and with it the watched keys. Nothing was sent.
-    #[error("the connection of the session to {0} was lost, and what was watched with it: begin another")]
+    /// A session's connection was lost, along with its watched keys. Nothing was sent.
+    #[error("the session's connection to {0} was lost, along with its watched keys; start a new session")]
     SessionLost(Address),
-    /// The server's bytes are not RESP.
-    #[error("{address} does not speak RESP: {error}")]
+    /// The server sent invalid RESP.
+    #[error("{address} sent invalid RESP: {error}")]
     Protocol {
-        /// Which server.
+        /// The server's address.
         address: Address,
-        /// What is wrong.
+        /// The decoding error.
         error: resp::Error,
     },
-    /// No connection has that number, or it is closed.
-    #[error("there is no connection {0}")]
+    /// The connection ID is unknown, or the connection is already closed.
+    #[error("connection {0} is unknown or already closed")]
     UnknownLink(u64),
     /// The session is unknown or has ended.
-    #[error("there is no session {0}")]
+    #[error("session {0} is unknown or has ended")]
     UnknownSession(u64),
     /// The request is unknown or already complete.
-    #[error("there is no request {0} that is not over")]
+    #[error("request {0} is unknown or already complete")]
     UnknownRequest(u64),
     /// The server refused `MULTI` with this error, and then ran the transaction's commands one by one.
     #[error("the server refused MULTI, and ran commands outside a transaction: {0}")]
@@ -99,25 +97,26 @@ pub enum Error {
         "a write of the pipeline ran ahead of an earlier command that the node had rejected; the rest was cancelled"
     )]
     OutOfOrder,
-    /// A write to a cluster got no reply by its deadline. Its code is `unknown_outcome`, since a cluster's `timed_out` means that
-    /// nothing ran. Only with [`Config::names_causes`](super::Config::names_causes).
+    /// A write to a cluster got no reply by its deadline, and may have run. The code is `unknown_outcome`, since in a
+    /// cluster `timed_out` means that nothing ran. Requires [`Config::names_causes`](super::Config::names_causes).
     #[error("the cluster did not answer {0} in time, and the command may have run")]
     WriteTimedOut(String),
-    /// The command would change a session's connection for good. Only with [`Config::names_causes`](super::Config::names_causes).
+    /// The command would permanently change the state of a session's connection. Requires
+    /// [`Config::names_causes`](super::Config::names_causes).
     #[error("{0} is refused in a session too, because it changes a connection that later callers reuse")]
     ChangesSession(String),
     /// A command of a pipeline failed after others may have run.
     #[error("{0}; other commands of the pipeline may have run")]
     Pipeline(Box<Error>),
-    /// A write failed while it waited to be [sent again](super::Config::retry_writes).
+    /// A write failed while waiting to be [retried](super::Config::retry_writes). An earlier attempt may have run.
     #[error("{0}; an earlier attempt may have run")]
     Resent(Box<Error>),
-    /// An error with the failure behind it. Only with [`Config::names_causes`](super::Config::names_causes).
+    /// An error together with its underlying cause. Requires [`Config::names_causes`](super::Config::names_causes).
     #[error("{error}: {cause}")]
     WithCause {
-        /// The error, whose code this one has.
+        /// The wrapped error, which determines the error code.
         error: Box<Error>,
-        /// The message of the system, of TLS or of the server.
+        /// The message from the operating system, the TLS library or the server.
         cause: String,
     },
 }
@@ -148,7 +147,7 @@ impl Error {
         Self::WriteTimedOut(written(name))
     }
 
-    /// Returns a stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::EmptyCommand | Self::NoServers => "invalid_argument",
@@ -190,7 +189,7 @@ impl Error {
     }
 }
 
-/// Returns a command's name in capital letters.
+/// Returns a command's name in upper case, for error messages.
 fn written(name: &str) -> String {
     match name {
         "" => "a command".into(),

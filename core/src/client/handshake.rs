@@ -1,4 +1,4 @@
-//! The first commands on a new socket: protocol, login, name, database and tracking.
+//! The first commands on a new socket: protocol version, authentication, client name, database and tracking.
 
 use alloc::collections::VecDeque;
 use alloc::string::{String, ToString};
@@ -26,7 +26,7 @@ enum Step {
 enum Progress {
     Waiting,
     Done,
-    /// The server cannot serve now, and gave this error.
+    /// The server is temporarily unavailable, and replied with this error.
     Busy(String),
     Refused(String),
 }
@@ -44,7 +44,7 @@ pub(super) struct Handshake {
     pub(super) is_tracking: bool,
     /// The role that `HELLO` reported.
     pub(super) is_master: Option<bool>,
-    /// How often the credentials had changed when it began.
+    /// The client's `logins` when the handshake began.
     pub(super) logins: u64,
 }
 
@@ -106,7 +106,7 @@ impl Handshake {
             let message = || String::from_utf8_lossy(error).into_owned();
             match step {
                 _ if is(&[b"LOADING", b"BUSY", b"ERR max number of clients"]) => return Progress::Busy(message()),
-                // The commands behind a failed `HELLO` ran without a login.
+                // The commands after a failed `HELLO` ran unauthenticated.
                 _ if self.must_fall_back => {}
                 Some(Step::Hello) if is(&[b"NOAUTH", b"WRONGPASS", b"NOPERM", b"DENIED", b"ERR Client names"]) => {
                     return Progress::Refused(message());
@@ -130,7 +130,8 @@ impl Handshake {
     }
 }
 
-/// Returns the password to send. A user without one sends an empty one, or the server would take it for `default`.
+/// Returns the password to send. A user without one sends an empty one; otherwise the connection would run as
+/// `default`.
 fn password(config: &Config) -> Option<&[u8]> {
     let has_user = config.username.as_ref().is_some_and(|user| user != "default");
     let password = config.password.as_deref().or(has_user.then_some(""));
@@ -167,7 +168,7 @@ impl Client {
             true => handshake.begin_resp2(config),
             false => handshake.begin(config),
         };
-        // A load balancer accepts connections without a server behind it. A write that went there would have an unknown outcome.
+        // A load balancer accepts connections even without a backend. A write sent there would have an unknown outcome.
         if progress == Progress::Done && !matches!(connection.purpose, Purpose::Discovery { .. }) {
             handshake.send(Step::Optional, &[b"PING"]);
             progress = Progress::Waiting;
@@ -191,7 +192,7 @@ impl Client {
         let is_discovery = matches!(connection.purpose, Purpose::Discovery { .. });
         match progress {
             Progress::Waiting => {}
-            // The server may only have been down when `HELLO` came, and RESP2 would change the types of its replies.
+            // The server may just have been down when `HELLO` was sent, and RESP2 would change the reply types.
             Progress::Done if connection.skips_hello && !connection.has_retried_hello && !is_discovery => {
                 (
                     connection.skips_hello,
@@ -211,7 +212,7 @@ impl Client {
                     _ => self.become_ready(index),
                 }
             }
-            // The credentials have changed since it began.
+            // The credentials changed during the handshake.
             Progress::Refused(_) if connection.socket.handshake.logins != self.logins => self.close(index),
             Progress::Busy(message) => self.close_because(index, message),
             Progress::Refused(message) => {
@@ -227,7 +228,7 @@ impl Client {
         let connection = &mut self.connections[index];
         (connection.failures, connection.last_failure) = (0, None);
         connection.last_heard = self.now;
-        // A session would not survive a new socket. Like an open one, it keeps its credentials.
+        // A session would not survive a reconnect, so it keeps its old credentials, as open sessions do.
         let is_outdated = connection.socket.handshake.logins != self.logins;
         connection.state = match is_outdated && !matches!(connection.purpose, Purpose::Session(_)) {
             true => State::Draining,

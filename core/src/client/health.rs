@@ -1,4 +1,4 @@
-//! Health checks. Silence says nothing about a connection on which a command blocks, so a second one sends `PING` to its server.
+//! Health checks. A blocked connection is expected to be silent, so a second connection sends `PING` to its server.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -10,7 +10,7 @@ use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use crate::cluster::Address;
 use crate::resp::encode_command;
 
-/// Returns whether a connection waits for a reply that may rightly take long.
+/// Returns whether a connection is waiting for a reply that may legitimately take long.
 fn is_blocked(connection: &Connection) -> bool {
     let may_block = connection.queue.first().is_some_and(|first| first.may_block);
     let is_session = matches!(connection.purpose, Purpose::Session(_));
@@ -19,7 +19,7 @@ fn is_blocked(connection: &Connection) -> bool {
 }
 
 impl Client {
-    /// Returns when the next round of health checks is due on account of this connection.
+    /// Returns when this connection next needs a round of health checks.
     pub(super) fn health_check_at(&self, connection: &Connection) -> Option<u64> {
         let since = match connection.purpose {
             _ if self.config.silence_ms == 0 => return None,
@@ -65,7 +65,8 @@ impl Client {
         self.push(index, ping, |buffer| encode_command(&[b"PING"], buffer));
     }
 
-    /// Closes a connection whose server has not answered in time. If it was a health check, the commands that block there end too.
+    /// Closes a connection whose server has not answered in time. For a health check, also closes the connections that
+    /// are blocked on that server.
     pub(super) fn unresponsive(&mut self, index: usize, cause: String) {
         let connection = &self.connections[index];
         if connection.purpose == Purpose::HealthCheck {

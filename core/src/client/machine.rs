@@ -21,7 +21,7 @@ use crate::cluster::{Address, Recent, SlotMap};
 use crate::random::Random;
 use crate::resp::{Decoder, Encoder, Limits, Value, View};
 
-/// An output that owns its data. Events go out before any connection is processed.
+/// An output that owns its data. Events are emitted before any connection is processed.
 #[derive(Clone, Debug)]
 pub(super) enum Event {
     Connect(u64, Address),
@@ -42,7 +42,7 @@ impl Event {
 
 fn encoded(reply: &Value) -> Vec<u8> {
     let mut encoder = Encoder::default();
-    // It was made of decoded replies, so it can be encoded.
+    // It consists of decoded replies, so encoding cannot fail.
     _ = encoder.value(reply);
     encoder.take()
 }
@@ -72,17 +72,18 @@ impl Lent {
     }
 }
 
-/// A client of one server, of sentinels or of a cluster, without its sockets. See the [module](super) for the contract.
+/// A Redis client that does no IO, for a standalone server, Sentinel or a cluster. See the [module](super) for the
+/// contract.
 #[derive(Clone, Debug)]
 pub struct Client {
     pub(super) config: Config,
     pub(super) connections: Vec<Connection>,
-    /// The index of each socket's connection.
+    /// Maps each link ID to the index of its connection.
     pub(super) links: BTreeMap<u64, usize>,
     /// The connections that have something to read or to write.
     pub(super) scheduled: VecDeque<usize>,
     pub(super) events: VecDeque<Event>,
-    /// The connections of these purposes.
+    /// The indexes of the `Shared`, `Reader` and `Subscriptions` connections.
     pub(super) shared: usize,
     pub(super) reader: Option<usize>,
     pub(super) subscriber: Option<usize>,
@@ -92,24 +93,24 @@ pub struct Client {
     pub(super) cache: Option<Cache>,
     pub(super) scans: Scans,
     pub(super) cluster_scans: ClusterScans,
-    /// The subscriptions that callers have begun and not ended.
+    /// The subscriptions that callers have requested and not ended.
     pub(super) wanted_subscriptions: Subscribed,
     /// Why subscriptions cannot be resumed.
     pub(super) subscription_errors: BTreeMap<Subscription, Error>,
     pub(super) recent: Recent,
     pub(super) random: Random,
     pub(super) now: u64,
-    /// Requests and sessions share one sequence of numbers.
+    /// Requests and sessions share one sequence of IDs.
     pub(super) last_request: u64,
     pub(super) last_link: u64,
-    /// An upper bound of [`waiting`](Self::waiting), so that a submission need not visit every connection.
+    /// An upper bound on [`waiting`](Self::waiting), so that a submission need not visit every connection.
     pub(super) most_waiting: usize,
     pub(super) last_health_check: u64,
-    /// How often the credentials have changed.
+    /// Incremented whenever the credentials change.
     pub(super) logins: u64,
     /// Whether a handshake has ever succeeded. Until then, requests do not wait for a second attempt.
     pub(super) was_connected: bool,
-    /// Whether a tick waits until `poll` has read the buffered replies.
+    /// Whether a tick is deferred until `poll` has read the buffered replies.
     is_tick_deferred: bool,
     lent: Lent,
 }
@@ -155,8 +156,9 @@ impl Client {
 
     // ---- inputs
 
-    /// Call this on a new client that replaces `previous`, as when a driver has lost track of its sockets. It takes over the cursors
-    /// of unfinished scans, the slot map, and whether requests wait for a server that is down. Requests and connections stay behind.
+    /// Takes over state from the client that this new one replaces, as when a driver has lost track of its sockets. It
+    /// copies the cursors of unfinished scans, the slot map, and whether requests wait for a server that is down.
+    /// Requests and connections are not transferred.
     pub fn inherit(&mut self, previous: &Self, now: u64) {
         self.now = now;
         self.was_connected |= previous.was_connected;
@@ -171,7 +173,7 @@ impl Client {
     /// Call this when a connection is established.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the connection is unknown or closed.
     pub fn connected(&mut self, link: u64, now: u64) -> Result<(), Error> {
         self.now = now;
         let index = self.index_of(link)?;
@@ -186,7 +188,7 @@ impl Client {
     /// Call this with the bytes that were read from a connection.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the connection is unknown or closed.
     pub fn received(&mut self, link: u64, bytes: &[u8], now: u64) -> Result<(), Error> {
         self.now = now;
         let index = self.index_of(link)?;
@@ -197,18 +199,20 @@ impl Client {
         Ok(())
     }
 
-    /// Call this when a connection could not be made, or has closed. Replies that were received before still count.
+    /// Call this when a connection attempt fails or a connection closes. Replies that were already received are still
+    /// delivered.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the connection is unknown or already closed.
     pub fn closed(&mut self, link: u64, now: u64) -> Result<(), Error> {
         self.closed_with_cause(link, "", now)
     }
 
-    /// As [`closed`](Self::closed), with the message of the system or of TLS. With [`Config::names_causes`], errors repeat it.
+    /// Reports a failed or closed connection like [`closed`](Self::closed), with the operating system's or TLS
+    /// library's error message. With [`Config::names_causes`], errors include `cause`.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the connection is unknown or already closed.
     pub fn closed_with_cause(&mut self, link: u64, cause: &str, now: u64) -> Result<(), Error> {
         self.now = now;
         let index = self.index_of(link)?;
@@ -216,7 +220,7 @@ impl Client {
         let connection = &mut self.connections[index];
         connection.socket.is_closed = true;
         connection.last_failure = (!cause.is_empty()).then(|| String::from(cause));
-        // Discovery would hand a closed socket on after its reply.
+        // After reading the buffered reply, discovery would hand over a closed socket.
         let is_probe = matches!(connection.purpose, Purpose::Discovery { .. }) && connection.is_established();
         match connection.socket.decoder.buffered() > 0 && !is_probe {
             true => self.schedule(index),
@@ -225,7 +229,8 @@ impl Client {
         Ok(())
     }
 
-    /// Call this at [`next_tick_ms`](Self::next_tick_ms). Replies that were [received](Self::received) before do not count as late.
+    /// Runs the timers that are due. Call this at [`next_tick_ms`](Self::next_tick_ms). Replies that were already
+    /// [received](Self::received) do not time out.
     pub fn tick(&mut self, now: u64) {
         self.now = now;
         let has_unread = |index: &usize| self.connections[*index].socket.decoder.buffered() > 0;
@@ -243,7 +248,7 @@ impl Client {
 
     // ---- outputs
 
-    /// Returns the next thing to do.
+    /// Returns the next output, or `None` if there is none. Call this after every input, until it returns `None`.
     pub fn poll(&mut self) -> Option<Output<'_>> {
         loop {
             if let Some(event) = self.events.pop_front() {
@@ -252,14 +257,14 @@ impl Client {
             let Some(&index) = self.scheduled.front() else {
                 if self.is_tick_deferred {
                     self.tick(self.now);
-                // Only now, so that a caller can cancel a whole pipeline without setting off its next command.
+                // This comes last, so that a caller can cancel a whole pipeline without starting its next command.
                 } else if !self.resume_pipeline() {
                     return None;
                 }
                 continue;
             };
             match self.process(index) {
-                // Its cursor may have to be replaced.
+                // The reply's cursor may have to be replaced by an alias.
                 Processed::Reply(request) if self.scans.contains(request) => {
                     let connection = &self.connections[index];
                     self.scans.answered(request, connection);
@@ -345,7 +350,8 @@ impl Client {
 
     // ---- queries
 
-    /// Returns when [`tick`](Self::tick) has something to do, unless another input comes first.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is set. Any
+    /// input may change it.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let of_discovery = match (&self.sentinels, &self.cluster) {
             (Some(sentinels), _) => sentinels.next_tick_ms(),
@@ -356,14 +362,14 @@ impl Client {
         timers.fold(of_discovery, earlier)
     }
 
-    /// Returns the slot map as far as it is known, or `None` outside a cluster.
+    /// Returns the latest known slot map, or `None` if this is not a cluster client.
     pub fn map(&self) -> Option<&SlotMap> {
         self.cluster.as_ref().map(|cluster| cluster.router.map())
     }
 
-    /// Returns how many bytes of commands wait for their replies. A driver can use it for backpressure.
+    /// Returns the total size in bytes of the commands awaiting replies. A driver can use it for backpressure.
     pub fn waiting(&self) -> usize {
-        // What a node's connection has is counted with the router's requests.
+        // Commands queued on node connections are already counted with the router's requests.
         let others = self
             .connections
             .iter()
@@ -376,7 +382,7 @@ impl Client {
         self.links.get(&link).copied().ok_or(Error::UnknownLink(link))
     }
 
-    /// Drops what the cache and the scans keep for a request that ends without a reply.
+    /// Drops the cache and scan state of a request that ends without a reply.
     pub(super) fn forget(&mut self, request: u64) {
         self.scans.forget(request);
         self.cluster_scans.forget(request);

@@ -1,31 +1,32 @@
-//! A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster. A driver opens, writes and
-//! reads; all else is decided here.
+//! A Redis or Valkey client that does no IO, for a standalone server, a Sentinel-managed master or a cluster. The
+//! driver only opens, writes and reads sockets; the client makes every decision.
 //!
 //! # Contract
 //!
-//! A [`Client`] is a plain value. Give it commands with [`Client::submit`], tell it what its connections do, and drain [`Client::poll`] after each:
-//! connect, write and close what it says. Times are milliseconds of any clock that does not go back; call [`Client::tick`] at
-//! [`Client::next_tick_ms`].
+//! A [`Client`] is a plain value. Submit commands with [`Client::submit`], and report connection events with
+//! [`Client::connected`], [`Client::received`] and [`Client::closed`]. After each input, call [`Client::poll`] until it
+//! returns `None`, and process the outputs in order. Times are in milliseconds of any monotonic clock; call
+//! [`Client::tick`] at [`Client::next_tick_ms`].
 //!
 //! ```
 //! use quorate::client::{Client, Config, Output};
 //!
 //! let mut client = Client::new(Config::from_url("redis://10.0.0.1")?);
-//! let request = client.submit(&["GET", "greeting"], 0)?;                          // 1. give it commands
+//! let request = client.submit(&["GET", "greeting"], 0)?;                            // 1. submit commands
 //! let mut written = Vec::new();
 //! let mut answer = None;
 //! loop {
 //!     let mut opened = None;
-//!     match client.poll() {                                                         // 2. do what it says
+//!     match client.poll() {                                                         // 2. process the outputs
 //!         Some(Output::Connect { link, .. }) => opened = Some(link),
 //!         Some(Output::Send { bytes, .. }) => written.extend_from_slice(bytes),
 //!         Some(Output::Done { request: done, reply }) => answer = Some((done, reply.to_string())),
 //!         Some(_) => {}
 //!         None if answer.is_some() => break,
-//!         // Here, in place of a server: it greets, and then answers.
+//!         // A fake server replies to the handshake, and then to the command.
 //!         None if written.starts_with(b"*2\r\n$5\r\nHELLO") => {
 //!             written.clear();
-//!             client.received(1, b"%1\r\n$5\r\nproto\r\n:3\r\n+OK\r\n+OK\r\n", 1)?; // 3. tell it what came
+//!             client.received(1, b"%1\r\n$5\r\nproto\r\n:3\r\n+OK\r\n+OK\r\n", 1)?; // 3. pass in received bytes
 //!         }
 //!         None => client.received(1, b"$2\r\nhi\r\n", 2)?,
 //!     }
@@ -37,23 +38,26 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # What it decides
+//! # What the client handles
 //!
-//! - **The handshake**: `HELLO 3` with the login, the name and the database, in one write. Servers without `HELLO` get RESP2.
-//! - **Connections**: callers share one per server, and commands submitted between two drains leave in one write. Blocking commands,
-//!   subscriptions and [sessions](Client::session) have their own.
-//! - **Lost connections**: reads and unsent commands go over the next one. A write in flight ends with [`Error::Unknown`], since it may have
-//!   run. Until the first handshake has succeeded, a failed attempt ends all waiting requests.
-//! - **Routing**: only [`Config::servers`] differs between one server, sentinels and a cluster.
-//!   [`Discovery`](crate::sentinel::discovery::Discovery) finds the master, and [`Router`](crate::cluster::Router) the node of a key.
-//! - **Addresses**: [`Attempts`] orders those of a host name, which the driver resolves.
-//! - **Time**: deadlines, silence, health checks, idle connections and the age of cached replies.
+//! - **Handshake**: `HELLO 3` with the credentials, client name and database, in one write. It falls back to RESP2 if
+//!   the server lacks `HELLO`.
+//! - **Connections**: callers share one per server, and commands submitted between two drains are sent in one write.
+//!   Blocking commands, subscriptions and [sessions](Client::session) use dedicated connections.
+//! - **Reconnection**: reads and unsent commands are retried on the new connection. A write in flight fails with
+//!   [`Error::Unknown`], since it may have run. Until the first handshake has succeeded, a failed connection attempt
+//!   fails all pending requests.
+//! - **Routing**: only [`Config::servers`] differs between a standalone server, Sentinel and a cluster.
+//!   [`Discovery`](crate::sentinel::discovery::Discovery) finds the master, and [`Router`](crate::cluster::Router)
+//!   finds the node that serves a key.
+//! - **Addresses**: the driver resolves host names, and [`Attempts`] orders the resulting addresses.
+//! - **Timers**: deadlines, unresponsive and idle connections, health checks, and the age of cached replies.
 //!
 //! # The states of a connection
 //!
 //! ```text
 //!                   a request waits
-//!   Disconnected ------------------> Resolving      sentinels, or the slot map, name the server
+//!   Disconnected ------------------> Resolving      sentinels or the slot map provide the address
 //!        ^                               |
 //!        |                               v
 //!        +---- closed, timed out --- Connecting     the driver opens a socket
@@ -63,12 +67,13 @@
 //!        |                               | last reply
 //!        |                               v
 //!        +---- closed, silent, idle -- Ready
-//!        |                               | READONLY, a new master, silence behind a write
+//!        |                               | READONLY, a new master, silence after a write
 //!        |                               v
 //!        +---- last reply ----------- Draining      sends nothing more
 //! ```
 //!
-//! With one server there is nothing to resolve. With sentinels, discovery connects and shakes hands itself, and hands over a ready socket.
+//! A standalone server skips `Resolving`. With Sentinel, discovery connects, performs the handshake, and hands over a
+//! ready socket.
 
 mod addresses;
 mod cache;

@@ -4,75 +4,75 @@ use super::error::Error;
 use crate::cluster::Address;
 use crate::resp::View;
 
-/// An instruction or an event.
+/// An output of the client: an IO instruction for the driver, or a result or event for a caller.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Output<'a> {
     /// Open a connection, then call [`connected`](super::Client::connected) or [`closed`](super::Client::closed).
     Connect {
-        /// The connection's number.
+        /// The ID of the new connection.
         link: u64,
         /// The server's address.
         address: &'a Address,
-        /// Whether it is encrypted. The certificate must name [`Address::host`].
+        /// Whether to use TLS. The server's certificate must be valid for [`Address::host`].
         tls: bool,
     },
-    /// Write these bytes to a connection, all of them, in order.
+    /// Write all of these bytes to a connection, in order.
     Send {
-        /// Which connection.
+        /// The connection ID.
         link: u64,
-        /// What to write.
+        /// The bytes to write.
         bytes: &'a [u8],
     },
-    /// Close a connection. Do not report its close.
+    /// Close a connection. Do not call [`closed`](super::Client::closed) for it.
     Close {
-        /// Which connection.
+        /// The connection ID.
         link: u64,
     },
     /// The server answered a request. The reply may be an error reply.
     Done {
-        /// Which request.
+        /// The request ID that was returned on submission.
         request: u64,
-        /// The reply. It can be read until the next input or [`poll`](super::Client::poll).
+        /// The server's reply, valid until the next input or [`poll`](super::Client::poll).
         reply: View<'a>,
     },
-    /// A message of a subscription.
+    /// A pub/sub message was received.
     Message {
-        /// The channel.
+        /// The channel that the message was published to.
         channel: &'a [u8],
-        /// The pattern that matched it, if it was subscribed to by one.
+        /// The matching pattern, for a pattern subscription.
         pattern: Option<&'a [u8]>,
-        /// Whether it is one of [`Channels::Sharded`](super::Channels::Sharded).
+        /// Whether the subscription is [sharded](super::Channels::Sharded) (`SSUBSCRIBE`).
         is_sharded: bool,
-        /// The message.
+        /// The published data.
         payload: &'a [u8],
     },
-    /// A cached key has changed; without a key, any may have. Drop values that were derived from it. Only with
-    /// [`Config::cache_bytes`](super::Config::cache_bytes).
+    /// A key in the client-side cache was invalidated. Drop any values derived from it. Emitted only if
+    /// [`Config::cache_bytes`](super::Config::cache_bytes) is set.
     Invalidated {
-        /// Which key.
+        /// The invalidated key, or none if any key may have changed.
         key: Option<&'a [u8]>,
     },
-    /// A line of `MONITOR`, in the session that sent that command.
+    /// A line of `MONITOR` output was received.
     Monitored {
-        /// Which session.
+        /// The ID of the session that sent `MONITOR`.
         session: u64,
         /// The time, the database, the client's address, and the command.
         line: &'a [u8],
     },
-    /// The connection of a session was lost, and with it the watched keys. The session accepts no more commands.
+    /// A session's connection was lost, along with its watched keys. The session accepts no more commands.
     Ended {
-        /// Which session.
+        /// The session ID.
         session: u64,
     },
     /// Subscriptions may have missed messages: their connection was lost, or one has a new
-    /// [`subscription_error`](super::Client::subscription_error). The client goes on to resume them.
+    /// [`subscription_error`](super::Client::subscription_error). The client resubscribes automatically.
     Interrupted,
-    /// A request ended without a reply.
+    /// A request failed without a reply.
     Failed {
-        /// Which request.
+        /// The request ID that was returned on submission.
         request: u64,
-        /// Why.
+        /// The reason for the failure.
         error: Error,
     },
 }

@@ -1,7 +1,8 @@
 //! Keeps a pipeline in order when one server rejects some of its commands.
 //!
-//! The commands behind a rejected one are already on their way. So the replies are held until the pipeline's last one. If no later
-//! write has run, everything from the rejected command on is sent again. Otherwise the caller gets the replies as they came.
+//! The commands after a rejected one are already in flight, so replies are held until the pipeline's last one arrives.
+//! If no later write has run, the pipeline is retried from the rejected command on. Otherwise the caller gets the
+//! replies unchanged.
 
 use alloc::string::ToString;
 use alloc::vec::Vec;
@@ -19,7 +20,7 @@ pub(super) struct HeldReply {
 }
 
 impl HeldReply {
-    /// Detaches the reply from its caller if it is that request's, and returns whether it is.
+    /// Detaches the reply from its caller if it belongs to `request`. Returns whether it does.
     pub(super) fn cancel(&mut self, request: u64) -> bool {
         let is_found = self.pending.request == request;
         if is_found {
@@ -30,7 +31,7 @@ impl HeldReply {
 }
 
 impl Client {
-    /// Holds the decoder's last reply, which answers `pending`, if its pipeline may be sent again. Returns whether it did.
+    /// Holds the decoder's last reply, which answers `pending`, if its pipeline may be retried. Returns whether it did.
     pub(super) fn hold_pipeline_reply(
         &mut self,
         index: usize,
@@ -58,7 +59,7 @@ impl Client {
         true
     }
 
-    /// Gives the held replies to their callers.
+    /// Delivers the held replies to their callers.
     pub(super) fn release_held_replies(&mut self, index: usize) {
         let held = core::mem::take(&mut self.connections[index].held).into_iter();
         let held = held.filter(|held| held.pending.request != INTERNAL);

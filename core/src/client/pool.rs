@@ -23,19 +23,20 @@ impl Client {
         self.schedule(index);
     }
 
-    /// As [`push`](Self::push), for a command that is encoded already.
+    /// Queues an already encoded command, like [`push`](Self::push).
     pub(super) fn push_bytes(&mut self, index: usize, pending: PendingRequest, bytes: &[u8]) {
         self.push(index, pending, |buffer| buffer.extend_from_slice(bytes));
     }
 
-    /// Has `poll` process a connection that has something to read or to write.
+    /// Schedules a connection for `poll`, because it has something to read or to write.
     pub(super) fn schedule(&mut self, index: usize) {
         if !core::mem::replace(&mut self.connections[index].is_scheduled, true) {
             self.scheduled.push_back(index);
         }
     }
 
-    /// Returns an idle dedicated connection, or a new one. Open ones at low indexes come first, so that a surplus goes idle.
+    /// Returns an idle dedicated connection, or a new one. Prefers open ones at low indexes, so that surplus ones reach
+    /// their idle timeout.
     pub(super) fn dedicated_connection(&mut self) -> usize {
         let is_free = |connection: &Connection| connection.purpose == Purpose::Dedicated && connection.is_idle();
         let open = self.find(|connection| is_free(connection) && connection.state == State::Ready);
@@ -103,7 +104,7 @@ impl Client {
             .push_back(Event::Connect(self.last_link, connection.address.clone()));
     }
 
-    /// Closes a connection once its requests in flight are answered. The others go over a new socket.
+    /// Closes a connection once its requests in flight are answered. Unsent requests move to a new socket.
     pub(super) fn drain(&mut self, index: usize) {
         if self.connections[index].state == State::Ready {
             self.connections[index].state = State::Draining;

@@ -11,11 +11,11 @@ use crate::resp::{Decoder, View, encode_command};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Channels {
-    /// One channel.
+    /// A subscription to one channel (`SUBSCRIBE`).
     Named,
-    /// All channels that a pattern matches.
+    /// A subscription to all channels that match a glob pattern (`PSUBSCRIBE`).
     Matching,
-    /// One channel of those that a cluster keeps apart by their slots (`SSUBSCRIBE`, from Redis 7 on).
+    /// A subscription to one shard channel, which a cluster assigns to a hash slot (`SSUBSCRIBE`, Redis 7 and later).
     Sharded,
 }
 
@@ -42,12 +42,12 @@ pub(super) enum Incoming {
     /// Each command names one channel, so it has one confirmation or one error.
     Subscribed(Subscription),
     Unsubscribed(Subscription),
-    /// The server has ended this sharded subscription by itself, because the channel's slot moved.
+    /// The server has ended this sharded subscription unasked, because the channel's slot moved.
     SlotMoved(Vec<u8>),
     Other,
 }
 
-/// Classifies an array of RESP2 or a push of RESP3. `command` is the first one without a reply, encoded.
+/// Classifies a RESP2 array or a RESP3 push. `command` is the oldest unanswered command, encoded.
 pub(super) fn classify(reply: &View<'_>, command: &[u8]) -> Incoming {
     let mut items = reply.items();
     let mut word = || items.next().and_then(|item| item.as_bytes()).unwrap_or_default();
@@ -75,7 +75,7 @@ pub(super) fn classify(reply: &View<'_>, command: &[u8]) -> Incoming {
     Incoming::Other
 }
 
-/// Returns the subscription that an encoded command begins.
+/// Returns the subscription that an encoded command requests.
 pub(super) fn subscription_of(command: &[u8]) -> Option<Subscription> {
     let mut decoder = Decoder::new(UNBOUNDED);
     decoder.feed(command);

@@ -9,7 +9,7 @@ use crate::cluster::{CommandName, Nature, Waits};
 /// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
 pub(super) const INTERNAL: u64 = 0;
 
-/// What a reply is for, besides answering its caller.
+/// The purpose of a request, beyond returning a reply to its caller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RequestKind {
     Command,
@@ -22,20 +22,20 @@ pub(super) enum RequestKind {
     },
     /// `PTTL` of the key that this request reads for the cache.
     Ttl(u64),
-    /// `INFO server`, which tells whether a scan's cursor belongs to this server.
+    /// `INFO server`, which shows whether a scan's cursor belongs to this server.
     ServerId,
     /// `CLUSTER NODES`, ahead of this request's first `SCAN` of a node.
     PassStart(u64),
     /// `AUTH` after a change of credentials.
     Login,
-    /// A subscription that is repeated on a new connection, or the end of one that is no longer wanted.
+    /// A subscription that is restored on a new connection, or an unsubscribe from one that is no longer wanted.
     Resubscribe,
 }
 
 /// A command that has no reply yet.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PendingRequest {
-    /// The caller's request, or [`INTERNAL`]. On a cluster node's connection it is the router's send.
+    /// The caller's request ID, or [`INTERNAL`]. On a cluster node's connection it is the router's send ID.
     pub(super) request: u64,
     /// The range of its bytes, counted from the first byte that the queue ever held.
     pub(super) start: u64,
@@ -45,7 +45,7 @@ pub(super) struct PendingRequest {
     pub(super) queued_at: u64,
     /// The number of replies that precede the final one, as in a transaction.
     pub(super) skip: u32,
-    /// How often a server has rejected it.
+    /// The number of times that a server has rejected it.
     pub(super) tries: u32,
     pub(super) name: CommandName,
     pub(super) kind: RequestKind,
@@ -75,7 +75,7 @@ impl PendingRequest {
         }
     }
 
-    /// Fills in what the command table says about the command.
+    /// Fills in the command's properties from the command table.
     pub(super) fn of(self, nature: &Nature) -> Self {
         Self {
             name: nature.name,
@@ -85,7 +85,8 @@ impl PendingRequest {
         }
     }
 
-    /// Returns whether it can be sent again after it may have run. A read in a pipeline could then see the writes that follow it.
+    /// Returns whether it can be retried after it may have run. A read in a pipeline cannot, since it could then see
+    /// the writes that follow it.
     pub(super) fn can_resend(&self) -> bool {
         self.is_idempotent && !matches!(self.kind, RequestKind::Pipeline { .. })
     }
@@ -98,7 +99,7 @@ impl PendingRequest {
     }
 }
 
-/// Returns whether running a command twice does no harm. The servers flag only commands with keys as read-only.
+/// Returns whether a command can safely run twice. The servers flag only commands with keys as read-only.
 pub(super) fn is_idempotent(nature: &Nature) -> bool {
     nature.is_readonly || matches!(nature.name, "ping" | "echo" | "time" | "info")
 }
@@ -109,13 +110,13 @@ const SLACK: usize = 64 << 10;
 #[derive(Clone, Debug, Default)]
 pub(super) struct RequestQueue {
     pending: VecDeque<PendingRequest>,
-    /// The encoded commands. They are kept until their replies, since they may be sent again.
+    /// The encoded commands. They are kept until their replies arrive, since they may be retried.
     buffer: Vec<u8>,
     /// The offset of the buffer's first byte.
     start: u64,
-    /// The offset up to which bytes were given to the driver.
+    /// The offset up to which bytes were passed to the driver.
     sent: u64,
-    /// A lower bound of all deadlines.
+    /// A lower bound on all deadlines.
     next_deadline: Option<u64>,
     /// The offsets of the requests that start before `indexed`. Only cancellation needs and builds this index.
     starts: BTreeMap<u64, u64>,
@@ -124,7 +125,7 @@ pub(super) struct RequestQueue {
     cancelled: u64,
 }
 
-/// Returns how many bytes a command has on the wire.
+/// Returns the encoded size of a command in bytes.
 pub(super) fn command_size<A: AsRef<[u8]>>(argv: &[A]) -> usize {
     let header = |count: usize| count.max(1).ilog10() as usize + 4;
     let lengths = argv.iter().map(|argument| argument.as_ref().len());
@@ -169,7 +170,7 @@ impl RequestQueue {
         self.first().map_or(0, |first| (self.end() - first.start) as usize)
     }
 
-    /// Returns whether a command was given to the driver, and so may have run.
+    /// Returns whether a command was passed to the driver, and so may have run.
     pub(super) fn is_sent(&self, pending: &PendingRequest) -> bool {
         pending.start < self.sent
     }
@@ -200,7 +201,7 @@ impl RequestQueue {
         range
     }
 
-    /// Cancels a request, which is not sent unless it has been. Returns whether it was found.
+    /// Cancels a request. If it is still unsent, it never will be sent. Returns whether it was found.
     pub(super) fn cancel(&mut self, request: u64) -> bool {
         let Some(index) = self.index_of(request) else {
             return false;
@@ -213,7 +214,8 @@ impl RequestQueue {
         true
     }
 
-    /// Detaches a request from its caller. A sent one keeps its place for its reply; a deadline of 0 marks an unsent one for removal.
+    /// Detaches a request from its caller. A sent one stays queued to consume its reply; an unsent one gets a deadline
+    /// of 0, which marks it for removal.
     fn abandon(&mut self, index: usize) {
         let is_sent = self.is_sent(&self.pending[index]);
         let pending = &mut self.pending[index];
@@ -243,7 +245,7 @@ impl RequestQueue {
         self.cancelled = 0;
     }
 
-    /// Removes the first request, whose final reply has come.
+    /// Removes the first request after its final reply.
     pub(super) fn pop(&mut self) {
         let Some(first) = self.pending.pop_front() else { return };
         if self.starts.len() > 2 * self.pending.len() {
@@ -282,7 +284,8 @@ impl RequestQueue {
         removed.collect()
     }
 
-    /// Cancels the callers' requests that `select` accepts, given whether they were sent. Returns copies of them with their bytes.
+    /// Cancels the callers' requests that `select` accepts, given whether they were sent. Returns copies of them with
+    /// their encoded commands.
     pub(super) fn extract(&mut self, select: impl Fn(&PendingRequest, bool) -> bool) -> Vec<(PendingRequest, Vec<u8>)> {
         let mut extracted = Vec::new();
         for index in 0..self.pending.len() {
@@ -303,7 +306,7 @@ impl RequestQueue {
         extracted
     }
 
-    /// Makes `now` the deadline of the callers' requests that have none, and whose `queued_at` is too old.
+    /// Sets the deadline to `now` for callers' requests that have none and whose `queued_at` is too old.
     pub(super) fn give_up(&mut self, is_too_old: impl Fn(u64) -> bool, now: u64) {
         for pending in &mut self.pending {
             if pending.request != INTERNAL && pending.deadline == u64::MAX && is_too_old(pending.queued_at) {
@@ -313,7 +316,7 @@ impl RequestQueue {
         }
     }
 
-    /// Cancels the requests whose deadline has come. Returns them with whether they had been sent.
+    /// Cancels the requests whose deadline has passed. Returns them with whether they had been sent.
     pub(super) fn expire(&mut self, now: u64) -> Vec<(PendingRequest, bool)> {
         let sent = self.count_sent();
         let mut expired = Vec::new();

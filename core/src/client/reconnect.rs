@@ -1,4 +1,4 @@
-//! Lost sockets: which requests fail, which wait for the next socket, and when that is opened.
+//! Reconnection: decides which requests fail when a socket is lost, which are retried, and when to reconnect.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -9,7 +9,8 @@ use super::error::Error;
 use super::machine::{Client, Event};
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 
-/// Adds the likely reasons to a close that came before TLS was established. A full server cannot send its error then.
+/// Adds the likely causes to a close that happened before TLS was established. A server at `maxclients` cannot send its
+/// error at that point.
 fn explain_tls_failure(cause: Option<&str>) -> String {
     let cause = cause.unwrap_or("connection closed");
     let words = cause.to_ascii_lowercase();
@@ -20,12 +21,12 @@ fn explain_tls_failure(cause: Option<&str>) -> String {
 }
 
 impl Client {
-    /// Ends a request with an error.
+    /// Fails a request with an error.
     pub(super) fn fail(&mut self, pending: &PendingRequest, error: Error) {
         match (pending.kind, &mut self.cache) {
             (RequestKind::Ttl(read), Some(cache)) => cache.cancel(read),
             _ if pending.request == INTERNAL => {}
-            // With `retry_writes`, a write can fail while it waits to be sent again.
+            // With `retry_writes`, a write can fail while waiting to be retried.
             _ if pending.may_have_run && !pending.is_idempotent && !error.may_be_done() => {
                 let error = Error::Resent(Box::new(error));
                 self.events.push_back(Event::Failed(pending.request, error));
@@ -38,7 +39,7 @@ impl Client {
         }
     }
 
-    /// Ends all requests in a connection's queue.
+    /// Fails all requests in a connection's queue.
     pub(super) fn fail_all(&mut self, index: usize, error: &Error) {
         self.release_held_replies(index);
         for pending in self.connections[index].queue.clear() {
@@ -56,7 +57,7 @@ impl Client {
         }
     }
 
-    /// Closes a connection's socket, and goes on as if it were lost.
+    /// Closes a connection's socket, and handles it as a disconnect.
     pub(super) fn close(&mut self, index: usize) {
         if self.close_socket(index) {
             self.lose(index, self.was_connected, None);
@@ -76,7 +77,7 @@ impl Client {
         self.close(index);
     }
 
-    /// Closes a connection for an error that another attempt would not cure.
+    /// Closes a connection after an error that a retry would not fix.
     pub(super) fn close_with_error(&mut self, index: usize, error: Error) {
         let cause = error.to_string();
         match (self.connections[index].purpose, &mut self.sentinels) {
@@ -112,9 +113,10 @@ impl Client {
         self.lose(index, will_reconnect, None);
     }
 
-    /// Handles the loss of a connection's socket, or a failed search for its server.
+    /// Handles the loss of a connection's socket, or a failed discovery of its server.
     ///
-    /// If `will_reconnect`, the requests that can be sent over the next socket stay. The unsent ones among the others end with `error`.
+    /// If `will_reconnect`, retryable requests stay queued for the next socket. Of the others, the unsent ones fail
+    /// with `error`.
     pub(super) fn lose(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
         let old = self.discard_socket(index);
         let connection = &mut self.connections[index];
@@ -139,7 +141,7 @@ impl Client {
             _ => {}
         }
         self.limit_outage(index);
-        // The first attempt after an established connection is made at once.
+        // After losing an established connection, the first attempt has no backoff.
         let backoff = if failures > 1 { self.backoff(failures - 2) } else { 0 };
         self.connections[index].state = State::Disconnected {
             retry_at: self.now.saturating_add(backoff),
@@ -154,8 +156,8 @@ impl Client {
         self.poll_router();
     }
 
-    /// Moves the first read off a connection that its server keeps closing. A reply that exceeds the server's output buffer does that,
-    /// and would take the other callers' replies with it each time.
+    /// Moves the first read off a connection that its server keeps closing. A reply that exceeds the server's output
+    /// buffer limit causes that, and would make the other callers lose their replies each time.
     fn isolate_first_read(&mut self, index: usize) {
         let connection = &mut self.connections[index];
         let first = connection.queue.first();
@@ -170,7 +172,7 @@ impl Client {
         }
     }
 
-    /// Ends the requests without a deadline, such as `BLPOP key 0`, that have had no connection for too long.
+    /// Expires the requests without a deadline, such as `BLPOP key 0`, that have had no connection for too long.
     fn limit_outage(&mut self, index: usize) {
         let connection = &mut self.connections[index];
         let is_too_long = |since: u64| self.config.is_outage_too_long(self.now.saturating_sub(since));

@@ -1,4 +1,4 @@
-//! Processes a connection: matches replies to requests, retries rejected commands, and sends what is queued.
+//! Processes a connection: matches replies to requests, retries rejected commands, and sends queued commands.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -34,7 +34,7 @@ pub(super) fn error_text<'a>(reply: &View<'a>) -> Option<&'a [u8]> {
     reply.is_error().then(|| reply.as_bytes()).flatten()
 }
 
-/// Gives the decoder's last reply to its caller, if there still is one.
+/// Delivers the decoder's last reply to its caller, if there still is one.
 fn deliver(pending: &PendingRequest) -> Processed {
     match pending.request {
         INTERNAL => Processed::Continue,
@@ -43,7 +43,7 @@ fn deliver(pending: &PendingRequest) -> Processed {
 }
 
 impl Client {
-    /// Reads the next reply of a connection, or else sends what is queued.
+    /// Reads the next reply of a connection, or else sends its queued commands.
     pub(super) fn process(&mut self, index: usize) -> Processed {
         let connection = &mut self.connections[index];
         let socket = &mut connection.socket;
@@ -105,7 +105,7 @@ impl Client {
                         connection.subscribed.insert(subscription);
                     }
                     Incoming::Unsubscribed(subscription) => _ = connection.subscribed.remove(&subscription),
-                    // Such as an invalidation. Nothing that is cached came over this connection.
+                    // For example an invalidation. No cached reply came over this connection, so it is ignored.
                     Incoming::Other if reply.is_push() => return Processed::Continue,
                     Incoming::Other => {}
                 }
@@ -116,7 +116,7 @@ impl Client {
             }
             _ => {}
         }
-        // A reply that no sent command explains is a line of `MONITOR`, or a server's last words before it closes.
+        // An unsolicited reply is a line of `MONITOR`, or the error that a server sends before it closes.
         let Some(first) = connection.queue.first().filter(|first| connection.queue.is_sent(first)) else {
             return self.session_at(index).map_or(Processed::Continue, Processed::Monitored);
         };
@@ -147,7 +147,7 @@ impl Client {
         self.final_reply(index, first, is_error)
     }
 
-    /// Handles the reply to a command that the client sent for itself. Returns false for a cancelled command or a resubscription.
+    /// Handles the reply to an internal command. Returns false for a cancelled command or a resubscription.
     fn internal_replied(&mut self, index: usize, first: PendingRequest) -> bool {
         let connection = &mut self.connections[index];
         let socket = &mut connection.socket;
@@ -246,21 +246,21 @@ impl Client {
         true
     }
 
-    /// Returns how often a command is sent again after this rejection. Its deadline still holds.
+    /// Returns the maximum number of retries after this rejection. The command's deadline still applies.
     fn max_tries(&self, index: usize, redirect: &Redirect) -> u32 {
         match (self.connections[index].purpose, redirect) {
-            // Only the caller knows what came before it in the session.
+            // A retry could depend on earlier commands of the session, which only the caller knows.
             (Purpose::Session(_), _) => 0,
             (Purpose::Subscriptions, Redirect::ClusterDown | Redirect::TryAgain) => u32::MAX,
             (_, Redirect::ReadOnly) if self.sentinels.is_some() => u32::MAX,
-            // The host name may lead to another server by now.
+            // The host name may resolve to another server by now.
             (_, Redirect::ReadOnly) => 1,
             (_, Redirect::Loading | Redirect::MasterDown | Redirect::Unblocked) => u32::MAX,
             _ => 0,
         }
     }
 
-    /// Sends rejected commands again after a backoff: over a new socket if `leaves_server`.
+    /// Retries rejected commands after a backoff, on a new socket if `leaves_server`.
     pub(super) fn retry(
         &mut self,
         index: usize,

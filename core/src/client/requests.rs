@@ -14,11 +14,12 @@ use crate::cluster::{Nature, ReadPolicy, key_slot};
 use crate::resp::{encode_command, with_slices};
 
 impl Client {
-    /// Submits a command, and returns the number that its [`Done`](super::Output::Done) or [`Failed`](super::Output::Failed) will have.
+    /// Submits a command, and returns the request ID that its [`Done`](super::Output::Done) or
+    /// [`Failed`](super::Output::Failed) output will carry.
     ///
     /// # Errors
-    /// [`Error::EmptyCommand`], [`Error::ChangesConnection`], [`Error::Full`], [`Error::NoServers`]; [`Error::Cluster`] for a command
-    /// that no cluster accepts, such as one with keys of several slots.
+    /// [`Error::EmptyCommand`], [`Error::ChangesConnection`], [`Error::Full`], [`Error::NoServers`]; [`Error::Cluster`]
+    /// for a command that a cluster cannot run, such as one with keys in different slots.
     pub fn submit<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, Error> {
         self.now = now;
         with_slices(argv, |argv| {
@@ -30,13 +31,13 @@ impl Client {
         })
     }
 
-    /// Submits a pipeline, and returns the numbers of its commands. Either all are accepted or none.
+    /// Submits a pipeline, and returns the request IDs of its commands. Either all are accepted or none.
     ///
-    /// If it has a write, its commands take effect in their order or fail; in a cluster, those with a key in common do. They share one
-    /// deadline, and [`Error::may_be_done`] then speaks for the whole pipeline.
+    /// If the pipeline contains a write, its commands run in order or fail; in a cluster, this holds for commands that
+    /// share a key. The commands have one deadline, and [`Error::may_be_done`] then applies to the whole pipeline.
     ///
     /// # Errors
-    /// As [`submit`](Self::submit).
+    /// The same as for [`submit`](Self::submit).
     pub fn submit_all<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<Range<u64>, Error> {
         self.now = now;
         let natures = commands.iter().map(|argv| with_slices(argv, |argv| self.check(argv)));
@@ -76,7 +77,7 @@ impl Client {
         result.map(|()| requests)
     }
 
-    /// Takes back the commands of a pipeline that the router has refused. None of them has left the router yet.
+    /// Withdraws the commands of a pipeline that the router has rejected. None of them has left the router yet.
     fn withdraw(&mut self, requests: Range<u64>) {
         if let Some(cluster) = &mut self.cluster {
             cluster.pipelines.remove(requests.start);
@@ -89,7 +90,7 @@ impl Client {
             .retain(|event| !matches!(event, Event::Reply(request, _) if requests.contains(request)));
     }
 
-    /// Answers a command from the cache, or queues it: on `connection` if that is given.
+    /// Answers a command from the cache, or queues it, on `connection` if one is given.
     #[inline(always)]
     fn dispatch(
         &mut self,
@@ -117,7 +118,7 @@ impl Client {
         let is_ordered = pending.pipeline().is_some();
         if let Some(cache) = &mut self.cache {
             cache.invalidate_written(argv);
-            // A cached reply would not wait for its turn.
+            // A cache hit would overtake the earlier commands.
             let is_cacheable = !is_ordered && connection.is_none();
             if is_cacheable && let Some(reply) = cache.get(pending.request, argv, self.now) {
                 self.events.push_back(Event::Reply(pending.request, reply));
@@ -171,10 +172,11 @@ impl Client {
         }
     }
 
-    /// Submits a command whose keys no table knows, such as a module's. In a cluster it goes to the node of `key`, and counts as a write.
+    /// Submits a command whose keys are not in the command table, such as a module command, and returns its request ID.
+    /// In a cluster it is routed by `key`, and treated as a write.
     ///
     /// # Errors
-    /// As [`submit`](Self::submit).
+    /// The same as for [`submit`](Self::submit).
     pub fn submit_for<A: AsRef<[u8]>>(&mut self, key: &[u8], argv: &[A], now: u64) -> Result<u64, Error> {
         if self.cluster.is_none() {
             return self.submit(argv, now);
@@ -197,11 +199,11 @@ impl Client {
         })
     }
 
-    /// Submits the commands of a transaction, without `MULTI` and `EXEC`. The reply is that of `EXEC`; an `EXECABORT` ends with the
-    /// error that caused it.
+    /// Submits a transaction, and returns its request ID. Pass the commands without `MULTI` and `EXEC`. The reply is
+    /// that of `EXEC`; an `EXECABORT` error has the error that caused it appended.
     ///
     /// # Errors
-    /// As [`submit`](Self::submit).
+    /// The same as for [`submit`](Self::submit).
     pub fn submit_transaction<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<u64, Error> {
         self.now = now;
         let mut commands: Vec<Vec<&[u8]>> = commands
@@ -242,11 +244,12 @@ impl Client {
         Ok(pending.request)
     }
 
-    /// Cancels a request: it gets neither [`Done`](super::Output::Done) nor [`Failed`](super::Output::Failed), and is not sent unless it
-    /// has been. A blocked command loses its connection, or it would take an element that no caller receives.
+    /// Cancels a request. It gets neither [`Done`](super::Output::Done) nor [`Failed`](super::Output::Failed), and if
+    /// it is still unsent, it never will be sent. Cancelling a blocked command closes its connection; otherwise it
+    /// could pop an element that no caller receives.
     ///
     /// # Errors
-    /// [`Error::UnknownRequest`].
+    /// [`Error::UnknownRequest`] if the request is unknown or already complete.
     pub fn cancel(&mut self, request: u64, now: u64) -> Result<(), Error> {
         self.now = now;
         let unknown = Error::UnknownRequest(request);
@@ -269,12 +272,13 @@ impl Client {
         Ok(())
     }
 
-    /// Changes the credentials of open and future connections, except for open sessions and sentinels. Without `username`, the user
-    /// stays the same. A connection that refuses them is replaced, so later commands report the refusal.
+    /// Updates the credentials of open and future connections, except for open sessions and sentinels. Without
+    /// `username`, the user stays the same. A connection that rejects them is replaced, so later commands report the
+    /// error.
     pub fn login(&mut self, username: Option<&str>, password: &str, now: u64) {
         self.now = now;
         self.logins += 1;
-        // Another user may not be allowed to read what is cached.
+        // Another user may not have permission to read the cached keys.
         let is_other_user = username.is_some_and(|user| user != self.config.username.as_deref().unwrap_or("default"));
         if let (Some(cache), true) = (&mut self.cache, is_other_user) {
             cache.clear();
@@ -293,7 +297,7 @@ impl Client {
         }
     }
 
-    /// Returns what the command table says about a command, if the command can be accepted now.
+    /// Checks that a command can be accepted now, and returns its properties from the command table.
     pub(super) fn check(&mut self, argv: &[&[u8]]) -> Result<Nature, Error> {
         if argv.is_empty() {
             return Err(Error::EmptyCommand);
@@ -319,7 +323,8 @@ impl Client {
         }
     }
 
-    /// Returns a request with a new number and its deadline. `waits` is how long the command may block, or `None` for no limit.
+    /// Returns a request with a new ID and its deadline. `waits` is how long the command may block in milliseconds, or
+    /// `None` for no limit.
     pub(super) fn new_request(&mut self, waits: Option<u64>) -> PendingRequest {
         self.last_request += 1;
         let deadline = match (self.config.timeout_ms, waits) {

@@ -1,4 +1,4 @@
-//! Commands that a server has rejected for now. They are sent again together, in the order of their submission.
+//! Commands that a server has temporarily rejected. They are retried together, in submission order.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -9,14 +9,14 @@ use super::queue::{INTERNAL, PendingRequest};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Retries {
     due_at: u64,
-    /// By request and then by offset, since internal requests share a number.
+    /// Keyed by request ID and then by offset, since internal requests share one ID.
     commands: BTreeMap<(u64, u64), (PendingRequest, Vec<u8>)>,
     /// The latest rejection.
     pub(super) cause: Option<String>,
 }
 
 impl Retries {
-    /// Adds a command. The first one sets the time for all, unless a deadline comes sooner.
+    /// Adds a command. The first one sets the retry time for all, unless a deadline comes sooner.
     pub(super) fn push(&mut self, due_at: u64, pending: PendingRequest, bytes: Vec<u8>) {
         self.due_at = self.due_at().unwrap_or(due_at).min(pending.deadline);
         self.commands.insert((pending.request, pending.start), (pending, bytes));

@@ -1,7 +1,9 @@
-//! Scans that outlive their server. A cursor is a position in one process's hash table, so another server would skip elements.
+//! Scans that survive a restart or failover. A cursor is a position in one process's hash table, so using it on another
+//! server would skip elements.
 //!
-//! The client remembers which server issued each recent cursor. If another one answers, the caller gets an alias for the scan's start
-//! as its next cursor. `SCAN` allows that: it may return an element twice. An alias also tells equal cursors of two servers apart.
+//! The client remembers which server issued each recent cursor. If another server answers, the caller's next cursor is
+//! an alias for the start of the scan. That is allowed, since `SCAN` may return an element twice. Aliases also
+//! distinguish equal cursors of two servers.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::ToString;
@@ -53,7 +55,7 @@ impl Server {
         }
     }
 
-    /// Returns whether this is the process that `issuer` was. Where `INFO` is forbidden, the address decides.
+    /// Returns whether this is the same process as `issuer`. If `INFO` is forbidden, compares addresses.
     pub(super) fn is(&self, issuer: &Self) -> bool {
         match (&self.run_id, &issuer.run_id) {
             (Some(one), Some(other)) => one == other,
@@ -65,7 +67,7 @@ impl Server {
 /// The scanned key, if there is one, and a cursor.
 type Cursor = (Option<Vec<u8>>, Vec<u8>);
 
-/// What is known of the cursors that were issued last.
+/// A bounded map of the most recently issued cursors.
 #[derive(Clone, Debug)]
 pub(super) struct RecentCursors<T> {
     /// The newest are at the front, where a scan finds its next one at once.
@@ -97,7 +99,7 @@ impl<T> RecentCursors<T> {
     }
 }
 
-/// What the cursor that a caller has got stands for.
+/// The real cursor and server for a cursor that was returned to a caller.
 #[derive(Clone, Debug)]
 struct Issued {
     /// The cursor to send, and the server that it is valid on. The start of a scan is valid on any.
@@ -108,7 +110,7 @@ struct Issued {
 #[derive(Clone, Debug)]
 struct Scan {
     key: Option<Vec<u8>>,
-    /// The cursor with which it would start again.
+    /// The cursor that restarts the scan.
     start: u64,
     /// The server that issued its cursor, if that is known.
     issuer: Option<Server>,
@@ -144,7 +146,7 @@ impl Scans {
         !self.is_empty() && self.in_flight.contains_key(&request)
     }
 
-    /// Returns whether a caller has ever got a cursor.
+    /// Returns whether a cursor was ever returned to a caller.
     pub(super) fn has_issued(&self) -> bool {
         !self.issued.entries.is_empty()
     }
@@ -154,7 +156,8 @@ impl Scans {
         self.issued.clone_from(&previous.issued);
     }
 
-    /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`. If its cursor is an alias, returns the command to send in its place.
+    /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`. If its cursor is an alias, returns the command with the real
+    /// cursor.
     ///
     /// If `is_routed`, the cursor of a `SCAN` has the router's format.
     pub(super) fn begin(
@@ -188,7 +191,7 @@ impl Scans {
         })
     }
 
-    /// Gives the scans that a session has queued to the request of its `EXEC`.
+    /// Transfers the scans that a session has queued to the request of its `EXEC`.
     pub(super) fn execute(&mut self, session: u64, request: u64) {
         if let Some(queued) = self.in_flight.remove(&session) {
             self.in_flight.insert(request, queued);
@@ -230,7 +233,8 @@ impl Scans {
         changed
     }
 
-    /// Remembers where a scan goes on, given the cursor that `server` has replied. Returns the caller's cursor if that is another.
+    /// Records where a scan continues, given the cursor that `server` returned. Returns the caller's cursor if it
+    /// differs from that one.
     fn issue(&mut self, scan: Scan, server: Option<&Server>, replied: &[u8]) -> Option<Vec<u8>> {
         let is_valid = |issuer: &Server| server.is_some_and(|server| server.is(issuer));
         let (number, server) = match scan.issuer.as_ref().is_none_or(is_valid) {

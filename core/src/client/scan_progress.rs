@@ -1,7 +1,8 @@
-//! Which slots a cluster's `SCAN` has covered.
+//! Tracks the slots that a cluster-wide `SCAN` has covered.
 //!
-//! A pass scans one node from its first key to its last, between two views of the cluster from that node. It covers the slots that the
-//! node owned, closed, in both. Keys of an open slot only move from its source to its target, so a pass of each in that order covers it.
+//! A pass scans one node completely, between two views of the cluster (`CLUSTER NODES`) from that node. It covers the
+//! slots that the node owned in both views, and that were open (migrating or importing) in neither. Keys of an open
+//! slot only move from source to target, so a pass of the source and then of the target covers it.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -14,7 +15,7 @@ use crate::cluster::{ClusterNode, OpenSlot, OpenWay, SLOTS, SlotMap};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Ownership {
     id: String,
-    /// It rises when a slot comes back that had left.
+    /// The node's config epoch, which increases when the node regains a slot.
     epoch: Option<u64>,
     owned: SlotSet,
     open: Vec<OpenSlot>,
@@ -32,7 +33,7 @@ impl Ownership {
         }
     }
 
-    /// Returns whether the node may have lost a slot and got it back since `earlier`.
+    /// Returns whether the node may have lost and regained a slot since `earlier`.
     pub(super) fn has_changed_since(&self, earlier: &Self) -> bool {
         (&self.id, self.epoch) != (&earlier.id, earlier.epoch)
     }
@@ -65,7 +66,8 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    /// Records a pass of a node whose id and epoch stayed the same. `end` is from `view`. Returns whether it covered another slot.
+    /// Records a pass of a node whose ID and epoch stayed the same. `end` is from `view`. Returns whether it covered a
+    /// new slot.
     pub(super) fn add_pass(&mut self, start: &Ownership, end: &Ownership, view: &SlotMap) -> bool {
         let before = self.covered.clone();
         let is_kept = |slot| start.owned.contains(slot) && end.owned.contains(slot);

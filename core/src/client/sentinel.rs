@@ -1,4 +1,4 @@
-//! Sentinels: discovery asks them over its own connections, and hands over the socket that leads to the master.
+//! Sentinel support: discovery queries the sentinels over its own connections, and hands over a socket to the master.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -23,7 +23,7 @@ pub(super) struct Sentinels {
     waiting: BTreeMap<u64, usize>,
     /// The connection of each of discovery's links.
     links: BTreeMap<u64, usize>,
-    /// The latest refusal, and whether a sentinel gave it.
+    /// The latest refusal, and whether it came from a sentinel.
     pub(super) refusal: Option<(Error, bool)>,
     /// Why one of discovery's connections last failed.
     last_failure: Option<String>,
@@ -32,7 +32,7 @@ pub(super) struct Sentinels {
 }
 
 impl Sentinels {
-    /// Returns `None` unless the settings name sentinels and a master.
+    /// Returns `None` unless the settings list sentinels and a master name.
     pub(super) fn new(config: &Config) -> Option<Self> {
         let Servers::Sentinels { name, sentinels } = &config.servers else {
             return None;
@@ -88,7 +88,8 @@ impl Client {
         self.poll_discovery();
     }
 
-    /// Gives discovery an input, and carries out its outputs. It refuses inputs about links that it has given up.
+    /// Passes an input to discovery, and processes its outputs. Discovery rejects inputs for links that it has
+    /// abandoned.
     fn tell_discovery<T>(&mut self, input: impl FnOnce(&mut Discovery, Millis) -> T) {
         if let Some(sentinels) = &mut self.sentinels {
             input(&mut sentinels.discovery, millis(self.now));
@@ -108,7 +109,7 @@ impl Client {
         let connection = &mut self.connections[index];
         let is_info = connection.queue.first().is_some_and(|pending| pending.name == "info");
         connection.pop();
-        // An ACL without `@dangerous` forbids both `ROLE` and `INFO`. `HELLO` has told the role.
+        // An ACL without `@dangerous` forbids both `ROLE` and `INFO`, so use the role from `HELLO`.
         if is_info && reply.is_error() {
             reply = match connection.socket.handshake.is_master {
                 Some(true) => Value::bulk("role:master"),
@@ -142,7 +143,7 @@ impl Client {
         {
             match output {
                 Output::Connect { link, address, purpose } => {
-                    // A certificate is issued to a name.
+                    // Certificates are issued for host names, not for resolved addresses.
                     let host = if self.config.tls {
                         &address.host
                     } else {
@@ -224,7 +225,8 @@ impl Client {
         self.with_cause(Error::NoMaster { name, failure }, sentinels.last_failure.clone())
     }
 
-    /// Returns the error that a connection which waits for discovery would get if that gave up now, once an attempt has failed.
+    /// Returns the error that a connection waiting for discovery would get if discovery gave up now, or `None` if no
+    /// attempt has failed yet.
     pub(super) fn pending_discovery_error(&self, index: usize) -> Option<Error> {
         let sentinels = self.sentinels.as_ref()?;
         let (request, _) = sentinels.waiting.iter().find(|(_, waiting)| **waiting == index)?;
@@ -239,7 +241,7 @@ impl Client {
             return;
         };
         let (error, is_final) = match sentinels.refusal.take() {
-            // Another sentinel may yet name the master.
+            // Another sentinel may still return the master's address.
             Some((refusal, is_sentinel)) => (refusal, !is_sentinel),
             None => (self.no_master_error(failure), false),
         };
@@ -250,7 +252,8 @@ impl Client {
         self.lose(index, self.was_connected && !is_final, Some(&error));
     }
 
-    /// Leaves a server that sentinels have replaced. A blocked command might wait there for ever, so it does not hold the connection.
+    /// Disconnects from a master that a failover has replaced. A blocked command could wait there forever, so its
+    /// connection is closed instead of drained.
     fn master_replaced(&mut self, index: usize) {
         let connection = &mut self.connections[index];
         connection.socket.discovery_link = None;

@@ -1,4 +1,4 @@
-//! Sessions: connections of one caller, on which `WATCH`, `MULTI` and `EXEC` are sent as they are given.
+//! Sessions: a connection reserved for one caller, on which `WATCH`, `MULTI` and `EXEC` are sent unchanged.
 
 use alloc::vec::Vec;
 
@@ -10,7 +10,7 @@ use super::scan::is_scan;
 use crate::cluster::{CommandName, Instead, Nature, key_slot, keys_of};
 use crate::resp::encode_command;
 
-/// What a session has done to its connection.
+/// The state that a session's commands have set on its connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct SessionState {
     /// Whether the connection was lost, and with it the watched keys.
@@ -22,7 +22,7 @@ pub(super) struct SessionState {
     is_monitoring: bool,
     /// Whether a command has failed, so that the flags above may be wrong.
     pub(super) has_error: bool,
-    /// Whether `MULTI` is held back until a key names the cluster node.
+    /// Whether `MULTI` is held back until a key determines the cluster node.
     owes_multi: bool,
 }
 
@@ -47,9 +47,9 @@ impl SessionState {
 }
 
 impl Client {
-    /// Begins a session, and returns its number. Commands that are [submitted in it](Self::submit_in) have a connection to themselves.
-    /// If that is lost, so are the watched keys: the session accepts nothing more, and the caller begins another. In a cluster, it
-    /// belongs to the node of its first key.
+    /// Starts a session, and returns its ID. Commands that are [submitted in it](Self::submit_in) use a dedicated
+    /// connection. If that connection is lost, so are the watched keys: the session accepts no more commands, and the
+    /// caller must start a new one. In a cluster, a session is bound to the node that serves its first key.
     pub fn session(&mut self) -> u64 {
         let index = self.dedicated_connection();
         let connection = &mut self.connections[index];
@@ -59,11 +59,13 @@ impl Client {
         self.last_request
     }
 
-    /// Submits a command in a session, and returns its number. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD` are accepted too, and
-    /// so is `MONITOR`, whose `Done` is followed by [`Monitored`](super::Output::Monitored) until the session ends.
+    /// Submits a command in a session, and returns its request ID. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD`
+    /// are allowed here. So is `MONITOR`, whose `Done` is followed by [`Monitored`](super::Output::Monitored) outputs
+    /// until the session ends.
     ///
     /// # Errors
-    /// [`Error::UnknownSession`]; [`Error::SessionLost`] if its connection is gone; otherwise as [`submit`](Self::submit).
+    /// [`Error::UnknownSession`]; [`Error::SessionLost`] if the session's connection was lost; otherwise the same as
+    /// for [`submit`](Self::submit).
     pub fn submit_in<A: AsRef<[u8]>>(&mut self, session: u64, argv: &[A], now: u64) -> Result<u64, Error> {
         self.now = now;
         let index = *self.sessions.get(&session).ok_or(Error::UnknownSession(session))?;
@@ -107,7 +109,7 @@ impl Client {
         let argv = replaced
             .as_ref()
             .map_or(argv, |command| command.iter().map(Vec::as_slice).collect());
-        // Within a transaction it would be too late to ask, so any client that has scanned asks ahead of it.
+        // `INFO` cannot be sent inside a transaction, so any client that has scanned sends it before `MULTI`.
         let begins_multi = owed_multi || (nature.name == "multi" && position.is_none());
         if (begins_multi && self.scans.has_issued()) || (position.is_none() && is_scan(nature.name)) {
             self.identify_server(index);
@@ -122,7 +124,8 @@ impl Client {
         Ok(pending.request)
     }
 
-    /// Tells the scans of a session's command, which has a `position` if it follows `MULTI`. Returns a command to send in its place.
+    /// Updates the scan state for a session's command, which has a `position` if it follows `MULTI`. Returns a
+    /// replacement command, if one is needed.
     fn track_scans(
         &mut self,
         session: u64,
@@ -168,8 +171,8 @@ impl Client {
         self.events.extend(self.session_at(index).map(Event::Ended));
     }
 
-    /// Ends the session on a connection, if there is one, because one of its commands has failed unsent. That may have been its
-    /// `WATCH` or `MULTI`, without which the later ones must not run.
+    /// Ends the session on a connection, if there is one, because one of its commands failed before being sent. That
+    /// may have been its `WATCH` or `MULTI`, without which the later ones must not run.
     pub(super) fn session_skipped_command(&mut self, index: usize) {
         let connection = &mut self.connections[index];
         if matches!(connection.purpose, Purpose::Session(state) if !state.is_broken) {
@@ -189,10 +192,10 @@ impl Client {
         self.poll_router();
     }
 
-    /// Ends a session. Its watched keys are forgotten, its queued commands do not run, and its pending requests get no reply.
+    /// Ends a session. Its keys are unwatched, its queued commands do not run, and its pending requests get no reply.
     ///
     /// # Errors
-    /// [`Error::UnknownSession`].
+    /// [`Error::UnknownSession`] if the session is unknown or has already ended.
     pub fn end_session(&mut self, session: u64, now: u64) -> Result<(), Error> {
         self.now = now;
         let index = self.sessions.remove(&session).ok_or(Error::UnknownSession(session))?;

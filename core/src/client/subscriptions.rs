@@ -17,17 +17,19 @@ fn subscribe_command((channels, name): &Subscription) -> Vec<u8> {
     bytes
 }
 
-/// Ends a subscription that a server confirms after its caller has left. The caller's own command may have timed out unsent.
+/// Unsubscribes from a subscription that the server confirms after the caller has ended it. The caller's own
+/// unsubscribe may have timed out unsent.
 pub(super) fn end_unwanted(queue: &mut RequestQueue, (channels, name): &Subscription) {
     let argv = [channels.commands()[1].as_bytes(), name];
-    // This kind does not follow a redirect to a node where a new subscription of that name may have begun.
+    // This kind does not follow redirects: the target node may have a new subscription of the same name.
     let pending = PendingRequest::internal(RequestKind::Resubscribe);
     queue.push(pending, |buffer| encode_command(&argv, buffer));
 }
 
 impl Client {
-    /// Subscribes to a channel or a pattern, and returns the request whose [`Done`](super::Output::Done) confirms it. Messages come as
-    /// [`Message`](super::Output::Message). The subscription resumes after a lost connection.
+    /// Subscribes to a channel or a pattern, and returns the ID of the request whose [`Done`](super::Output::Done)
+    /// confirms it. Messages are emitted as [`Message`](super::Output::Message). The client resubscribes after a
+    /// reconnect.
     pub fn subscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
         let subscription = (channels, name.to_vec());
@@ -36,7 +38,8 @@ impl Client {
         self.submit_subscription(index, channels.commands()[0], name)
     }
 
-    /// Ends a subscription, and returns the request whose [`Done`](super::Output::Done) confirms it.
+    /// Unsubscribes from a channel or a pattern, and returns the ID of the request whose [`Done`](super::Output::Done)
+    /// confirms it.
     pub fn unsubscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
         let subscription = (channels, name.to_vec());
@@ -47,8 +50,8 @@ impl Client {
         self.submit_subscription(index, channels.commands()[1], name)
     }
 
-    /// Returns why a subscription cannot resume: its server refuses the login or the channel. The client keeps trying, and emits
-    /// [`Interrupted`](super::Output::Interrupted) for each new error.
+    /// Returns the error that prevents resubscribing, if any: the server rejects the credentials or the channel. The
+    /// client keeps retrying, and emits [`Interrupted`](super::Output::Interrupted) for each new error.
     pub fn subscription_error(&self, channels: Channels, name: &[u8]) -> Option<&Error> {
         self.subscription_errors.get(&(channels, name.to_vec()))
     }
@@ -90,7 +93,7 @@ impl Client {
         })
     }
 
-    /// Repeats the subscriptions of a connection that has lost its socket.
+    /// Restores the subscriptions of a connection that has lost its socket.
     pub(super) fn resubscribe(&mut self, index: usize, was_established: bool) {
         let connection = &mut self.connections[index];
         let subscribed = core::mem::take(&mut connection.subscribed);
@@ -108,7 +111,7 @@ impl Client {
                 Channels::Sharded if self.cluster.is_some() => {
                     let slot = key_slot(&subscription.1);
                     let target = self.shard_subscriber(slot, None);
-                    // The slot that it was opened for may have left, and would lead it to another node.
+                    // The connection's original slot may have moved, and would route it to another node.
                     self.connections[target].slot = Some(slot);
                     target
                 }
@@ -131,7 +134,8 @@ impl Client {
         }
     }
 
-    /// Sends a sharded command to the node that now has its slot: at the given address, or else by the map.
+    /// Sends a sharded pub/sub command to its slot's new owner: at the given address, or else according to the slot
+    /// map.
     pub(super) fn move_subscription(
         &mut self,
         from: usize,
@@ -157,7 +161,7 @@ impl Client {
         self.move_subscription(index, (slot, None), pending, &command);
     }
 
-    /// Returns whether a connection still wants the subscription that `command` begins.
+    /// Returns whether a connection still has the subscription that `command` requests.
     pub(super) fn is_subscribed(&self, index: usize, command: &[u8]) -> bool {
         subscription_of(command).is_some_and(|subscription| self.connections[index].subscribed.contains(&subscription))
     }

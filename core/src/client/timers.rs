@@ -8,7 +8,8 @@ use super::error::Error;
 use super::machine::Client;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 
-/// Returns the earlier of two timers. Drivers ask for the next one after every read, and an iterator costs about twice as much.
+/// Returns the earlier of two timers. Drivers query the next timer after every read, and an iterator costs about twice
+/// as much.
 #[inline(always)]
 pub(super) fn earlier(one: Option<u64>, other: Option<u64>) -> Option<u64> {
     match (one, other) {
@@ -18,7 +19,7 @@ pub(super) fn earlier(one: Option<u64>, other: Option<u64>) -> Option<u64> {
 }
 
 impl Client {
-    /// Returns when [`tick_connection`](Self::tick_connection) or the health check has something to do for a connection.
+    /// Returns when [`tick_connection`](Self::tick_connection) or a health check is next due for a connection.
     pub(super) fn next_timer(&self, connection: &Connection) -> Option<u64> {
         let of_state = match connection.state {
             State::Disconnected { retry_at } => (!connection.queue.is_empty()).then_some(retry_at),
@@ -61,7 +62,7 @@ impl Client {
         }
     }
 
-    /// Ends the requests whose deadline has come.
+    /// Fails the requests whose deadline has passed.
     fn expire(&mut self, index: usize) {
         let expired = self.connections[index].queue.expire(self.now);
         if expired
@@ -76,7 +77,7 @@ impl Client {
         if expired.iter().any(|(_, sent)| !sent) {
             self.session_skipped_command(index);
         }
-        // The server would pop an element for a caller that has gone.
+        // Otherwise the server could pop an element for a caller that has timed out.
         if self.connections[index].purpose == Purpose::Dedicated && expired.iter().any(|(_, sent)| *sent) {
             self.close(index);
         }
@@ -104,7 +105,8 @@ impl Client {
     fn silent_at(&self, connection: &Connection) -> Option<u64> {
         let limit = self.config.silence_ms;
         let is_legacy = self.config.has_legacy_rules;
-        // A dedicated connection's commands may block, but a new login between them does not, nor a read that was moved there.
+        // A dedicated connection's commands may block, but an `AUTH` between them does not, nor does a read that was
+        // moved there.
         let may_block = || {
             let is_read = |pending: &PendingRequest| pending.can_resend() && !pending.may_block;
             let mut requests = connection.queue.iter().peekable();
@@ -131,7 +133,8 @@ impl Client {
         Some(connection.last_heard.saturating_add(limit))
     }
 
-    /// Returns whether a sent request stays on a silent socket: closing that would end it before its deadline or its own wait.
+    /// Returns whether a sent request stays on a silent socket, because closing it would fail the request before its
+    /// deadline or its blocking timeout.
     pub(super) fn outlasts_silence(&self, pending: &PendingRequest) -> bool {
         let config = &self.config;
         let would_fail = pending.request != INTERNAL && !pending.can_resend() && !config.retry_writes;
@@ -146,7 +149,7 @@ impl Client {
         let outlasts = |pending: &PendingRequest| {
             connection.queue.is_sent(pending) && self.outlasts_silence(&self.original(connection, pending))
         };
-        // A draining connection leads to a server that has been replaced.
+        // A draining connection's server has already been replaced.
         if connection.state == State::Ready && connection.queue.iter().any(outlasts) {
             return self.retire(index);
         }
@@ -154,7 +157,8 @@ impl Client {
         self.unresponsive(index, format!("no reply for {} ms", self.config.silence_ms));
     }
 
-    /// Leaves the writes in flight on a silent connection until their deadlines. A new connection takes everything else.
+    /// Leaves the writes in flight on a silent connection until their deadlines. Everything else moves to a new
+    /// connection.
     fn retire(&mut self, index: usize) {
         let old = &mut self.connections[index];
         (old.state, old.is_retired) = (State::Draining, true);

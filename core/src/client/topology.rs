@@ -1,4 +1,4 @@
-//! Fetches a cluster's slot map, from one node after the other.
+//! Fetches a cluster's slot map, trying one node after another.
 
 use alloc::collections::{BTreeSet, VecDeque};
 use alloc::string::String;
@@ -12,17 +12,17 @@ use super::replies::error_text;
 use crate::cluster::{Address, NodeRole, SlotMap};
 use crate::resp::encode_command;
 
-/// The request for the map has this in place of a send's number.
+/// The ID of the slot map request, used instead of a router send ID.
 pub(super) const MAP: u64 = u64::MAX;
 
-/// How many milliseconds a node has to give the map before the next one is asked too.
+/// How long to wait for a node's slot map before also querying the next node, in milliseconds.
 const MAP_TIMEOUT: u64 = 1_000;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Topology {
-    /// The nodes that have not been asked yet.
+    /// The nodes that have not been queried yet.
     candidates: VecDeque<Address>,
-    /// When the next one is asked.
+    /// When the next candidate is queried.
     pub(super) deadline: Option<u64>,
     /// The connections that need a map to find their node.
     waiting: Vec<usize>,
@@ -39,7 +39,7 @@ impl Client {
         self.map()?.node_for_slot(slot)?.address.clone()
     }
 
-    /// Returns a node: another one after each failure, and for each seed.
+    /// Returns the address of some node. The choice varies with `failures` and with the random seed.
     pub(super) fn any_node(&self, failures: u32) -> Option<Address> {
         let nodes = self.map()?.nodes().iter();
         let known: Vec<&Address> = nodes.filter_map(|node| node.address.as_ref()).collect();
@@ -51,7 +51,7 @@ impl Client {
         known.get(index as usize).map(|address| (*address).clone())
     }
 
-    /// Has the router ask for a new map. Call [`poll_router`](Self::poll_router) afterwards.
+    /// Makes the router request a new slot map. Call [`poll_router`](Self::poll_router) afterwards.
     pub(super) fn refresh_map(&mut self) {
         if let Some(cluster) = &mut self.cluster {
             cluster.router.refresh(self.now);
@@ -81,7 +81,7 @@ impl Client {
         }
     }
 
-    /// Asks the next node for the map. Those that were asked before may still answer.
+    /// Requests the slot map from the next candidate. Earlier candidates may still answer.
     pub(super) fn ask_next_node(&mut self) {
         let Some(cluster) = &mut self.cluster else { return };
         let topology = &mut cluster.topology;
@@ -133,7 +133,7 @@ impl Client {
             self.open(index);
         }
         gone.iter().for_each(|node| self.drain_node(node));
-        // Its writes were waiting for a silent node, which has now been replaced.
+        // These connections held writes for an unresponsive node that is no longer a primary.
         for index in self.indexes(|other| other.is_retired && !self.is_primary(&other.address)) {
             self.close(index);
         }

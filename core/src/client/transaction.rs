@@ -1,4 +1,4 @@
-//! What the replies between `MULTI` and `EXEC` say about a transaction.
+//! Derives a transaction's outcome from the replies between `MULTI` and `EXEC`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -20,7 +20,7 @@ pub(super) struct QueuedReplies {
 }
 
 pub(super) enum Outcome {
-    /// The final reply tells all.
+    /// The final reply is the complete result.
     Replied,
     /// The transaction was discarded. This reply adds the reason.
     Aborted(Value),
@@ -56,7 +56,8 @@ impl QueuedReplies {
         }
     }
 
-    /// Returns the rejection that made a request fail, if it was one. Nothing of the request has run then.
+    /// Returns the redirect or temporary error that rejected a request, if any. In that case no part of the request has
+    /// run.
     pub(super) fn redirect(&self, last: &View<'_>) -> Option<Redirect> {
         let last = error_text(last)?;
         // A server that rejects `EXEC` itself gives its reason after this prefix (`execCommandAbort`).

@@ -6,47 +6,47 @@ use alloc::vec::Vec;
 use super::config::{Config, Servers};
 use crate::cluster::{Address, ReadPolicy};
 
-/// Why a URL cannot be used. None of its text is repeated where a password may be.
+/// The reason why a URL is invalid. The message never includes text that may be part of a password.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum UrlError {
-    /// It begins with neither of the known schemes.
+    /// The scheme is not supported.
     #[error(
-        "a URL begins with redis://, redis-sentinel:// or redis-cluster://, with rediss for TLS, or valkey for redis; not with {0:?}"
+        "unknown URL scheme {0:?}; expected redis://, redis-sentinel:// or redis-cluster:// (rediss for TLS; valkey is an alias of redis)"
     )]
     Scheme(String),
-    /// The port is no number from 1 to 65535.
-    #[error("a port is a number from 1 to 65535, not {0:?}")]
+    /// The port is not a number from 1 to 65535.
+    #[error("invalid port {0:?}; expected 1 to 65535")]
     Port(String),
-    /// The database is no number.
-    #[error("a database is a number, not {0:?}")]
+    /// The database is not a number.
+    #[error("invalid database {0:?}; expected a number")]
     Database(String),
-    /// A `%` is not followed by two hexadecimal digits, or what they say is no text.
-    #[error("in a user's name and password a % stands before two hexadecimal digits: write it as %25")]
+    /// A `%` is not followed by two hexadecimal digits, or the decoded bytes are not UTF-8.
+    #[error("invalid percent-encoding in the URL; write a literal % as %25")]
     Percent,
-    /// An option that is not known.
+    /// The query has an unknown option.
     #[error(
-        "there is no option {0:?}: db, client_name, timeout_ms, connect_timeout_ms, outage_timeout_ms, silence_ms, idle_timeout_ms, strict_pipelines, cache_mb, cache_stale_ms, cache_max_age_ms, seed, master, sentinel_username, sentinel_password and reads are known"
+        "unknown option {0:?}; expected db, client_name, timeout_ms, connect_timeout_ms, outage_timeout_ms, silence_ms, idle_timeout_ms, strict_pipelines, cache_mb, cache_stale_ms, cache_max_age_ms, seed, master, sentinel_username, sentinel_password or reads"
     )]
     Option(String),
-    /// Sentinels are asked for a master by its name, and there is none.
-    #[error("sentinels know masters by their names: end the URL with ?master=NAME")]
+    /// A Sentinel URL lacks the `master` option.
+    #[error("a Sentinel URL needs a master name: add ?master=NAME")]
     NoMaster,
     /// The read policy is unknown.
-    #[error("reads go to primary, replica, any or zone:NAME, not to {0:?}")]
+    #[error("unknown read policy {0:?}; expected primary, replica, any or zone:NAME")]
     Reads(String),
-    /// One server is meant, and there are several.
-    #[error("several servers are sentinels or a cluster: begin with redis-sentinel:// or redis-cluster://")]
+    /// The URL of a standalone server lists several addresses.
+    #[error("a URL with several addresses must begin with redis-sentinel:// or redis-cluster://")]
     Several,
-    /// An option's value is no number.
-    #[error("the option {0} is a number")]
+    /// The value of a numeric option is not a number.
+    #[error("the option {0} must be a number")]
     Value(String),
-    /// The URL is invalid at a place that may be part of a password.
+    /// The URL is invalid in a part that may belong to a password.
     #[error(
-        "the URL has an invalid host, port, database or option; in a user's name or a password, write / as %2F, ? as %3F, & as %26 and @ as %40"
+        "the URL has an invalid host, port, database or option; in a username or password, write / as %2F, ? as %3F, & as %26 and @ as %40"
     )]
     Credentials,
-    /// An option for sentinels was given, and the scheme names none.
+    /// A Sentinel option was given in a URL that is not a Sentinel URL.
     #[error("the option {0} needs sentinels: begin the URL with redis-sentinel://")]
     NoSentinels(String),
     /// An option has a value that cannot be used, or contradicts the rest of the URL.
@@ -54,7 +54,7 @@ pub enum UrlError {
     Unusable {
         /// The option's name.
         option: &'static str,
-        /// What is wrong with it.
+        /// A description of the problem, such as "must be 0 or 1".
         problem: &'static str,
     },
     /// An option was given twice, with different values.
@@ -63,18 +63,22 @@ pub enum UrlError {
 }
 
 impl UrlError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "invalid_url"
     }
 }
 
 impl Config {
-    /// Reads `redis://`, `rediss://` (TLS), `valkey://` and `valkeys://`, with a user, a password, a port and a database; each but the host may be
-    /// left out. `redis-sentinel://` and `redis-cluster://` take several addresses, with commas between them. Options stand behind a `?`: `db`,
-    /// `client_name`, `cache_mb`, and the fields `timeout_ms`, `connect_timeout_ms`, `outage_timeout_ms`, `silence_ms`,
-    /// `idle_timeout_ms`, `cache_stale_ms`, `cache_max_age_ms`, `strict_pipelines`, `seed` and `reads`;
-    /// `master`, `sentinel_username` and `sentinel_password` for sentinels.
+    /// Parses settings from a URL of the form `redis://user:password@host:port/database?option=value`. Every part after
+    /// the scheme is optional; the host defaults to `localhost`.
+    ///
+    /// The schemes are `redis://`, `rediss://` (TLS), `valkey://` and `valkeys://`. `redis-sentinel://` and
+    /// `redis-cluster://` take several comma-separated addresses.
+    ///
+    /// The options are `db`, `client_name`, `cache_mb`, and the fields `timeout_ms`, `connect_timeout_ms`,
+    /// `outage_timeout_ms`, `silence_ms`, `idle_timeout_ms`, `cache_stale_ms`, `cache_max_age_ms`, `strict_pipelines`,
+    /// `seed` and `reads`. Sentinel URLs also take `master` (required), `sentinel_username` and `sentinel_password`.
     ///
     /// ```
     /// use quorate::client::{Config, Servers};
@@ -85,7 +89,7 @@ impl Config {
     /// ```
     ///
     /// # Errors
-    /// [`UrlError`].
+    /// [`UrlError`] if the URL is malformed, or has an unknown or invalid option.
     pub fn from_url(url: &str) -> Result<Self, UrlError> {
         let url = url.trim();
         Self::parse(url).map_err(|error| match may_show_password(url, &error) {
@@ -123,7 +127,7 @@ impl Config {
         let mut seen: Vec<(&str, &str)> = Vec::new();
         for option in options.split('&').filter(|option| !option.is_empty()) {
             let (name, value) = match option.split_once('=').unwrap_or((option, "")) {
-                // As lettuce, go-redis and rueidis call it.
+                // The names that lettuce, go-redis and rueidis use.
                 ("sentinelMasterId" | "master_name" | "master_set", value) => ("master", value),
                 option => option,
             };
@@ -141,14 +145,14 @@ impl Config {
                 "cache_mb" => {
                     config.cache_bytes = usize::try_from(number()?).unwrap_or(usize::MAX).saturating_mul(1 << 20);
                 }
-                "connect_timeout_ms" if number()? == 0 => return Err(unusable("connect_timeout_ms", "is at least 1")),
+                "connect_timeout_ms" if number()? == 0 => return Err(unusable("connect_timeout_ms", "must be at least 1")),
                 "connect_timeout_ms" => config.connect_timeout_ms = number()?,
                 "outage_timeout_ms" => config.outage_timeout_ms = Some(number()?),
                 "silence_ms" => config.silence_ms = number()?,
                 "idle_timeout_ms" => config.idle_timeout_ms = number()?,
                 "cache_stale_ms" => config.cache_stale_ms = number()?,
                 "cache_max_age_ms" => config.cache_max_age_ms = number()?,
-                "strict_pipelines" if number()? > 1 => return Err(unusable("strict_pipelines", "is 0 or 1")),
+                "strict_pipelines" if number()? > 1 => return Err(unusable("strict_pipelines", "must be 0 or 1")),
                 "strict_pipelines" => config.strict_pipelines = number()? == 1,
                 "seed" => config.seed = number()?,
                 "master" => master = decoded(value)?,
@@ -217,7 +221,7 @@ fn may_show_password(url: &str, error: &UrlError) -> bool {
     }
 }
 
-/// `host`, `host:port`, `[::1]` or `[::1]:port`.
+/// Parses `host`, `host:port`, `[::1]` or `[::1]:port`.
 fn address(text: &str, usual: u16) -> Result<Address, UrlError> {
     let (host, port) = match text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         Some((host, port)) => (host, port.strip_prefix(':')),

@@ -17,14 +17,14 @@ pub(crate) fn of_text(machine: &dyn Pinned) -> u64 {
     of_text_in(machine, Unicode::V17)
 }
 
-/// As [`of_text`], with strings escaped by the tables of the given Unicode version.
+/// Returns the hash like [`of_text`], but escapes strings by the tables of the given Unicode version.
 pub(crate) fn of_text_in(machine: &dyn Pinned, unicode: Unicode) -> u64 {
     let mut text = Text::new(unicode);
     machine.write(&mut text);
     text.finish()
 }
 
-/// Folds what makes up a state, in a fixed order, into 64 bits.
+/// Hashes the fields of a state, in a fixed order, into 64 bits.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct StateHasher(u64);
 
@@ -33,7 +33,7 @@ impl StateHasher {
         Self(0xcbf2_9ce4_8422_2325)
     }
 
-    /// The length goes in first, so that two fields cannot trade bytes.
+    /// Hashes bytes with a length prefix, so that the boundary between two fields is unambiguous.
     pub(crate) fn bytes(&mut self, bytes: &[u8]) {
         self.u64(bytes.len() as u64);
         self.raw(bytes);
@@ -52,7 +52,7 @@ impl StateHasher {
         self.0
     }
 
-    /// Bytes that say themselves where they end.
+    /// Hashes bytes without a length prefix. They must be self-delimiting.
     pub(crate) fn raw(&mut self, bytes: &[u8]) {
         for &byte in bytes {
             self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);

@@ -1,8 +1,9 @@
-//! Plain data as bytes, field by field: what serde derives of it, without names. Text formats would make a WebAssembly module half as
-//! large again, for each machine brings a reader of all its types.
+//! A compact binary serde format: fields in declaration order, without names. A text format would make a WebAssembly
+//! module 50% larger, because each machine needs a parser for all its types.
 //!
-//! Numbers are LEB128, signed ones in zigzag; what may be absent, text, bytes and lists come after one number; of enums the number of
-//! the variant is written. So a field can only be added as [`Added`](crate::added::Added), and a variant behind the others.
+//! Integers are LEB128, and signed ones are zigzag-encoded first. An option starts with 0 or 1; strings, bytes and
+//! lists with their length; an enum with its variant's index. So a new field must be an [`Added`](crate::added::Added),
+//! and a new variant must come last.
 
 use alloc::vec::Vec;
 use core::fmt::{self, Display};
@@ -13,16 +14,16 @@ use serde::ser::{self, Serialize, Serializer};
 
 use crate::added;
 
-/// How deep values may be in each other, so that no bytes take more stack than there is.
+/// The maximum nesting depth, so that no input can overflow the stack.
 const DEEPEST: u32 = 200;
 
-/// Bytes are not what they should be.
+/// The error for input that cannot be decoded.
 #[derive(Debug)]
 pub(super) struct Malformed;
 
 impl Display for Malformed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a whole state")
+        f.write_str("a complete, well-formed state")
     }
 }
 
@@ -54,7 +55,7 @@ impl de::Error for Malformed {
 
 type Result<T> = core::result::Result<T, Malformed>;
 
-/// What is written. Lists and maps must say their length.
+/// The serializer. Lists and maps must have a known length.
 pub(super) struct Writer<'a> {
     bytes: &'a mut Vec<u8>,
     /// Whether to leave out the fields of version 4 that have their default value.
@@ -267,7 +268,7 @@ impl ser::SerializeMap for &mut Writer<'_> {
     }
 }
 
-/// What is read. It never goes beyond the bytes.
+/// The deserializer. It never reads past the end of its input.
 pub(super) struct Reader<'a> {
     rest: &'a [u8],
     depth: u32,
@@ -284,7 +285,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads what a version wrote, from 1 on.
+    /// Creates a reader for the given format version, which starts at 1.
     pub(super) fn of_version(version: usize, bytes: &'a [u8]) -> Self {
         Self {
             absent: &added::NAMES[version - 1..],
@@ -292,7 +293,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Whether all was read.
+    /// Returns whether all input has been read.
     pub(super) fn is_empty(&self) -> bool {
         self.rest.is_empty()
     }
@@ -326,7 +327,7 @@ impl<'a> Reader<'a> {
         core::str::from_utf8(self.bytes()?).map_err(|_| Malformed)
     }
 
-    /// Reads what holds other values.
+    /// Reads a nested value, enforcing the depth limit.
     fn inside<T>(&mut self, read: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
         if self.depth == DEEPEST {
             return Err(Malformed);
@@ -472,7 +473,7 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
     }
 }
 
-/// A list or a map, and how much of it is to come.
+/// A list or a map that is being read, and the number of its remaining elements.
 struct Values<'r, 'a> {
     reader: &'r mut Reader<'a>,
     left: u64,

@@ -9,16 +9,17 @@ use super::compact::{Reader, Writer};
 use super::{InvalidState, encode, expect_end};
 use crate::hash::StateHasher;
 
-/// The prefix of each version, from 1 on. A version numbers the layout of the fields: see [`Added`](crate::added::Added).
+/// The prefix of each format version, starting at 1. A version identifies the layout of the fields: see
+/// [`Added`](crate::added::Added).
 const VERSIONS: [&str; 4] = ["quorate 0.1.0", "quorate-state 2", "quorate-state 3", "quorate-state 4"];
 
-/// Returns a machine's fields after their first line, in version 3 if that can hold them.
+/// Returns the first line followed by the machine's fields, in version 3 if that can hold them.
 ///
 /// The state hash comes last, where releases without checksums look for it, so that most states survive a downgrade.
 pub(super) fn seal(kind: &str, hash: u64, machine: &impl Serialize) -> Vec<u8> {
     let mut body = Vec::new();
     let mut writer = Writer::of_version_3(&mut body);
-    // What serde derives for plain data does not fail.
+    // Derived serializers of plain data cannot fail.
     let _ = machine.serialize(&mut writer);
     let (version, body) = match writer.needs_version_4 {
         false => (VERSIONS[2], body),
@@ -43,7 +44,7 @@ impl<'a> Envelope<'a> {
         let after_prefix =
             |(version, prefix)| Some((version, bytes.strip_prefix(format!("{prefix} {kind} ").as_bytes())?));
         let Some((version, rest)) = (1..).zip(VERSIONS).find_map(after_prefix) else {
-            let expected = format!("the state of a {kind}, of this release or an earlier one");
+            let expected = format!("a saved {kind} state from this release or an earlier one");
             return Err(InvalidState::new(expected));
         };
         let (stored_checksum, rest) = match rest.strip_prefix(b"sum=") {

@@ -15,7 +15,8 @@ fn matches_earlier_hash(stored: u64, hash: &dyn Fn(Unicode) -> u64) -> bool {
 
 macro_rules! saved {
     ($($(#[$feature:meta])? $machine:ty = $kind:literal, $hash:expr;)+) => {
-        /// Returns whether [`Saved::from_state`] accepts the bytes. It knows hashes of earlier releases that `state_hash` does not give.
+        /// Returns whether [`Saved::from_state`] accepts the bytes. Unlike `state_hash`, it also knows the hashes of
+        /// earlier releases.
         #[allow(unused_variables, reason = "each machine is a feature")]
         pub(super) fn is_valid(kind: &str, bytes: &[u8]) -> bool {
             match kind {
@@ -126,7 +127,7 @@ mod with_links {
         }
     }
 
-    /// Dropping half a reply would corrupt the rest of its connection.
+    /// Rejects links with a partly received reply. Dropping it would corrupt the rest of that connection's stream.
     fn expect_idle(links: &Links) -> Result<(), InvalidState> {
         match links.has_unread_bytes() {
             true => Err(InvalidState::new(

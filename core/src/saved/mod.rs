@@ -1,4 +1,4 @@
-//! Machines as bytes. A state that one language saves opens in the other three, and in later releases.
+//! Saves machines as bytes. A state saved in one language can be restored in the other three, and in later releases.
 //!
 //! ```
 //! use quorate::saved::Saved;
@@ -54,12 +54,12 @@ pub trait Saved: Sized {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expected {expected}")]
 pub struct InvalidState {
-    /// What they should be.
+    /// A description of the expected input.
     pub expected: String,
 }
 
 impl InvalidState {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "invalid_state"
     }
@@ -76,12 +76,12 @@ pub fn to_bytes<M: Serialize>(kind: &str, hash: u64, machine: &M) -> Vec<u8> {
     envelope::seal(kind, hash, machine)
 }
 
-/// Restores what [`to_bytes`] wrote. For Quorate's own machines, use [`Saved::from_state`].
+/// Restores a value that [`to_bytes`] saved. For Quorate's own machines, use [`Saved::from_state`].
 ///
 /// `hash` is only called for a state without a checksum.
 ///
 /// # Errors
-/// As [`Saved::from_state`].
+/// [`InvalidState`] if the bytes are damaged, hold another `kind`, or have a later format version.
 pub fn from_bytes<M: DeserializeOwned>(
     kind: &str,
     bytes: &[u8],
@@ -95,19 +95,21 @@ pub fn from_bytes<M: DeserializeOwned>(
     Ok(machine)
 }
 
-/// Plain data alone, for two sides of one version: fields in their order, without names. Numbers are LEB128, signed ones in zigzag; what may be
-/// absent, text, bytes and lists come after one number; of enums the number of the variant is written.
+/// Encodes a value without a version or checksum, for a reader of the same release.
+///
+/// Fields are written in declaration order, without names. Integers are LEB128, and signed ones are zigzag-encoded
+/// first. An option starts with 0 or 1; strings, bytes and lists with their length; an enum with its variant's index.
 pub fn encode(data: &impl Serialize) -> Vec<u8> {
     let mut bytes = Vec::new();
-    // What serde derives for plain data does not fail.
+    // Derived serializers of plain data cannot fail.
     let _ = data.serialize(&mut Writer::new(&mut bytes));
     bytes
 }
 
-/// What [`encode`] wrote, and nothing behind it.
+/// Decodes a value that [`encode`] wrote.
 ///
 /// # Errors
-/// [`InvalidState`].
+/// [`InvalidState`] if the input is malformed, truncated, or has trailing bytes.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, InvalidState> {
     let mut reader = Reader::new(bytes);
     let data = read(&mut reader)?;
@@ -116,12 +118,12 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, InvalidState> {
 }
 
 fn read<T: DeserializeOwned>(reader: &mut Reader<'_>) -> Result<T, InvalidState> {
-    T::deserialize(reader).map_err(|_| InvalidState::new("a whole state"))
+    T::deserialize(reader).map_err(|_| InvalidState::new("a complete, well-formed state"))
 }
 
 fn expect_end(reader: &Reader<'_>) -> Result<(), InvalidState> {
     match reader.is_empty() {
         true => Ok(()),
-        false => Err(InvalidState::new("a whole state")),
+        false => Err(InvalidState::new("a complete, well-formed state")),
     }
 }

@@ -1,9 +1,9 @@
-//! The patterns of `PSUBSCRIBE`, `KEYS` and `SCAN`.
+//! The glob patterns of `PSUBSCRIBE`, `KEYS` and `SCAN`.
 
-/// Whether the text fits the pattern, as the server's `stringmatch` has it: `*`, `?`, `[a-z]`, `[^a]` and `\`.
+/// Returns whether `text` matches a glob pattern, like the server's `stringmatch`: `*`, `?`, `[a-z]`, `[^a]` and `\`.
 pub fn glob(pattern: &[u8], text: &[u8]) -> bool {
     let (mut p, mut t) = (0, 0);
-    // Where to go on when what follows a star does not fit: one byte further.
+    // The backtracking point: after a mismatch, the last star consumes one more byte.
     let mut star: Option<(usize, usize)> = None;
     while t < text.len() {
         if pattern.get(p) == Some(&b'*') {
@@ -23,7 +23,7 @@ pub fn glob(pattern: &[u8], text: &[u8]) -> bool {
     pattern[p.min(pattern.len())..].iter().all(|&byte| byte == b'*')
 }
 
-/// Where the pattern goes on if what stands at `p` fits the byte.
+/// Returns the index after the pattern element at `p`, if that element matches `byte`.
 fn one(pattern: &[u8], p: usize, byte: u8) -> Option<usize> {
     match *pattern.get(p)? {
         b'?' => Some(p + 1),

@@ -1,4 +1,5 @@
-//! Text as editors and terminals leave it. Every reader of files and of pasted answers takes its lines from here.
+//! Normalizes text from editors and terminals. All parsers of files and of pasted server output split lines with this
+//! module.
 //!
 //! ```
 //! let text = "\u{feff}# the master's file\r\n\r\n  sentinel monitor m 10.0.0.1 6379 2\r\n";
@@ -15,7 +16,8 @@ use crate::hash::{self, Unicode};
 
 pub use glob::glob;
 
-/// The lines that say something, each with its number from 1 on, and as [`content`] leaves it. A line ends with LF, CRLF or CR.
+/// Returns the lines that are neither blank nor comments, with their 1-based numbers, trimmed by [`content`]. A line
+/// ends with LF, CRLF or CR.
 pub fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     let all = text.lines().flat_map(|line| line.trim_end_matches('\r').split('\r'));
     (1..)
@@ -37,18 +39,19 @@ pub fn quoted(text: &str) -> String {
     quoted
 }
 
-/// A line without what surrounds it: blanks, a byte-order mark, and the `txt:` that RESP3 has before a text. `None` for one that is empty or
-/// a comment (`#`).
+/// Returns a line without surrounding whitespace, a byte-order mark, or the `txt:` prefix of a RESP3 verbatim string.
+/// Returns `None` if the line is empty or a comment (`#`).
 pub fn content(line: &str) -> Option<&str> {
     let line = line.trim_start_matches('\u{feff}');
     let line = line.strip_prefix("txt:").unwrap_or(line).trim();
     (!line.is_empty() && !line.starts_with('#')).then_some(line)
 }
 
-/// The text of a file: UTF-8, or UTF-16 behind a byte-order mark, as PowerShell's `>` writes it.
+/// Decodes a file as UTF-8, or as UTF-16 if it starts with a UTF-16 byte-order mark, as output of PowerShell's `>`
+/// does.
 ///
 /// # Errors
-/// [`NotText`].
+/// [`NotText`] if the bytes are invalid in that encoding.
 pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     let unit = match bytes {
         [0xff, 0xfe, ..] => u16::from_le_bytes,
@@ -69,12 +72,12 @@ pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     }
 }
 
-/// Bytes are in no encoding that [`decode`] reads.
+/// The error of [`decode`] for bytes that are neither valid UTF-8 nor valid UTF-16.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: expected text in UTF-8 or UTF-16")]
 #[non_exhaustive]
 pub struct NotText {
-    /// Where that shows, from 1 on.
+    /// The 1-based number of the line with the first invalid byte.
     pub line: usize,
 }
 
