@@ -40,7 +40,8 @@ impl<T, const SINCE: usize> DerefMut for Added<T, SINCE> {
     }
 }
 
-/// A field that is saved, but left out of the state hash: ordinary runs change it, and recorded runs have hashes without it.
+/// A field that is saved, but left out of the state hash: ordinary runs change it, and recorded runs have hashes
+/// without it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(transparent))]
 pub(crate) struct Unhashed<T>(T);
@@ -84,7 +85,8 @@ mod as_serde {
     /// older state lacks.
     pub(crate) const NAMES: [&str; 3] = ["Added", "Added3", "Added4"];
 
-    /// The name under which a field of version 4 is written while it has its default value. Version 3 can hold such a state.
+    /// The name under which a field of version 4 is written while it has its default value. Version 3 can hold such a
+    /// state.
     pub(crate) const UNUSED_4: &str = "Unused4";
 
     impl<T: Serialize + Default + PartialEq, const SINCE: usize> Serialize for Added<T, SINCE> {

@@ -1,8 +1,8 @@
 //! The high-availability logic of Redis and etcd, as plain values that do no IO.
 //!
-//! Quorate opens no socket, reads no clock and keeps no file: bytes and events go in, bytes and decisions come out. It is
-//! `no_std` with `alloc`, so that the compiler checks this, and the same config and inputs give the same outputs on every
-//! platform.
+//! Quorate opens no socket, reads no clock and keeps no file: bytes and events go in, bytes and decisions come out. It
+//! is `no_std` with `alloc`, so that the compiler checks this, and the same config and inputs give the same outputs on
+//! every platform.
 //!
 //! ```
 //! # #[cfg(feature = "resp")] {

@@ -1,6 +1,7 @@
 //! Keeps passwords out of logs.
 
-/// Implements `Debug` for a struct. The fields after the semicolon are optional secrets, and show only whether they are set.
+/// Implements `Debug` for a struct. The fields after the semicolon are optional secrets, and show only whether they are
+/// set.
 macro_rules! debug_without_secrets {
     ($name:ident { $($field:ident),+; $($secret:ident),+ }) => {
         impl core::fmt::Debug for $name {

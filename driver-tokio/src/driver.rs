@@ -21,7 +21,7 @@ pub(crate) type Reply = Result<Value, crate::Error>;
 pub(crate) type Replies = Result<Vec<Value>, crate::Error>;
 
 /// The size of the read buffer in bytes.
-const PIECE: usize = 8 << 10;
+const READ_BUFFER_SIZE: usize = 8 << 10;
 
 const MAX_SLEEP_MS: u64 = 24 * 3_600_000;
 
@@ -29,26 +29,26 @@ pub(crate) struct State {
     pub(crate) client: Client,
     waiting: HashMap<u64, oneshot::Sender<Reply>>,
     /// Pipelines by their first request ID. A pipeline's IDs are consecutive.
-    groups: BTreeMap<u64, Group>,
+    pipelines: BTreeMap<u64, Pipeline>,
     listeners: BTreeMap<(Channels, Vec<u8>), Vec<Listener>>,
     /// The senders of `MONITOR` lines, by session ID.
     pub(crate) monitors: BTreeMap<u64, mpsc::Sender<Vec<u8>>>,
     /// The ID of the most recent listener.
-    listened: u64,
+    last_listener_id: u64,
     /// Wakes the driver.
     driver: Option<Waker>,
     is_closed: bool,
 }
 
 /// A pipeline whose replies are collected and returned together.
-struct Group {
+struct Pipeline {
     replies: Vec<Value>,
-    left: usize,
+    remaining: usize,
     waiting: oneshot::Sender<Replies>,
 }
 
 struct Listener {
-    number: u64,
+    id: u64,
     messages: mpsc::Sender<Message>,
     missed: Arc<Missed>,
 }
@@ -65,7 +65,7 @@ impl fmt::Debug for Shared {
 }
 
 /// A subscription, and the request that confirms it.
-pub(crate) struct Listening {
+pub(crate) struct PendingSubscription {
     pub(crate) messages: Messages,
     pub(crate) confirmation: (u64, oneshot::Receiver<Reply>),
 }
@@ -75,10 +75,10 @@ impl Shared {
         let state = State {
             client,
             waiting: HashMap::new(),
-            groups: BTreeMap::new(),
+            pipelines: BTreeMap::new(),
             listeners: BTreeMap::new(),
             monitors: BTreeMap::new(),
-            listened: 0,
+            last_listener_id: 0,
             driver: None,
             is_closed: false,
         };
@@ -93,20 +93,20 @@ impl Shared {
     }
 
     /// Runs `update` with the state locked, then wakes the driver to process the client's outputs.
-    pub(crate) fn locked<T>(&self, tell: impl FnOnce(&mut State, u64) -> T) -> T {
+    pub(crate) fn locked<T>(&self, update: impl FnOnce(&mut State, u64) -> T) -> T {
         let now = self.now();
         // A poisoned lock is safe to use: the state is consistent wherever a panic can occur.
         let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
-        let told = tell(&mut state, now);
+        let result = update(&mut state, now);
         let driver = state.driver.take();
         drop(state);
         if let Some(driver) = driver {
             driver.wake();
         }
-        told
+        result
     }
 
-    pub(crate) fn ask(
+    pub(crate) fn submit(
         &self,
         submit: impl FnOnce(&mut Client, u64) -> Result<u64, Error>,
     ) -> Result<(u64, oneshot::Receiver<Reply>), crate::Error> {
@@ -120,7 +120,7 @@ impl Shared {
     }
 
     /// Submits a pipeline. Either all commands are accepted or none. Returns `None` if `commands` is empty.
-    pub(crate) fn ask_all<A: AsRef<[u8]>>(
+    pub(crate) fn submit_all<A: AsRef<[u8]>>(
         &self,
         commands: &[Vec<A>],
     ) -> Result<Option<(u64, oneshot::Receiver<Replies>)>, crate::Error> {
@@ -131,12 +131,12 @@ impl Shared {
             let first = state.client.submit_all(commands, now)?.next();
             Ok(first.map(|first| {
                 let (waiting, receiver) = oneshot::channel();
-                let group = Group {
+                let pipeline = Pipeline {
                     replies: vec![Value::Null; commands.len()],
-                    left: commands.len(),
+                    remaining: commands.len(),
                     waiting,
                 };
-                state.groups.insert(first, group);
+                state.pipelines.insert(first, pipeline);
                 (first, receiver)
             }))
         })
@@ -144,8 +144,8 @@ impl Shared {
 
     pub(crate) fn cancel_all(&self, first: u64) {
         self.locked(|state, now| {
-            if let Some(group) = state.groups.remove(&first) {
-                for request in first..first + group.replies.len() as u64 {
+            if let Some(pipeline) = state.pipelines.remove(&first) {
+                for request in first..first + pipeline.replies.len() as u64 {
                     // The request may have completed already.
                     _ = state.client.cancel(request, now);
                 }
@@ -161,35 +161,35 @@ impl Shared {
         });
     }
 
-    pub(crate) fn listen(
+    pub(crate) fn subscribe(
         self: &Arc<Self>,
         channels: Channels,
         name: &[u8],
         limit: usize,
-    ) -> Result<Listening, crate::Error> {
+    ) -> Result<PendingSubscription, crate::Error> {
         let (sender, messages) = mpsc::channel(limit.max(1));
         let missed = Arc::new(Missed::default());
         self.locked(|state, now| {
             if state.is_closed {
                 return Err(crate::Error::Closed);
             }
-            state.listened += 1;
-            let number = state.listened;
+            state.last_listener_id += 1;
+            let id = state.last_listener_id;
             let listeners = state.listeners.entry((channels, name.to_vec())).or_default();
             listeners.push(Listener {
-                number,
+                id,
                 messages: sender,
                 missed: Arc::clone(&missed),
             });
             // Each listener gets its own confirmation, since an earlier one may be in flight, or have failed.
             let request = state.client.subscribe(channels, name, now);
-            Ok(Listening {
+            Ok(PendingSubscription {
                 confirmation: (request, state.wait(request)),
                 messages: Messages {
                     shared: Arc::clone(self),
                     channels,
                     name: name.to_vec(),
-                    number,
+                    id,
                     messages,
                     missed,
                 },
@@ -197,13 +197,13 @@ impl Shared {
         })
     }
 
-    pub(crate) fn leave(&self, channels: Channels, name: &[u8], number: u64) {
+    pub(crate) fn unsubscribe(&self, channels: Channels, name: &[u8], id: u64) {
         self.locked(|state, now| {
             let key = (channels, name.to_vec());
             let Some(listeners) = state.listeners.get_mut(&key) else {
                 return;
             };
-            listeners.retain(|listener| listener.number != number);
+            listeners.retain(|listener| listener.id != id);
             if listeners.is_empty() && state.listeners.remove(&key).is_some() {
                 state.client.unsubscribe(channels, name, now);
             }
@@ -228,34 +228,34 @@ impl State {
         lines
     }
 
-    fn answer(&mut self, request: u64, reply: Reply, now: u64) {
+    fn complete(&mut self, request: u64, reply: Reply, now: u64) {
         if let Some(waiting) = self.waiting.remove(&request) {
             // The caller may have dropped its receiver.
             _ = waiting.send(reply);
             return;
         }
-        let Some((&first, group)) = self.groups.range_mut(..=request).next_back() else {
+        let Some((&first, pipeline)) = self.pipelines.range_mut(..=request).next_back() else {
             return;
         };
-        let Some(place) = group.replies.get_mut((request - first) as usize) else {
+        let Some(slot) = pipeline.replies.get_mut((request - first) as usize) else {
             return;
         };
-        group.left -= 1;
+        pipeline.remaining -= 1;
         let error = match reply {
             Ok(reply) => {
-                *place = reply;
+                *slot = reply;
                 None
             }
             Err(error) => Some(error),
         };
-        if (group.left == 0 || error.is_some())
-            && let Some(group) = self.groups.remove(&first)
+        if (pipeline.remaining == 0 || error.is_some())
+            && let Some(pipeline) = self.pipelines.remove(&first)
         {
             // The caller gets the error now, so the remaining commands must not run later.
-            for request in (first..first + group.replies.len() as u64).filter(|_| group.left > 0) {
+            for request in (first..first + pipeline.replies.len() as u64).filter(|_| pipeline.remaining > 0) {
                 _ = self.client.cancel(request, now);
             }
-            _ = group.waiting.send(error.map_or(Ok(group.replies), Err));
+            _ = pipeline.waiting.send(error.map_or(Ok(pipeline.replies), Err));
         }
     }
 
@@ -283,33 +283,34 @@ impl Driver {
             shared,
             links: Vec::new(),
             tls,
-            buffer: vec![0; PIECE],
+            buffer: vec![0; READ_BUFFER_SIZE],
             timer: Box::pin(tokio::time::sleep(Duration::ZERO)),
         }
     }
 
     /// Polls each connection for connect, write and read progress. Returns whether the client received any input.
-    fn move_bytes(&mut self, state: &mut State, now: u64, context: &mut Context<'_>) -> bool {
-        let mut is_news = false;
+    fn poll_links(&mut self, state: &mut State, now: u64, context: &mut Context<'_>) -> bool {
+        let mut has_input = false;
         let buffer = &mut self.buffer;
         self.links.retain_mut(|link| {
-            let mut go_on = || -> std::io::Result<()> {
+            let mut poll_link = || -> std::io::Result<()> {
                 if let Poll::Ready(opened) = link.poll_open(context) {
                     opened?;
-                    is_news = true;
+                    has_input = true;
                     // The client may have abandoned the connection meanwhile; it then rejects the input.
-                    _ = state.client.connected(link.number, now);
+                    _ = state.client.connected(link.id, now);
                 }
-                // A server may reply and close before it has read everything, so a failed write is reported after the reads.
+                // A server may reply and close before it has read everything, so a failed write is reported after the
+                // reads.
                 let flushed = link.poll_flush(context);
                 while let Poll::Ready(length) = link.poll_read(context, buffer) {
                     let length = length?;
-                    is_news = true;
+                    has_input = true;
                     _ = state
                         .client
-                        .received(link.number, buffer.get(..length).unwrap_or_default(), now);
+                        .received(link.id, buffer.get(..length).unwrap_or_default(), now);
                     // With TLS, a short read does not mean that the socket is drained.
-                    if length < PIECE && !link.is_encrypted() {
+                    if length < READ_BUFFER_SIZE && !link.is_encrypted() {
                         break;
                     }
                 }
@@ -319,12 +320,12 @@ impl Driver {
                     Ok(())
                 }
             };
-            let Err(error) = go_on() else { return true };
-            is_news = true;
-            _ = state.client.closed_with_cause(link.number, &error.to_string(), now);
+            let Err(error) = poll_link() else { return true };
+            has_input = true;
+            _ = state.client.closed_with_cause(link.id, &error.to_string(), now);
             false
         });
-        is_news
+        has_input
     }
 
     /// Processes all outputs of the client.
@@ -341,13 +342,13 @@ impl Driver {
                         .push(Link::new(link, address, tls, self.tls.clone(), connect_timeout_ms));
                 }
                 Output::Send { link, bytes } => {
-                    if let Some(link) = self.links.iter_mut().find(|known| known.number == link) {
-                        link.out.extend_from_slice(bytes);
+                    if let Some(link) = self.links.iter_mut().find(|known| known.id == link) {
+                        link.outgoing.extend_from_slice(bytes);
                     }
                 }
-                Output::Close { link } => self.links.retain(|known| known.number != link),
+                Output::Close { link } => self.links.retain(|known| known.id != link),
                 Output::Done { request, reply } => answered = Some((request, Ok(reply.to_value()))),
-                Output::Failed { request, error } => answered = Some((request, Err(crate::Error::of_client(error)))),
+                Output::Failed { request, error } => answered = Some((request, Err(crate::Error::from_client(error)))),
                 Output::Message {
                     channel,
                     pattern,
@@ -383,7 +384,7 @@ impl Driver {
                 _ => {}
             }
             if let Some((request, reply)) = answered {
-                state.answer(request, reply, now);
+                state.complete(request, reply, now);
             }
             match published {
                 Some((Some(pattern), _, message)) => state.publish(Channels::Matching, &pattern, &message),
@@ -400,7 +401,7 @@ impl Drop for Driver {
         self.shared.locked(|state, _| {
             state.is_closed = true;
             state.waiting.clear();
-            state.groups.clear();
+            state.pipelines.clear();
             state.listeners.clear();
             state.monitors.clear();
         });
@@ -417,20 +418,20 @@ impl Future for Driver {
             return Poll::Ready(());
         }
         let mut now;
-        let mut is_told_time = false;
+        let mut has_ticked = false;
         let next = loop {
             now = shared.now();
             self.drain(&mut state, now);
             // New input may produce output, which is written immediately.
-            if self.move_bytes(&mut state, now, context) {
+            if self.poll_links(&mut state, now, context) {
                 continue;
             }
             let next = state.client.next_tick_ms();
-            if is_told_time || next.is_none_or(|at| at > now) {
+            if has_ticked || next.is_none_or(|at| at > now) {
                 break next;
             }
             state.client.tick(now);
-            is_told_time = true;
+            has_ticked = true;
         };
         if let Some(at) = next {
             // A far deadline would overflow `Instant`. An early wakeup sets the timer again.

@@ -35,12 +35,12 @@ pub enum Error {
 }
 
 impl Error {
-    pub(crate) fn of(reply: &Value) -> Self {
+    pub(crate) fn from_reply(reply: &Value) -> Self {
         Self::Reply(String::from_utf8_lossy(reply.as_bytes().unwrap_or_default()).into_owned())
     }
 
     /// Converts a request's failure.
-    pub(crate) fn of_client(error: client::Error) -> Self {
+    pub(crate) fn from_client(error: client::Error) -> Self {
         let client::Error::WithCause { error, cause } = error else {
             return Self::Client(error);
         };

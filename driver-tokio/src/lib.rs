@@ -61,7 +61,7 @@ impl Redis {
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
     pub fn new(config: Config) -> Self {
-        Self::begin(config, Tls::default())
+        Self::spawn_driver(config, Tls::default())
     }
 
     /// Creates a client that uses TLS with the given rustls settings, regardless of [`Config::tls`].
@@ -71,10 +71,10 @@ impl Redis {
     #[cfg(feature = "tls")]
     pub fn with_tls(mut config: Config, tls: Arc<rustls::ClientConfig>) -> Self {
         config.tls = true;
-        Self::begin(config, Tls::from(tls))
+        Self::spawn_driver(config, Tls::from(tls))
     }
 
-    fn begin(config: Config, tls: Tls) -> Self {
+    fn spawn_driver(config: Config, tls: Tls) -> Self {
         let config = config.for_driver(RandomState::new().hash_one(std::process::id()));
         let shared = Arc::new(Shared::new(Client::new(config)));
         tokio::spawn(Driver::new(Arc::clone(&shared), tls));
@@ -88,7 +88,7 @@ impl Redis {
     /// [`Error::Reply`] for an error reply; [`Error::Client`] or [`Error::Unreachable`] if there is no reply.
     /// [`Error::may_be_done`] returns whether the command may have run.
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
-        self.ask(|client, now| client.submit(argv, now))?.await
+        self.submit(|client, now| client.submit(argv, now))?.await
     }
 
     /// Sends a command like [`call`](Self::call), and converts the reply to `T`: a number, string, `Option`, list, map,
@@ -106,12 +106,12 @@ impl Redis {
     /// # Errors
     /// [`Error::Client`] or [`Error::Unreachable`] as soon as one command fails without a reply.
     pub async fn pipeline<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Vec<Value>, Error> {
-        match self.0.0.ask_all(commands)? {
+        match self.0.0.submit_all(commands)? {
             None => Ok(Vec::new()),
-            Some(group) => {
-                Group {
+            Some(pipeline) => {
+                PipelineFuture {
                     shared: &self.0.0,
-                    group,
+                    pipeline,
                 }
                 .await
             }
@@ -124,7 +124,8 @@ impl Redis {
     /// # Errors
     /// The same as for [`call`](Self::call).
     pub async fn transaction<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Value, Error> {
-        self.ask(|client, now| client.submit_transaction(commands, now))?.await
+        self.submit(|client, now| client.submit_transaction(commands, now))?
+            .await
     }
 
     /// Subscribes to a channel or a pattern until the returned [`Messages`] is dropped. Up to `limit` unread messages
@@ -133,15 +134,15 @@ impl Redis {
     /// # Errors
     /// The same as for [`call`](Self::call).
     pub async fn subscribe(&self, channels: Channels, name: &str, limit: usize) -> Result<Messages, Error> {
-        let listening = self.0.0.listen(channels, name.as_bytes(), limit)?;
-        self.asked(listening.confirmation).await?;
-        Ok(listening.messages)
+        let subscription = self.0.0.subscribe(channels, name.as_bytes(), limit)?;
+        self.reply_future(subscription.confirmation).await?;
+        Ok(subscription.messages)
     }
 
     /// Starts a session, which has a dedicated connection, for use with `WATCH`.
     pub fn session(&self) -> Session {
         Session {
-            number: self.0.0.locked(|state, _| state.client.session()),
+            id: self.0.0.locked(|state, _| state.client.session()),
             redis: self.clone(),
         }
     }
@@ -153,7 +154,7 @@ impl Redis {
     /// The same as for [`call`](Self::call).
     pub async fn monitor(&self, limit: usize) -> Result<Monitor, Error> {
         let session = self.session();
-        let lines = self.0.0.locked(|state, _| state.monitor(session.number, limit));
+        let lines = self.0.0.locked(|state, _| state.monitor(session.id, limit));
         session.call(&["MONITOR"]).await?;
         Ok(Monitor {
             lines,
@@ -169,19 +170,19 @@ impl Redis {
             .locked(|state, now| state.client.login(username, password, now));
     }
 
-    fn ask(
+    fn submit(
         &self,
         submit: impl FnOnce(&mut Client, u64) -> Result<u64, quorate::client::Error>,
-    ) -> Result<Asked<'_>, Error> {
-        self.0.0.ask(submit).map(|asked| self.asked(asked))
+    ) -> Result<ReplyFuture<'_>, Error> {
+        self.0.0.submit(submit).map(|pending| self.reply_future(pending))
     }
 
-    fn asked(&self, (request, reply): (u64, oneshot::Receiver<Reply>)) -> Asked<'_> {
-        Asked {
+    fn reply_future(&self, (request, reply): (u64, oneshot::Receiver<Reply>)) -> ReplyFuture<'_> {
+        ReplyFuture {
             shared: &self.0.0,
             request,
             reply,
-            is_over: false,
+            is_complete: false,
         }
     }
 }
@@ -192,7 +193,7 @@ impl Redis {
 #[derive(Debug)]
 pub struct Session {
     redis: Redis,
-    number: u64,
+    id: u64,
 }
 
 impl Session {
@@ -202,8 +203,8 @@ impl Session {
     /// # Errors
     /// The same as for [`Redis::call`].
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
-        let submit = |client: &mut Client, now| client.submit_in(self.number, argv, now);
-        self.redis.ask(submit)?.await
+        let submit = |client: &mut Client, now| client.submit_in(self.id, argv, now);
+        self.redis.submit(submit)?.await
     }
 }
 
@@ -211,8 +212,8 @@ impl Drop for Session {
     fn drop(&mut self) {
         // The session may have ended already.
         let end = |state: &mut driver::State, now| {
-            state.monitors.remove(&self.number);
-            state.client.end_session(self.number, now)
+            state.monitors.remove(&self.id);
+            state.client.end_session(self.id, now)
         };
         _ = self.redis.0.0.locked(end);
     }
@@ -234,58 +235,58 @@ impl Monitor {
 }
 
 /// The future of a command in flight. Dropping it cancels the command.
-struct Asked<'a> {
+struct ReplyFuture<'a> {
     shared: &'a Shared,
     request: u64,
     reply: oneshot::Receiver<Reply>,
-    is_over: bool,
+    is_complete: bool,
 }
 
-impl Asked<'_> {
+impl ReplyFuture<'_> {
     fn poll_reply(&mut self, context: &mut Context<'_>) -> Poll<Result<Value, Error>> {
         Pin::new(&mut self.reply).poll(context).map(|reply| {
-            self.is_over = true;
+            self.is_complete = true;
             reply.map_err(|_| Error::Closed)?
         })
     }
 }
 
-impl Future for Asked<'_> {
+impl Future for ReplyFuture<'_> {
     type Output = Result<Value, Error>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
         self.poll_reply(context).map(|reply| match reply? {
-            reply if reply.is_error() => Err(Error::of(&reply)),
+            reply if reply.is_error() => Err(Error::from_reply(&reply)),
             reply => Ok(reply),
         })
     }
 }
 
 /// The future of a pipeline in flight. Dropping it cancels the remaining commands.
-struct Group<'a> {
+struct PipelineFuture<'a> {
     shared: &'a Shared,
-    group: (u64, oneshot::Receiver<Replies>),
+    pipeline: (u64, oneshot::Receiver<Replies>),
 }
 
-impl Future for Group<'_> {
+impl Future for PipelineFuture<'_> {
     type Output = Result<Vec<Value>, Error>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
-        let replies = Pin::new(&mut self.group.1).poll(context);
+        let replies = Pin::new(&mut self.pipeline.1).poll(context);
         replies.map(|replies| replies.map_err(|_| Error::Closed)?)
     }
 }
 
-impl Drop for Group<'_> {
+impl Drop for PipelineFuture<'_> {
     fn drop(&mut self) {
         // This does nothing if the pipeline has completed.
-        self.shared.cancel_all(self.group.0);
+        self.shared.cancel_all(self.pipeline.0);
     }
 }
 
-impl Drop for Asked<'_> {
+impl Drop for ReplyFuture<'_> {
     fn drop(&mut self) {
-        if !self.is_over {
+        if !self.is_complete {
             self.shared.cancel(self.request);
         }
     }

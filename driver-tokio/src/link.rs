@@ -58,10 +58,10 @@ enum State {
 }
 
 pub(crate) struct Link {
-    pub(crate) number: u64,
+    pub(crate) id: u64,
     state: State,
     /// The outgoing bytes, of which the first `written` have been written.
-    pub(crate) out: Vec<u8>,
+    pub(crate) outgoing: Vec<u8>,
     written: usize,
 }
 
@@ -81,11 +81,11 @@ async fn open(Address { host, port }: Address, is_encrypted: bool, tls: Tls, tim
 }
 
 impl Link {
-    pub(crate) fn new(number: u64, address: &Address, is_encrypted: bool, tls: Tls, timeout_ms: u64) -> Self {
+    pub(crate) fn new(id: u64, address: &Address, is_encrypted: bool, tls: Tls, timeout_ms: u64) -> Self {
         Self {
-            number,
+            id,
             state: State::Opening(Box::pin(open(address.clone(), is_encrypted, tls, timeout_ms))),
-            out: Vec::new(),
+            outgoing: Vec::new(),
             written: 0,
         }
     }
@@ -108,16 +108,16 @@ impl Link {
         let State::Up(stream) = &mut self.state else {
             return Poll::Pending;
         };
-        if self.out.is_empty() {
+        if self.outgoing.is_empty() {
             return Poll::Ready(Ok(()));
         }
-        while self.written < self.out.len() {
-            let rest = self.out.get(self.written..).unwrap_or_default();
+        while self.written < self.outgoing.len() {
+            let rest = self.outgoing.get(self.written..).unwrap_or_default();
             self.written += ready!(stream.poll_write(context, rest))?;
         }
         ready!(stream.poll_flush(context))?;
-        self.out.clear();
-        self.out.shrink_to(64 << 10);
+        self.outgoing.clear();
+        self.outgoing.shrink_to(64 << 10);
         self.written = 0;
         Poll::Ready(Ok(()))
     }

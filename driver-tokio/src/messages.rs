@@ -46,7 +46,7 @@ pub struct Messages {
     pub(crate) shared: Arc<Shared>,
     pub(crate) channels: Channels,
     pub(crate) name: Vec<u8>,
-    pub(crate) number: u64,
+    pub(crate) id: u64,
     pub(crate) messages: mpsc::Receiver<Message>,
     pub(crate) missed: Arc<Missed>,
 }
@@ -61,8 +61,8 @@ impl Messages {
     /// Returns the next message. It is cancel safe.
     ///
     /// # Errors
-    /// [`Error::Closed`]. [`Error::Client`] once for each refusal to resume the subscription, such as `NOPERM`; the client keeps
-    /// trying, so a later call may succeed.
+    /// [`Error::Closed`]. [`Error::Client`] once for each refusal to resume the subscription, such as `NOPERM`; the
+    /// client keeps trying, so a later call may succeed.
     pub async fn recv(&mut self) -> Result<Message, Error> {
         loop {
             let mut refused = pin!(self.missed.refused.notified());
@@ -85,8 +85,8 @@ impl Messages {
         self.missed.messages.load(Ordering::Relaxed)
     }
 
-    /// Returns how many times the subscription was interrupted, such as by a lost connection. An unknown number of
-    /// messages may have been missed each time.
+    /// Returns how many times any of the client's subscriptions was interrupted, such as by a lost connection, since
+    /// this one began. An unknown number of messages may have been missed each time.
     pub fn interruptions(&self) -> u64 {
         self.missed.interruptions.load(Ordering::Relaxed)
     }
@@ -94,6 +94,6 @@ impl Messages {
 
 impl Drop for Messages {
     fn drop(&mut self) {
-        self.shared.leave(self.channels, &self.name, self.number);
+        self.shared.unsubscribe(self.channels, &self.name, self.id);
     }
 }

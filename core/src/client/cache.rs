@@ -215,8 +215,8 @@ impl Cache {
         }
     }
 
-    /// Turns a miss into an entry, given the reply to the `PTTL` that was queued after it at `asked_at`.
-    pub(super) fn ttl_replied(&mut self, request: u64, link: Option<u64>, asked_at: u64, ttl: &View<'_>) {
+    /// Turns a miss into an entry, given the reply to the `PTTL` that was queued after it at `queued_at`.
+    pub(super) fn ttl_replied(&mut self, request: u64, link: Option<u64>, queued_at: u64, ttl: &View<'_>) {
         let Some(Miss {
             key,
             command,
@@ -236,7 +236,7 @@ impl Cache {
         let entry = Entry {
             last_use: self.uses,
             link: reply.link,
-            expires_at: asked_at.saturating_add(lifetime.min(self.max_age_ms)),
+            expires_at: queued_at.saturating_add(lifetime.min(self.max_age_ms)),
             command,
             reply: reply.bytes,
         };

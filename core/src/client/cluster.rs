@@ -14,7 +14,7 @@ use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use super::replies::{Processed, error_text};
 use super::scan::is_scan;
 use super::timers::earlier;
-use super::topology::{MAP, Topology};
+use super::topology::{MAP_REQUEST, Topology};
 use super::transaction::Outcome;
 use crate::cluster::{Address, MergeError, PlanError, Redirect, RouteError, Router, RouterConfig, RouterOutput};
 use crate::resp::Value;
@@ -141,7 +141,7 @@ impl Client {
         match cluster.pipelines.admit(pending, is_blocking, argv, &cluster.router) {
             true => self.route_admitted(pending, argv),
             false => {
-                self.most_waiting = self.most_waiting.saturating_add(command_size(argv));
+                self.waiting_upper_bound = self.waiting_upper_bound.saturating_add(command_size(argv));
                 Ok(())
             }
         }
@@ -175,7 +175,7 @@ impl Client {
             .insert(router_request, PendingRequest { queued_at, ..pending });
         cluster.router_requests.insert(pending.request, (router_request, size));
         cluster.routed_bytes += size;
-        self.most_waiting = self.most_waiting.saturating_add(size);
+        self.waiting_upper_bound = self.waiting_upper_bound.saturating_add(size);
         Ok(())
     }
 
@@ -189,11 +189,11 @@ impl Client {
 
     /// Returns the caller's request for an entry of a connection's queue. On a node connection, the entry is only a
     /// router send.
-    pub(super) fn original(&self, connection: &Connection, pending: &PendingRequest) -> PendingRequest {
+    pub(super) fn caller_request(&self, connection: &Connection, pending: &PendingRequest) -> PendingRequest {
         match (&self.cluster, connection.purpose) {
             (Some(cluster), Purpose::Node { .. }) => {
-                let original = cluster.request_of(pending.request).copied();
-                original.unwrap_or(PendingRequest::internal(RequestKind::Command))
+                let caller_request = cluster.request_of(pending.request).copied();
+                caller_request.unwrap_or(PendingRequest::internal(RequestKind::Command))
             }
             _ => *pending,
         }
@@ -206,7 +206,7 @@ impl Client {
         cluster.router.tick(self.now);
         self.events.extend(self.cluster_scans.take_due_pages(self.now));
         if cluster.topology.deadline.is_some_and(|deadline| deadline <= self.now) {
-            self.ask_next_node();
+            self.query_next_node();
         }
         self.poll_router();
     }
@@ -214,13 +214,13 @@ impl Client {
     #[inline]
     pub(super) fn poll_router(&mut self) {
         while let Some(output) = self.cluster.as_mut().and_then(|cluster| cluster.router.poll()) {
-            self.carry_out(output);
+            self.handle_router_output(output);
         }
     }
 
-    fn carry_out(&mut self, output: RouterOutput) {
+    fn handle_router_output(&mut self, output: RouterOutput) {
         match output {
-            RouterOutput::Refresh { nodes } => self.ask_for_map(nodes),
+            RouterOutput::Refresh { nodes } => self.fetch_map(nodes),
             RouterOutput::Send {
                 id,
                 node,
@@ -312,7 +312,8 @@ impl Client {
         index
     }
 
-    /// Returns whether a connection is for reads from a cluster's replica. A dedicated one is not, since it may serve writes later.
+    /// Returns whether a connection is for reads from a cluster's replica. A dedicated one is not, since it may serve
+    /// writes later.
     pub(super) fn is_replica_connection(&self, index: usize) -> bool {
         let key = (self.connections[index].address.clone(), true);
         self.cluster.as_ref().and_then(|cluster| cluster.connections.get(&key)) == Some(&index)
@@ -321,7 +322,7 @@ impl Client {
     /// Connects in a cluster, using the slot map: a session to the node of its first key, and a subscriber to any node.
     pub(super) fn connect_to_node(&mut self, index: usize) {
         let connection = &self.connections[index];
-        if !connection.is_placed && !matches!(connection.purpose, Purpose::Node { .. }) {
+        if !connection.is_owner_known && !matches!(connection.purpose, Purpose::Node { .. }) {
             let owner = connection.slot.and_then(|slot| self.owner_of(slot));
             let Some(address) = owner.or_else(|| self.any_node(connection.failures)) else {
                 return self.wait_for_map(index);
@@ -355,8 +356,8 @@ impl Client {
         let outcome = connection.socket.queued.outcome(&reply, "");
         let is_error = reply.is_error();
         let redirect = connection.socket.queued.redirect(&reply);
-        let is_wait = |redirect: &Redirect| !matches!(redirect, Redirect::Moved { .. } | Redirect::Ask { .. });
-        if let (true, Some(text)) = (redirect.as_ref().is_some_and(is_wait), error_text(&reply)) {
+        let is_temporary = |redirect: &Redirect| !matches!(redirect, Redirect::Moved { .. } | Redirect::Ask { .. });
+        if let (true, Some(text)) = (redirect.as_ref().is_some_and(is_temporary), error_text(&reply)) {
             let cause = format!("{}: {}", connection.address, String::from_utf8_lossy(text));
             cluster.last_failure = Some((self.now, cause));
         }
@@ -364,11 +365,11 @@ impl Client {
             cluster.limit_outage(send, true, &self.config, self.now);
         }
         connection.pop();
-        let is_usual = !is_error && cluster.pipelines.is_in_order() && !self.is_scanning();
+        let is_fast_path = !is_error && cluster.pipelines.is_in_order() && !self.is_scanning();
         let mut processed = Processed::Continue;
-        if send == MAP {
+        if send == MAP_REQUEST {
             self.map_replied(index);
-        } else if is_usual || !self.intercept(index, send, outcome, redirect.is_some()) {
+        } else if is_fast_path || !self.intercept(index, send, outcome, redirect.is_some()) {
             processed = self.complete_send(index, send, is_error);
         }
         // Polling the router may close this connection, and with it the decoder that holds the reply.
@@ -461,7 +462,8 @@ impl Client {
         let queue = &mut self.connections[index].queue;
         let Some(cluster) = &mut self.cluster else { return };
         cluster.connections.retain(|_, shared| *shared != index);
-        let can_resend = |send: u64| send == MAP || cluster.request_of(send).is_some_and(PendingRequest::can_resend);
+        let can_resend =
+            |send: u64| send == MAP_REQUEST || cluster.request_of(send).is_some_and(PendingRequest::can_resend);
         let moved = queue.extract(|send, is_sent| !is_sent || can_resend(send.request));
         cluster.router.refresh(self.now);
         self.report_lost_sends(moved.into_iter().map(|(send, _)| (send, false)).collect());
@@ -471,13 +473,13 @@ impl Client {
         let mut has_lost_map = false;
         for (send, was_sent) in sends {
             match (send.request, &mut self.cluster) {
-                (MAP, _) => has_lost_map = true,
+                (MAP_REQUEST, _) => has_lost_map = true,
                 (INTERNAL, _) | (_, None) => self.fail(&send, Error::NoServers),
                 (id, Some(cluster)) => cluster.lost(id, was_sent, &self.config, self.now),
             }
         }
         if has_lost_map {
-            self.ask_next_node();
+            self.query_next_node();
         }
         self.poll_router();
     }

@@ -151,11 +151,11 @@ impl Client {
     pub(super) fn begin_pass(&mut self, index: usize, request: u64) {
         let scan = self.cluster_scans.in_flight.get(&request);
         if scan.is_some_and(|scan| scan.position.node_cursor == 0) {
-            self.ask_for_view(index, PendingRequest::internal(RequestKind::PassStart(request)));
+            self.request_view(index, PendingRequest::internal(RequestKind::PassStart(request)));
         }
     }
 
-    fn ask_for_view(&mut self, index: usize, pending: PendingRequest) {
+    fn request_view(&mut self, index: usize, pending: PendingRequest) {
         self.push(index, pending, |buffer| {
             encode_command(&[&b"CLUSTER"[..], b"NODES"], buffer);
         });
@@ -198,7 +198,12 @@ impl Client {
                 Ok(next) => self.return_page(&pending, next, keys),
                 Err(error) => self.fail(&pending, error),
             }
-        } else if scan.position.server.as_ref().is_some_and(|issuer| !server.is(issuer)) {
+        } else if scan
+            .position
+            .server
+            .as_ref()
+            .is_some_and(|issuer| !server.is_same_process(issuer))
+        {
             let slot = scan.position.slot;
             scan.position = scan.position.new_pass(slot);
             self.cancel_routed(pending.request);
@@ -216,7 +221,7 @@ impl Client {
                 self.cluster_scans.in_flight.insert(pending.request, scan);
                 // The view request reuses the send's ID, so the router repeats the page if the connection is lost.
                 let request = PendingRequest::internal(RequestKind::Command);
-                self.ask_for_view(
+                self.request_view(
                     index,
                     PendingRequest {
                         request: send,
@@ -233,7 +238,8 @@ impl Client {
         true
     }
 
-    /// Handles the decoder's last reply, which is the view at the end of a pass. Returns the next pass, if one is needed.
+    /// Handles the decoder's last reply, which is the view at the end of a pass. Returns the next pass, if one is
+    /// needed.
     fn end_pass(&mut self, index: usize, mut position: Position) -> Result<Option<Position>, Error> {
         let (end, view) = self.view(index);
         let start = position.start.take().filter(|start| !end.has_changed_since(start));
@@ -243,17 +249,18 @@ impl Client {
 
         let routed = self.map().unwrap_or(&view);
         let is_assigned = |slot| view.shard_index(slot).or(routed.shard_index(slot)).is_some();
-        let Some(left) = (0..SLOTS).find(|slot| !position.progress.is_covered(*slot) && is_assigned(*slot)) else {
+        let Some(uncovered) = (0..SLOTS).find(|slot| !position.progress.is_covered(*slot) && is_assigned(*slot)) else {
             return Ok(None);
         };
         if position
             .stalled_since
             .is_some_and(|since| self.now.saturating_sub(since) >= MAX_STALL_MS)
         {
-            let cause = format!("the scan cannot cover slot {left}: it stays open, or the nodes disagree on its owner");
+            let cause =
+                format!("the scan cannot cover slot {uncovered}: it stays open, or the nodes disagree on its owner");
             return Err(self.with_cause(Error::Cluster(RouteError::TimedOut), Some(cause)));
         }
-        let next = position.progress.next_pass_for(left, &view);
+        let next = position.progress.next_pass_for(uncovered, &view);
         // No redirect corrects the route of a `SCAN`.
         let [owner, routed_to] = [&view, routed].map(|map| map.node_for_slot(next).map(|node| &node.id));
         if is_stalled || owner != routed_to {

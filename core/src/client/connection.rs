@@ -23,7 +23,7 @@ pub(super) enum Purpose {
     Reader,
     /// One blocking command or pipeline at a time.
     Dedicated,
-    /// The commands of one caller, who may change the connection's state.
+    /// The commands of one caller, which may change the connection's state.
     Session(SessionState),
     Subscriptions,
     /// The commands that the cluster router sends to one node.
@@ -76,7 +76,7 @@ pub(super) struct Connection {
     /// In a cluster, the slot of a session's first key, or of a sharded channel.
     pub(super) slot: Option<u16>,
     /// In a cluster, whether `address` is known to serve `slot`.
-    pub(super) is_placed: bool,
+    pub(super) is_owner_known: bool,
     /// Whether it became unresponsive with writes in flight, and another connection has replaced it.
     pub(super) is_retired: bool,
     /// Whether the next handshake leaves out `HELLO`, because a server closed the socket on it.
@@ -90,10 +90,10 @@ pub(super) struct Connection {
     pub(super) down_since: u64,
     /// Counts since the last reply: sockets closed as unresponsive, and sockets that the server closed with requests in
     /// flight.
-    pub(super) silences: u32,
-    pub(super) drops: u32,
+    pub(super) silence_timeouts: u32,
+    pub(super) peer_closes: u32,
     /// When bytes were last received, or when the wait for a reply began.
-    pub(super) last_heard: u64,
+    pub(super) last_activity: u64,
     /// Whether it is among the connections that `poll` will process.
     pub(super) is_scheduled: bool,
 }
@@ -140,16 +140,16 @@ impl Connection {
             socket: Socket::new(limits),
             subscribed: Subscribed::new(),
             slot: None,
-            is_placed: false,
+            is_owner_known: false,
             is_retired: false,
             skips_hello: false,
             has_retried_hello: false,
             failures: 0,
             last_failure: None,
             down_since: 0,
-            silences: 0,
-            drops: 0,
-            last_heard: 0,
+            silence_timeouts: 0,
+            peer_closes: 0,
+            last_activity: 0,
             is_scheduled: false,
         }
     }
@@ -174,7 +174,7 @@ impl Connection {
 
     /// Removes the first request after its final reply.
     pub(super) fn pop(&mut self) {
-        (self.silences, self.drops) = (0, 0);
+        (self.silence_timeouts, self.peer_closes) = (0, 0);
         if self.socket.queued.count > 0 {
             self.socket.queued = QueuedReplies::default();
         }

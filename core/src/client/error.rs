@@ -122,29 +122,29 @@ pub enum Error {
 }
 
 impl Error {
-    pub(super) fn changes(name: &str, instead: Instead) -> Self {
+    pub(super) fn changes_connection(name: &str, instead: Instead) -> Self {
         Self::ChangesConnection {
-            command: written(name),
+            command: display_name(name),
             instead,
         }
     }
 
     pub(super) fn changes_session(name: &str) -> Self {
-        Self::ChangesSession(written(name))
+        Self::ChangesSession(display_name(name))
     }
 
     pub(super) fn unknown(name: &str, address: Address) -> Self {
-        let command = written(name);
+        let command = display_name(name);
         Self::Unknown { command, address }
     }
 
     pub(super) fn timed_out(name: &str, address: Address, sent: bool) -> Self {
-        let command = written(name);
+        let command = display_name(name);
         Self::TimedOut { command, address, sent }
     }
 
     pub(super) fn write_timed_out(name: &str) -> Self {
-        Self::WriteTimedOut(written(name))
+        Self::WriteTimedOut(display_name(name))
     }
 
     /// Returns the stable error code, which is the same in every binding.
@@ -190,7 +190,7 @@ impl Error {
 }
 
 /// Returns a command's name in upper case, for error messages.
-fn written(name: &str) -> String {
+fn display_name(name: &str) -> String {
     match name {
         "" => "a command".into(),
         name => name.replace('|', " ").to_ascii_uppercase(),

@@ -44,8 +44,8 @@ pub(super) struct Handshake {
     pub(super) is_tracking: bool,
     /// The role that `HELLO` reported.
     pub(super) is_master: Option<bool>,
-    /// The client's `logins` when the handshake began.
-    pub(super) logins: u64,
+    /// The client's `credentials_version` when the handshake began.
+    pub(super) credentials_version: u64,
 }
 
 impl Handshake {
@@ -163,7 +163,7 @@ impl Client {
         let connection = &mut self.connections[index];
         let config = config_for(connection.purpose, &self.config, self.sentinels.as_ref());
         let handshake = &mut connection.socket.handshake;
-        (handshake.is_reader, handshake.logins) = (is_reader, self.logins);
+        (handshake.is_reader, handshake.credentials_version) = (is_reader, self.credentials_version);
         let mut progress = match connection.skips_hello {
             true => handshake.begin_resp2(config),
             false => handshake.begin(config),
@@ -213,8 +213,10 @@ impl Client {
                 }
             }
             // The credentials changed during the handshake.
-            Progress::Refused(_) if connection.socket.handshake.logins != self.logins => self.close(index),
-            Progress::Busy(message) => self.close_because(index, message),
+            Progress::Refused(_) if connection.socket.handshake.credentials_version != self.credentials_version => {
+                self.close(index);
+            }
+            Progress::Busy(message) => self.close_with_cause(index, message),
             Progress::Refused(message) => {
                 let address = connection.address.clone();
                 self.close_with_error(index, Error::Refused { address, message });
@@ -227,9 +229,9 @@ impl Client {
         self.was_connected = true;
         let connection = &mut self.connections[index];
         (connection.failures, connection.last_failure) = (0, None);
-        connection.last_heard = self.now;
+        connection.last_activity = self.now;
         // A session would not survive a reconnect, so it keeps its old credentials, as open sessions do.
-        let is_outdated = connection.socket.handshake.logins != self.logins;
+        let is_outdated = connection.socket.handshake.credentials_version != self.credentials_version;
         connection.state = match is_outdated && !matches!(connection.purpose, Purpose::Session(_)) {
             true => State::Draining,
             false => State::Ready,

@@ -24,13 +24,14 @@ impl Client {
         let since = match connection.purpose {
             _ if self.config.silence_ms == 0 => return None,
             Purpose::HealthCheck => self.last_health_check,
-            _ if is_blocked(connection) => self.last_health_check.max(connection.last_heard),
+            _ if is_blocked(connection) => self.last_health_check.max(connection.last_activity),
             _ => return None,
         };
         Some(since.saturating_add(self.config.silence_ms.div_ceil(2)))
     }
 
-    /// Pings the servers of blocked connections if a round is due, and closes the connections that are no longer needed.
+    /// Pings the servers of blocked connections if a round is due, and closes the connections that are no longer
+    /// needed.
     pub(super) fn check_health(&mut self) {
         let is_due = |connection: &Connection| self.health_check_at(connection).is_some_and(|at| at <= self.now);
         if !self.connections.iter().any(is_due) {
@@ -73,10 +74,10 @@ impl Client {
             let blocks = |other: &Connection| self.callers(other).any(|pending| pending.may_block);
             for other in self.indexes(|other| other.address == connection.address && is_blocked(other) && blocks(other))
             {
-                self.close_because(other, cause.clone());
+                self.close_with_cause(other, cause.clone());
             }
         }
-        self.close_because(index, cause);
+        self.close_with_cause(index, cause);
     }
 
     /// Frees a health check's connection. The next round opens another if it is still needed.
@@ -94,7 +95,7 @@ impl Client {
         let requests = connection
             .queue
             .iter()
-            .map(|pending| self.original(connection, pending));
+            .map(|pending| self.caller_request(connection, pending));
         requests.filter(|pending| pending.request != INTERNAL)
     }
 

@@ -58,13 +58,13 @@ pub(super) const UNBOUNDED: Limits = Limits {
 
 /// The data that the last output borrows.
 #[derive(Clone, Debug)]
-struct Lent {
+struct OutputBuffers {
     address: Address,
     decoder: Decoder,
     bytes: Vec<u8>,
 }
 
-impl Lent {
+impl OutputBuffers {
     fn decode(&mut self, reply: &[u8]) -> Option<View<'_>> {
         self.decoder.reset();
         self.decoder.feed(reply);
@@ -104,15 +104,15 @@ pub struct Client {
     pub(super) last_request: u64,
     pub(super) last_link: u64,
     /// An upper bound on [`waiting`](Self::waiting), so that a submission need not visit every connection.
-    pub(super) most_waiting: usize,
+    pub(super) waiting_upper_bound: usize,
     pub(super) last_health_check: u64,
     /// Incremented whenever the credentials change.
-    pub(super) logins: u64,
+    pub(super) credentials_version: u64,
     /// Whether a handshake has ever succeeded. Until then, requests do not wait for a second attempt.
     pub(super) was_connected: bool,
     /// Whether a tick is deferred until `poll` has read the buffered replies.
     is_tick_deferred: bool,
-    lent: Lent,
+    output_buffers: OutputBuffers,
 }
 
 impl Client {
@@ -140,12 +140,12 @@ impl Client {
             now: 0,
             last_request: INTERNAL,
             last_link: 0,
-            most_waiting: 0,
+            waiting_upper_bound: 0,
             last_health_check: 0,
-            logins: 0,
+            credentials_version: 0,
             was_connected: false,
             is_tick_deferred: false,
-            lent: Lent {
+            output_buffers: OutputBuffers {
                 address: first,
                 decoder: Decoder::new(UNBOUNDED),
                 bytes: Vec::new(),
@@ -193,7 +193,7 @@ impl Client {
         self.now = now;
         let index = self.index_of(link)?;
         let connection = &mut self.connections[index];
-        connection.last_heard = now;
+        connection.last_activity = now;
         connection.socket.decoder.feed(bytes);
         self.schedule(index);
         Ok(())
@@ -252,7 +252,7 @@ impl Client {
     pub fn poll(&mut self) -> Option<Output<'_>> {
         loop {
             if let Some(event) = self.events.pop_front() {
-                return self.lend(event);
+                return self.borrow_as_output(event);
             }
             let Some(&index) = self.scheduled.front() else {
                 if self.is_tick_deferred {
@@ -301,8 +301,8 @@ impl Client {
                 }
                 Processed::SendHandshake => {
                     let socket = &mut self.connections[index].socket;
-                    self.lent.bytes = core::mem::take(&mut socket.handshake.output);
-                    let (link, bytes) = (socket.link?, &self.lent.bytes);
+                    self.output_buffers.bytes = core::mem::take(&mut socket.handshake.output);
+                    let (link, bytes) = (socket.link?, &self.output_buffers.bytes);
                     return Some(Output::Send { link, bytes });
                 }
                 Processed::Continue => {}
@@ -314,18 +314,18 @@ impl Client {
         }
     }
 
-    fn lend(&mut self, event: Event) -> Option<Output<'_>> {
+    fn borrow_as_output(&mut self, event: Event) -> Option<Output<'_>> {
         Some(match event {
             Event::Connect(link, address) => {
-                self.lent.address = address;
-                let (address, tls) = (&self.lent.address, self.config.tls);
+                self.output_buffers.address = address;
+                let (address, tls) = (&self.output_buffers.address, self.config.tls);
                 Output::Connect { link, address, tls }
             }
             Event::Reply(request, reply) => {
-                if let Some(changed) = self.scans.finish(request, &self.lent.decode(&reply)?) {
-                    self.lent.decode(&encoded(&changed));
+                if let Some(changed) = self.scans.finish(request, &self.output_buffers.decode(&reply)?) {
+                    self.output_buffers.decode(&encoded(&changed));
                 }
-                let reply = self.lent.decoder.last().next()?;
+                let reply = self.output_buffers.decoder.last().next()?;
                 self.cluster_scans.forget(request);
                 if let Some(cache) = &mut self.cache {
                     cache.cancel(request);
@@ -341,8 +341,8 @@ impl Client {
             Event::Ended(session) => Output::Ended { session },
             Event::Invalidated(key) => {
                 let has_key = key.is_some();
-                self.lent.bytes = key.unwrap_or_default();
-                let key = has_key.then_some(&*self.lent.bytes);
+                self.output_buffers.bytes = key.unwrap_or_default();
+                let key = has_key.then_some(&*self.output_buffers.bytes);
                 Output::Invalidated { key }
             }
         })
@@ -353,13 +353,13 @@ impl Client {
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is set. Any
     /// input may change it.
     pub fn next_tick_ms(&self) -> Option<u64> {
-        let of_discovery = match (&self.sentinels, &self.cluster) {
+        let routing_timer = match (&self.sentinels, &self.cluster) {
             (Some(sentinels), _) => sentinels.next_tick_ms(),
             (None, Some(cluster)) => earlier(cluster.next_tick_ms(), self.cluster_scans.next_tick_ms()),
             (None, None) => None,
         };
         let timers = self.connections.iter().map(|connection| self.next_timer(connection));
-        timers.fold(of_discovery, earlier)
+        timers.fold(routing_timer, earlier)
     }
 
     /// Returns the latest known slot map, or `None` if this is not a cluster client.

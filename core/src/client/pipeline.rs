@@ -70,7 +70,7 @@ impl Client {
     fn retry_held(&mut self, index: usize) {
         let held = core::mem::take(&mut self.connections[index].held);
         let rejections = || held.iter().filter_map(|held| held.rejection.as_ref());
-        let leaves_server = rejections().any(Redirect::is_of_a_replica);
+        let must_reconnect = rejections().any(Redirect::is_of_a_replica);
         let cause = rejections().next().map(ToString::to_string);
         let Some(rejected) = held.first().map(|held| held.pending) else {
             return;
@@ -82,6 +82,6 @@ impl Client {
         };
         let commands = held.into_iter().filter(|held| held.pending.request != INTERNAL);
         let commands = commands.map(|held| (PendingRequest { kind, ..held.pending }, held.command));
-        self.retry(index, commands.collect(), leaves_server, cause);
+        self.retry(index, commands.collect(), must_reconnect, cause);
     }
 }

@@ -12,11 +12,11 @@ impl Client {
     pub(super) fn push(&mut self, index: usize, pending: PendingRequest, write: impl FnOnce(&mut Vec<u8>)) {
         let connection = &mut self.connections[index];
         if !connection.queue.has_in_flight() {
-            connection.last_heard = self.now;
+            connection.last_activity = self.now;
         }
         let queued_at = self.now;
         let added = connection.queue.push(PendingRequest { queued_at, ..pending }, write);
-        self.most_waiting = self.most_waiting.saturating_add(added);
+        self.waiting_upper_bound = self.waiting_upper_bound.saturating_add(added);
         if connection.state != State::Ready {
             self.open(index);
         }

@@ -76,7 +76,7 @@ impl PendingRequest {
     }
 
     /// Fills in the command's properties from the command table.
-    pub(super) fn of(self, nature: &Nature) -> Self {
+    pub(super) fn with_nature(self, nature: &Nature) -> Self {
         Self {
             name: nature.name,
             is_idempotent: is_idempotent(nature),
@@ -271,7 +271,8 @@ impl RequestQueue {
         core::mem::take(self).pending
     }
 
-    /// Marks the requests that `keep` accepts as unsent. Removes the others, and returns them with whether they had been sent.
+    /// Marks the requests that `keep` accepts as unsent. Removes the others, and returns them with whether they had
+    /// been sent.
     pub(super) fn rewind(&mut self, keep: impl Fn(&PendingRequest, bool) -> bool) -> Vec<(PendingRequest, bool)> {
         let in_flight = self.count_sent();
         for pending in self.pending.range_mut(..in_flight) {
@@ -307,7 +308,7 @@ impl RequestQueue {
     }
 
     /// Sets the deadline to `now` for callers' requests that have none and whose `queued_at` is too old.
-    pub(super) fn give_up(&mut self, is_too_old: impl Fn(u64) -> bool, now: u64) {
+    pub(super) fn expire_stalled(&mut self, is_too_old: impl Fn(u64) -> bool, now: u64) {
         for pending in &mut self.pending {
             if pending.request != INTERNAL && pending.deadline == u64::MAX && is_too_old(pending.queued_at) {
                 pending.deadline = now;

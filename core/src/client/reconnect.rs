@@ -60,7 +60,7 @@ impl Client {
     /// Closes a connection's socket, and handles it as a disconnect.
     pub(super) fn close(&mut self, index: usize) {
         if self.close_socket(index) {
-            self.lose(index, self.was_connected, None);
+            self.handle_disconnect(index, self.was_connected, None);
         }
     }
 
@@ -72,7 +72,7 @@ impl Client {
         socket.link.is_some()
     }
 
-    pub(super) fn close_because(&mut self, index: usize, cause: String) {
+    pub(super) fn close_with_cause(&mut self, index: usize, cause: String) {
         self.connections[index].last_failure = Some(cause);
         self.close(index);
     }
@@ -88,16 +88,16 @@ impl Client {
                 self.fail_all(index, &error);
             }
         }
-        self.close_because(index, cause);
+        self.close_with_cause(index, cause);
     }
 
     /// Handles a close that the driver has reported.
     pub(super) fn closed_by_peer(&mut self, index: usize) {
         let connection = &mut self.connections[index];
         let decoder = &connection.socket.decoder;
-        let is_mute = decoder.offset() == 0 && decoder.buffered() == 0;
+        let has_received_nothing = decoder.offset() == 0 && decoder.buffered() == 0;
         // Some proxies (twemproxy) answer `HELLO` by closing, and may accept a handshake without it.
-        let closed_on_hello = is_mute && matches!(connection.state, State::Handshaking { .. });
+        let closed_on_hello = has_received_nothing && matches!(connection.state, State::Handshaking { .. });
         connection.skips_hello ^= closed_on_hello;
         if closed_on_hello {
             let hint = if self.config.tls { "a client certificate" } else { "TLS" };
@@ -108,16 +108,16 @@ impl Client {
             connection.last_failure = Some(explain_tls_failure(connection.last_failure.as_deref()));
         }
         let is_dropped = connection.is_established() && connection.queue.has_in_flight();
-        connection.drops += u32::from(is_dropped && !self.config.has_legacy_rules);
+        connection.peer_closes += u32::from(is_dropped && !self.config.has_legacy_rules);
         let will_reconnect = self.was_connected || (closed_on_hello && connection.skips_hello);
-        self.lose(index, will_reconnect, None);
+        self.handle_disconnect(index, will_reconnect, None);
     }
 
     /// Handles the loss of a connection's socket, or a failed discovery of its server.
     ///
     /// If `will_reconnect`, retryable requests stay queued for the next socket. Of the others, the unsent ones fail
     /// with `error`.
-    pub(super) fn lose(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
+    pub(super) fn handle_disconnect(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
         let old = self.discard_socket(index);
         let connection = &mut self.connections[index];
         let was_established = connection.is_established();
@@ -131,8 +131,8 @@ impl Client {
             connection.down_since = self.now;
         }
         connection.failures = connection.failures.saturating_add(1);
-        connection.is_placed = false;
-        let (failures, is_retired) = (connection.failures.max(connection.drops), connection.is_retired);
+        connection.is_owner_known = false;
+        let (failures, is_retired) = (connection.failures.max(connection.peer_closes), connection.is_retired);
         self.fail_lost_requests(index, will_reconnect && !is_retired, error);
         match self.connections[index].purpose {
             Purpose::Session(_) => self.break_session(index),
@@ -161,7 +161,7 @@ impl Client {
     fn isolate_first_read(&mut self, index: usize) {
         let connection = &mut self.connections[index];
         let first = connection.queue.first();
-        let Some(&first) = first.filter(|first| connection.drops > 1 && first.may_have_run && first.can_resend())
+        let Some(&first) = first.filter(|first| connection.peer_closes > 1 && first.may_have_run && first.can_resend())
         else {
             return;
         };
@@ -177,7 +177,7 @@ impl Client {
         let connection = &mut self.connections[index];
         let is_too_long = |since: u64| self.config.is_outage_too_long(self.now.saturating_sub(since));
         if is_too_long(connection.down_since) {
-            connection.queue.give_up(is_too_long, self.now);
+            connection.queue.expire_stalled(is_too_long, self.now);
         }
     }
 

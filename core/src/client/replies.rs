@@ -172,14 +172,14 @@ impl Client {
             return self.node_replied(index, first);
         }
         if is_error || first.skip > 0 || !connection.held.is_empty() {
-            return self.unusual_reply(index, first);
+            return self.slow_path_reply(index, first);
         }
         connection.pop();
         deliver(&first)
     }
 
     /// Handles an error, the end of a transaction, or a reply that follows a rejected command of its pipeline.
-    fn unusual_reply(&mut self, index: usize, first: PendingRequest) -> Processed {
+    fn slow_path_reply(&mut self, index: usize, first: PendingRequest) -> Processed {
         let connection = &mut self.connections[index];
         let Some(reply) = connection.socket.decoder.last().next() else {
             return Processed::Continue;
@@ -213,8 +213,8 @@ impl Client {
             if rejection.is_none() {
                 self.resubscription_refused(index, &bytes, error.clone().unwrap_or_default());
             }
-            let leaves_server = rejection.as_ref().is_some_and(Redirect::is_of_a_replica);
-            self.retry(index, [(first, bytes)].into(), leaves_server, error);
+            let must_reconnect = rejection.as_ref().is_some_and(Redirect::is_of_a_replica);
+            self.retry(index, [(first, bytes)].into(), must_reconnect, error);
             return Processed::Continue;
         }
         connection.pop();
@@ -260,15 +260,15 @@ impl Client {
         }
     }
 
-    /// Retries rejected commands after a backoff, on a new socket if `leaves_server`.
+    /// Retries rejected commands after a backoff, on a new socket if `must_reconnect`.
     pub(super) fn retry(
         &mut self,
         index: usize,
         commands: Vec<(PendingRequest, Vec<u8>)>,
-        leaves_server: bool,
+        must_reconnect: bool,
         cause: Option<String>,
     ) {
-        if leaves_server {
+        if must_reconnect {
             self.drain(index);
         }
         let tries = commands.first().map_or(0, |(first, _)| first.tries);

@@ -24,7 +24,7 @@ impl Client {
         self.now = now;
         with_slices(argv, |argv| {
             let nature = self.check(argv)?;
-            let pending = self.new_request(nature.waits.most()).of(&nature);
+            let pending = self.new_request(nature.waits.most()).with_nature(&nature);
             let result = self.dispatch(pending, &nature, argv, None);
             self.poll_router();
             result.map(|()| pending.request)
@@ -60,7 +60,7 @@ impl Client {
         };
         let mut result = Ok(());
         for (argv, nature) in commands.iter().zip(&natures) {
-            let mut pending = self.new_request(waits).of(nature);
+            let mut pending = self.new_request(waits).with_nature(nature);
             if is_ordered {
                 pending.kind = RequestKind::Pipeline {
                     first: requests.start,
@@ -186,7 +186,7 @@ impl Client {
             let nature = self.check(argv)?;
             let pending = PendingRequest {
                 is_idempotent: false,
-                ..self.new_request(nature.waits.most()).of(&nature)
+                ..self.new_request(nature.waits.most()).with_nature(&nature)
             };
             if let Some(cache) = &mut self.cache {
                 cache.invalidate_written(&[b"DEL", key]);
@@ -277,7 +277,7 @@ impl Client {
     /// error.
     pub fn login(&mut self, username: Option<&str>, password: &str, now: u64) {
         self.now = now;
-        self.logins += 1;
+        self.credentials_version += 1;
         // Another user may not have permission to read the cached keys.
         let is_other_user = username.is_some_and(|user| user != self.config.username.as_deref().unwrap_or("default"));
         if let (Some(cache), true) = (&mut self.cache, is_other_user) {
@@ -310,15 +310,15 @@ impl Client {
         if !has_servers {
             return Err(Error::NoServers);
         }
-        if self.most_waiting > self.config.max_waiting {
-            self.most_waiting = self.waiting();
-            if self.most_waiting > self.config.max_waiting {
-                return Err(Error::Full(self.most_waiting));
+        if self.waiting_upper_bound > self.config.max_waiting {
+            self.waiting_upper_bound = self.waiting();
+            if self.waiting_upper_bound > self.config.max_waiting {
+                return Err(Error::Full(self.waiting_upper_bound));
             }
         }
         let nature = self.recent.nature(argv);
         match nature.instead {
-            Some((name, instead)) => Err(Error::changes(name, instead)),
+            Some((name, instead)) => Err(Error::changes_connection(name, instead)),
             None => Ok(nature),
         }
     }

@@ -19,7 +19,8 @@ use crate::resp::{Value, View, encode_command};
 /// How many issued cursors are remembered.
 const MAX_CURSORS: usize = 1024;
 
-/// An alias differs from its cursor in these bits. They are above those of any hash table, and within JavaScript's safe integers.
+/// An alias differs from its cursor in these bits. They are above those of any hash table, and within JavaScript's safe
+/// integers.
 const ALIAS_BITS: Range<u32> = 44..53;
 
 /// The `run_id` of a socket's server.
@@ -41,7 +42,7 @@ impl ServerId {
 pub(super) struct Server {
     address: Address,
     /// Whether `INFO` was sent on the socket. It was not if the scan was sent again after a lost connection.
-    was_asked: bool,
+    was_queried: bool,
     run_id: Option<Vec<u8>>,
 }
 
@@ -50,16 +51,16 @@ impl Server {
         let id = &connection.socket.server_id;
         Self {
             address: connection.address.clone(),
-            was_asked: id.is_requested,
+            was_queried: id.is_requested,
             run_id: id.run_id.clone(),
         }
     }
 
     /// Returns whether this is the same process as `issuer`. If `INFO` is forbidden, compares addresses.
-    pub(super) fn is(&self, issuer: &Self) -> bool {
+    pub(super) fn is_same_process(&self, issuer: &Self) -> bool {
         match (&self.run_id, &issuer.run_id) {
             (Some(one), Some(other)) => one == other,
-            _ => self.was_asked && issuer.was_asked && self.address == issuer.address,
+            _ => self.was_queried && issuer.was_queried && self.address == issuer.address,
         }
     }
 }
@@ -236,7 +237,7 @@ impl Scans {
     /// Records where a scan continues, given the cursor that `server` returned. Returns the caller's cursor if it
     /// differs from that one.
     fn issue(&mut self, scan: Scan, server: Option<&Server>, replied: &[u8]) -> Option<Vec<u8>> {
-        let is_valid = |issuer: &Server| server.is_some_and(|server| server.is(issuer));
+        let is_valid = |issuer: &Server| server.is_some_and(|server| server.is_same_process(issuer));
         let (number, server) = match scan.issuer.as_ref().is_none_or(is_valid) {
             true if replied == b"0" => return None,
             true => (str::from_utf8(replied).ok()?.parse().ok()?, Some(server?.clone())),
@@ -244,7 +245,7 @@ impl Scans {
         };
         let cursor = number.to_string().into_bytes();
         let is_same = |other: &Issued| match (&server, &other.server) {
-            (Some(server), Some(issuer)) => other.cursor == cursor && server.is(issuer),
+            (Some(server), Some(issuer)) => other.cursor == cursor && server.is_same_process(issuer),
             (None, None) => other.cursor == cursor,
             _ => false,
         };

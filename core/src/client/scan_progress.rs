@@ -102,7 +102,7 @@ impl Progress {
         let Some(Migration { target, .. }) = self.migrations.get(&slot) else {
             return slot;
         };
-        let is_of_target = |slot: &u16| map.node_for_slot(*slot).is_some_and(|owner| owner.id == *target);
-        (0..SLOTS).find(is_of_target).unwrap_or(slot)
+        let is_owned_by_target = |slot: &u16| map.node_for_slot(*slot).is_some_and(|owner| owner.id == *target);
+        (0..SLOTS).find(is_owned_by_target).unwrap_or(slot)
     }
 }

@@ -90,7 +90,7 @@ impl Client {
 
     /// Passes an input to discovery, and processes its outputs. Discovery rejects inputs for links that it has
     /// abandoned.
-    fn tell_discovery<T>(&mut self, input: impl FnOnce(&mut Discovery, Millis) -> T) {
+    fn feed_discovery<T>(&mut self, input: impl FnOnce(&mut Discovery, Millis) -> T) {
         if let Some(sentinels) = &mut self.sentinels {
             input(&mut sentinels.discovery, millis(self.now));
             self.poll_discovery();
@@ -98,11 +98,11 @@ impl Client {
     }
 
     pub(super) fn tick_discovery(&mut self) {
-        self.tell_discovery(Discovery::tick);
+        self.feed_discovery(Discovery::tick);
     }
 
     pub(super) fn discovery_connected(&mut self, link: u64) {
-        self.tell_discovery(|discovery, now| discovery.connected(link, now));
+        self.feed_discovery(|discovery, now| discovery.connected(link, now));
     }
 
     pub(super) fn discovery_replied(&mut self, index: usize, link: u64, mut reply: Value) {
@@ -117,7 +117,7 @@ impl Client {
                 None => reply,
             };
         }
-        self.tell_discovery(|discovery, now| discovery.reply(link, &reply, now));
+        self.feed_discovery(|discovery, now| discovery.reply(link, &reply, now));
     }
 
     /// Handles the loss of one of discovery's own connections.
@@ -134,7 +134,7 @@ impl Client {
         if let Some(sentinels) = &mut self.sentinels {
             sentinels.links.remove(&link);
         }
-        self.tell_discovery(|discovery, now| discovery.disconnected(link, now));
+        self.feed_discovery(|discovery, now| discovery.disconnected(link, now));
     }
 
     fn poll_discovery(&mut self) {
@@ -249,7 +249,7 @@ impl Client {
             self.report_subscriptions(index, &error);
         }
         self.connections[index].last_failure = Some(error.to_string());
-        self.lose(index, self.was_connected && !is_final, Some(&error));
+        self.handle_disconnect(index, self.was_connected && !is_final, Some(&error));
     }
 
     /// Disconnects from a master that a failover has replaced. A blocked command could wait there forever, so its

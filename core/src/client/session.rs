@@ -23,7 +23,7 @@ pub(super) struct SessionState {
     /// Whether a command has failed, so that the flags above may be wrong.
     pub(super) has_error: bool,
     /// Whether `MULTI` is held back until a key determines the cluster node.
-    owes_multi: bool,
+    is_multi_deferred: bool,
 }
 
 impl SessionState {
@@ -75,7 +75,7 @@ impl Client {
             None => _ = self.check(&argv)?,
             Some((_, Instead::Transaction) | ("watch" | "unwatch" | "monitor", _)) => {}
             Some((name, _)) if self.config.names_causes => return Err(Error::changes_session(name)),
-            Some((name, instead)) => return Err(Error::changes(name, instead)),
+            Some((name, instead)) => return Err(Error::changes_connection(name, instead)),
         }
         let connection = &self.connections[index];
         let mut state = match connection.purpose {
@@ -84,20 +84,20 @@ impl Client {
         };
         let mut pending = PendingRequest {
             is_idempotent: false,
-            ..self.new_request(nature.waits.most()).of(&nature)
+            ..self.new_request(nature.waits.most()).with_nature(&nature)
         };
         let connection = &self.connections[index];
-        let is_unplaced = self.cluster.is_some() && connection.slot.is_none();
-        let can_move = is_unplaced && connection.queue.is_empty() && (state.is_clean() || state.owes_multi);
-        if is_unplaced {
-            self.place_session(index, &argv, can_move);
+        let is_unbound = self.cluster.is_some() && connection.slot.is_none();
+        let can_move = is_unbound && connection.queue.is_empty() && (state.is_clean() || state.is_multi_deferred);
+        if is_unbound {
+            self.bind_session(index, &argv, can_move);
         }
-        let owed_multi = core::mem::take(&mut state.owes_multi);
+        let was_multi_deferred = core::mem::take(&mut state.is_multi_deferred);
         let position = state.is_in_multi.then_some(state.queued as usize);
         state.record(nature.name);
-        state.owes_multi = can_move && !owed_multi && nature.name == "multi" && argv.len() == 1;
+        state.is_multi_deferred = can_move && !was_multi_deferred && nature.name == "multi" && argv.len() == 1;
         self.connections[index].purpose = Purpose::Session(state);
-        if state.owes_multi {
+        if state.is_multi_deferred {
             self.events
                 .push_back(Event::Reply(pending.request, b"+OK\r\n".to_vec()));
             return Ok(pending.request);
@@ -110,13 +110,13 @@ impl Client {
             .as_ref()
             .map_or(argv, |command| command.iter().map(Vec::as_slice).collect());
         // `INFO` cannot be sent inside a transaction, so any client that has scanned sends it before `MULTI`.
-        let begins_multi = owed_multi || (nature.name == "multi" && position.is_none());
+        let begins_multi = was_multi_deferred || (nature.name == "multi" && position.is_none());
         if (begins_multi && self.scans.has_issued()) || (position.is_none() && is_scan(nature.name)) {
             self.identify_server(index);
         }
-        pending.skip = u32::from(owed_multi);
+        pending.skip = u32::from(was_multi_deferred);
         self.push(index, pending, |buffer| {
-            if owed_multi {
+            if was_multi_deferred {
                 encode_command(&[b"MULTI"], buffer);
             }
             encode_command(&argv, buffer);
@@ -143,16 +143,17 @@ impl Client {
         None
     }
 
-    /// Binds a cluster session to the slot of a command's first key. If `can_move`, a socket to another node is dropped.
-    fn place_session(&mut self, index: usize, argv: &[&[u8]], can_move: bool) {
+    /// Binds a cluster session to the slot of a command's first key. If `can_move`, a socket to another node is
+    /// dropped.
+    fn bind_session(&mut self, index: usize, argv: &[&[u8]], can_move: bool) {
         let keys = keys_of(argv).unwrap_or_default();
         let Some(key) = keys.first().and_then(|key| argv.get(key.index as usize)) else {
             return;
         };
         let slot = key_slot(key);
         self.connections[index].slot = Some(slot);
-        let is_elsewhere = self.owner_of(slot).as_ref() != Some(&self.connections[index].address);
-        if can_move && is_elsewhere && self.close_socket(index) {
+        let is_on_other_node = self.owner_of(slot).as_ref() != Some(&self.connections[index].address);
+        if can_move && is_on_other_node && self.close_socket(index) {
             self.discard_socket(index);
             self.connections[index].state = State::Disconnected { retry_at: 0 };
         }
@@ -203,7 +204,7 @@ impl Client {
         let requests = connection.queue.iter().map(|pending| pending.request);
         requests.chain([session]).for_each(|request| self.scans.forget(request));
         let is_clean = matches!(connection.purpose, Purpose::Session(state) if state.is_clean());
-        let is_current = connection.socket.handshake.logins == self.logins;
+        let is_current = connection.socket.handshake.credentials_version == self.credentials_version;
         // In a cluster, the next session may need another node.
         if !(is_clean && is_current && connection.is_idle() && self.cluster.is_none()) {
             connection.queue.clear();

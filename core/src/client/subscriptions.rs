@@ -81,14 +81,14 @@ impl Client {
     /// Returns the connection for sharded subscriptions to `address`, or else to the slot's owner.
     fn shard_subscriber(&mut self, slot: u16, address: Option<Address>) -> usize {
         let address = address.or_else(|| self.owner_of(slot));
-        let is_placed = address.is_some();
+        let is_owner_known = address.is_some();
         let address = address.unwrap_or_else(|| self.config.servers.first().clone());
         let existing = self.find(|connection| {
             connection.purpose == Purpose::Subscriptions && connection.slot.is_some() && connection.address == address
         });
         existing.unwrap_or_else(|| {
             let index = self.add_connection(Purpose::Subscriptions, address);
-            (self.connections[index].slot, self.connections[index].is_placed) = (Some(slot), is_placed);
+            (self.connections[index].slot, self.connections[index].is_owner_known) = (Some(slot), is_owner_known);
             index
         })
     }

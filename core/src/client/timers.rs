@@ -21,14 +21,14 @@ pub(super) fn earlier(one: Option<u64>, other: Option<u64>) -> Option<u64> {
 impl Client {
     /// Returns when [`tick_connection`](Self::tick_connection) or a health check is next due for a connection.
     pub(super) fn next_timer(&self, connection: &Connection) -> Option<u64> {
-        let of_state = match connection.state {
+        let state_timer = match connection.state {
             State::Disconnected { retry_at } => (!connection.queue.is_empty()).then_some(retry_at),
             State::Connecting { deadline } | State::Handshaking { deadline } => Some(deadline),
             State::Resolving => None,
             State::Ready | State::Draining => self.silent_at(connection).or_else(|| self.idle_at(connection)),
         };
-        let of_requests = earlier(connection.queue.next_deadline(), connection.retries.due_at());
-        earlier(earlier(of_state, of_requests), self.health_check_at(connection))
+        let request_timer = earlier(connection.queue.next_deadline(), connection.retries.due_at());
+        earlier(earlier(state_timer, request_timer), self.health_check_at(connection))
     }
 
     pub(super) fn tick_connection(&mut self, index: usize) {
@@ -43,7 +43,7 @@ impl Client {
             State::Handshaking { deadline } if deadline <= now => {
                 self.unresponsive(index, format!("no reply to the handshake within {limit} ms"));
             }
-            State::Ready | State::Draining if is_due(self.silent_at(connection)) => self.went_silent(index),
+            State::Ready | State::Draining if is_due(self.silent_at(connection)) => self.handle_silence(index),
             State::Ready if is_due(self.idle_at(connection)) => self.close(index),
             _ => {}
         }
@@ -85,15 +85,15 @@ impl Client {
 
     fn explain_timeout(&self, index: usize, pending: &PendingRequest, is_sent: bool) -> Error {
         let connection = &self.connections[index];
-        let has_left = is_sent || (pending.may_have_run && self.config.names_causes);
-        let error = Error::timed_out(pending.name, connection.address.clone(), has_left);
+        let may_have_run = is_sent || (pending.may_have_run && self.config.names_causes);
+        let error = Error::timed_out(pending.name, connection.address.clone(), may_have_run);
         let cause = match self.pending_discovery_error(index) {
             // The address is still that of a sentinel.
             Some(error) if !self.was_connected && self.config.names_causes => return error,
             Some(error) => Some(error.to_string()),
-            None if pending.may_have_run && connection.drops > 1 => Some(format!(
+            None if pending.may_have_run && connection.peer_closes > 1 => Some(format!(
                 "the server closed the connection {} times instead; the reply may exceed its client-output-buffer-limit",
-                connection.drops
+                connection.peer_closes
             )),
             None if is_sent => None,
             None => connection.last_failure.clone(),
@@ -128,9 +128,9 @@ impl Client {
             }
             _ if is_legacy => limit,
             // A read that takes longer than the limit would otherwise be repeated until its deadline.
-            _ => limit.saturating_mul(1 << connection.silences.min(8)),
+            _ => limit.saturating_mul(1 << connection.silence_timeouts.min(8)),
         };
-        Some(connection.last_heard.saturating_add(limit))
+        Some(connection.last_activity.saturating_add(limit))
     }
 
     /// Returns whether a sent request stays on a silent socket, because closing it would fail the request before its
@@ -141,19 +141,19 @@ impl Client {
         would_fail && (config.timeout_ms != 0 || pending.may_block) && !config.has_legacy_rules
     }
 
-    fn went_silent(&mut self, index: usize) {
+    fn handle_silence(&mut self, index: usize) {
         let connection = &self.connections[index];
         if !connection.queue.has_in_flight() {
             return self.send_ping(index);
         }
         let outlasts = |pending: &PendingRequest| {
-            connection.queue.is_sent(pending) && self.outlasts_silence(&self.original(connection, pending))
+            connection.queue.is_sent(pending) && self.outlasts_silence(&self.caller_request(connection, pending))
         };
         // A draining connection's server has already been replaced.
         if connection.state == State::Ready && connection.queue.iter().any(outlasts) {
             return self.retire(index);
         }
-        self.connections[index].silences += 1;
+        self.connections[index].silence_timeouts += 1;
         self.unresponsive(index, format!("no reply for {} ms", self.config.silence_ms));
     }
 
@@ -179,6 +179,6 @@ impl Client {
         let is_unsubscribed = connection.purpose == Purpose::Subscriptions && connection.subscribed.is_empty();
         let is_surplus = (connection.is_dedicated() || is_unsubscribed) && connection.is_idle();
         let limit = self.config.idle_timeout_ms;
-        (is_surplus && limit > 0).then(|| connection.last_heard.saturating_add(limit))
+        (is_surplus && limit > 0).then(|| connection.last_activity.saturating_add(limit))
     }
 }

@@ -13,10 +13,10 @@ use crate::cluster::{Address, NodeRole, SlotMap};
 use crate::resp::encode_command;
 
 /// The ID of the slot map request, used instead of a router send ID.
-pub(super) const MAP: u64 = u64::MAX;
+pub(super) const MAP_REQUEST: u64 = u64::MAX;
 
 /// How long to wait for a node's slot map before also querying the next node, in milliseconds.
-const MAP_TIMEOUT: u64 = 1_000;
+const MAP_TIMEOUT_MS: u64 = 1_000;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Topology {
@@ -74,15 +74,15 @@ impl Client {
         refusal.unwrap_or_else(|| self.with_node_failure(Error::Unreachable(self.config.servers.first().clone())))
     }
 
-    pub(super) fn ask_for_map(&mut self, candidates: Vec<Address>) {
+    pub(super) fn fetch_map(&mut self, candidates: Vec<Address>) {
         if let Some(cluster) = &mut self.cluster {
             cluster.topology.candidates = candidates.into();
-            self.ask_next_node();
+            self.query_next_node();
         }
     }
 
     /// Requests the slot map from the next candidate. Earlier candidates may still answer.
-    pub(super) fn ask_next_node(&mut self) {
+    pub(super) fn query_next_node(&mut self) {
         let Some(cluster) = &mut self.cluster else { return };
         let topology = &mut cluster.topology;
         let Some(node) = topology.candidates.pop_front() else {
@@ -96,13 +96,13 @@ impl Client {
             return;
         };
         let timeout = match topology.candidates.is_empty() {
-            true => self.config.connect_timeout_ms.max(MAP_TIMEOUT),
-            false => MAP_TIMEOUT,
+            true => self.config.connect_timeout_ms.max(MAP_TIMEOUT_MS),
+            false => MAP_TIMEOUT_MS,
         };
         topology.deadline = Some(self.now.saturating_add(timeout));
         let index = self.node_connection(node, false, false);
         let pending = PendingRequest {
-            request: MAP,
+            request: MAP_REQUEST,
             ..PendingRequest::internal(RequestKind::Command)
         };
         self.push(index, pending, |buffer| encode_command(&[b"CLUSTER", b"SLOTS"], buffer));
@@ -123,7 +123,7 @@ impl Client {
         }
         let map = SlotMap::from_slots(reply, &connection.address).ok();
         let Some(map) = map.filter(|map| !map.nodes().is_empty()) else {
-            return self.ask_next_node();
+            return self.query_next_node();
         };
         let waiting = core::mem::take(topology).waiting;
         let gone = &addresses(cluster.router.map()) - &addresses(&map);

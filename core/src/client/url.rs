@@ -100,23 +100,23 @@ impl Config {
 
     fn parse(url: &str) -> Result<Self, UrlError> {
         let mut config = Self::default();
-        let (written, rest) = url.split_once("://").unwrap_or((url, ""));
-        let written = written.to_ascii_lowercase();
-        let (scheme, kind) = written.split_once(['-', '+']).unwrap_or((&written, ""));
+        let (full_scheme, rest) = url.split_once("://").unwrap_or((url, ""));
+        let full_scheme = full_scheme.to_ascii_lowercase();
+        let (scheme, kind) = full_scheme.split_once(['-', '+']).unwrap_or((&full_scheme, ""));
         config.tls = matches!(scheme, "rediss" | "valkeys");
         let is_known = config.tls || matches!(scheme, "redis" | "valkey");
         if !is_known || !["", "sentinel", "cluster"].contains(&kind) {
-            let unknown = if is_known { kind } else { &written };
+            let unknown = if is_known { kind } else { &full_scheme };
             // Where the scheme is missing, a password may follow the first colon.
             return Err(UrlError::Scheme(unknown.split(':').next().unwrap_or_default().into()));
         }
         let (rest, options) = rest.split_once('?').unwrap_or((rest, ""));
         let (server, database) = rest.split_once('/').unwrap_or((rest, ""));
-        let (login, server) = server.rsplit_once('@').unwrap_or(("", server));
-        let (user, password) = login.split_once(':').unwrap_or((login, ""));
-        let given = |text: &str| Ok((!text.is_empty()).then_some(decoded(text)?));
-        config.username = given(user)?;
-        config.password = given(password)?;
+        let (userinfo, server) = server.rsplit_once('@').unwrap_or(("", server));
+        let (user, password) = userinfo.split_once(':').unwrap_or((userinfo, ""));
+        let decode_optional = |text: &str| Ok((!text.is_empty()).then_some(decoded(text)?));
+        config.username = decode_optional(user)?;
+        config.password = decode_optional(password)?;
         let port = if kind == "sentinel" { 26379 } else { 6379 };
         let addresses = server.split(',').map(|server| address(server.trim(), port));
         let mut addresses = addresses.collect::<Result<Vec<Address>, _>>()?;
@@ -140,12 +140,14 @@ impl Config {
             let is_for_sentinels = name.starts_with("sentinel") || name == "master";
             match name {
                 "db" => config.database = value.parse().map_err(|_| UrlError::Database(value.into()))?,
-                "client_name" => config.name = given(value)?,
+                "client_name" => config.name = decode_optional(value)?,
                 "timeout_ms" => config.timeout_ms = number()?,
                 "cache_mb" => {
                     config.cache_bytes = usize::try_from(number()?).unwrap_or(usize::MAX).saturating_mul(1 << 20);
                 }
-                "connect_timeout_ms" if number()? == 0 => return Err(unusable("connect_timeout_ms", "must be at least 1")),
+                "connect_timeout_ms" if number()? == 0 => {
+                    return Err(unusable("connect_timeout_ms", "must be at least 1"));
+                }
                 "connect_timeout_ms" => config.connect_timeout_ms = number()?,
                 "outage_timeout_ms" => config.outage_timeout_ms = Some(number()?),
                 "silence_ms" => config.silence_ms = number()?,
@@ -156,8 +158,8 @@ impl Config {
                 "strict_pipelines" => config.strict_pipelines = number()? == 1,
                 "seed" => config.seed = number()?,
                 "master" => master = decoded(value)?,
-                "sentinel_username" => config.sentinel_username = given(value)?,
-                "sentinel_password" => config.sentinel_password = given(value)?,
+                "sentinel_username" => config.sentinel_username = decode_optional(value)?,
+                "sentinel_password" => config.sentinel_password = decode_optional(value)?,
                 "reads" => {
                     let value = decoded(value)?;
                     config.reads = match (value.as_str(), value.strip_prefix("zone:")) {
@@ -222,7 +224,7 @@ fn may_show_password(url: &str, error: &UrlError) -> bool {
 }
 
 /// Parses `host`, `host:port`, `[::1]` or `[::1]:port`.
-fn address(text: &str, usual: u16) -> Result<Address, UrlError> {
+fn address(text: &str, default_port: u16) -> Result<Address, UrlError> {
     let (host, port) = match text.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         Some((host, port)) => (host, port.strip_prefix(':')),
         None => match text.rsplit_once(':') {
@@ -231,7 +233,7 @@ fn address(text: &str, usual: u16) -> Result<Address, UrlError> {
         },
     };
     let port = match port {
-        None | Some("") => usual,
+        None | Some("") => default_port,
         Some(port) => match port.parse() {
             Ok(port) if port > 0 => port,
             _ => return Err(UrlError::Port(port.into())),

@@ -15,7 +15,7 @@ use serde::ser::{self, Serialize, Serializer};
 use crate::added;
 
 /// The maximum nesting depth, so that no input can overflow the stack.
-const DEEPEST: u32 = 200;
+const MAX_DEPTH: u32 = 200;
 
 /// The error for input that cannot be decoded.
 #[derive(Debug)]
@@ -75,7 +75,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Writes version 3. The bytes are valid unless `needs_version_4` is set afterwards.
-    pub(super) fn of_version_3(bytes: &'a mut Vec<u8>) -> Self {
+    pub(super) fn for_version_3(bytes: &'a mut Vec<u8>) -> Self {
         Self {
             omits_unused: true,
             ..Self::new(bytes)
@@ -286,7 +286,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Creates a reader for the given format version, which starts at 1.
-    pub(super) fn of_version(version: usize, bytes: &'a [u8]) -> Self {
+    pub(super) fn for_version(version: usize, bytes: &'a [u8]) -> Self {
         Self {
             absent: &added::NAMES[version - 1..],
             ..Self::new(bytes)
@@ -328,8 +328,8 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a nested value, enforcing the depth limit.
-    fn inside<T>(&mut self, read: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
-        if self.depth == DEEPEST {
+    fn nested<T>(&mut self, read: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
+        if self.depth == MAX_DEPTH {
             return Err(Malformed);
         }
         self.depth += 1;
@@ -338,8 +338,8 @@ impl<'a> Reader<'a> {
         value
     }
 
-    fn values<V: Visitor<'a>>(&mut self, left: u64, visitor: V) -> Result<V::Value> {
-        self.inside(|reader| visitor.visit_seq(Values { reader, left }))
+    fn values<V: Visitor<'a>>(&mut self, remaining: u64, visitor: V) -> Result<V::Value> {
+        self.nested(|reader| visitor.visit_seq(Values { reader, remaining }))
     }
 }
 
@@ -409,7 +409,7 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
     fn deserialize_option<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value> {
         match self.number()? {
             0 => visitor.visit_none(),
-            _ => self.inside(|reader| visitor.visit_some(reader)),
+            _ => self.nested(|reader| visitor.visit_some(reader)),
         }
     }
 
@@ -425,12 +425,12 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
         if self.absent.contains(&name) {
             return visitor.visit_unit();
         }
-        self.inside(|reader| visitor.visit_newtype_struct(reader))
+        self.nested(|reader| visitor.visit_newtype_struct(reader))
     }
 
     fn deserialize_seq<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value> {
-        let left = self.number()?;
-        self.values(left, visitor)
+        let remaining = self.number()?;
+        self.values(remaining, visitor)
     }
 
     fn deserialize_tuple<V: Visitor<'a>>(self, len: usize, visitor: V) -> Result<V::Value> {
@@ -442,8 +442,8 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
     }
 
     fn deserialize_map<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value> {
-        let left = self.number()?;
-        self.inside(|reader| visitor.visit_map(Values { reader, left }))
+        let remaining = self.number()?;
+        self.nested(|reader| visitor.visit_map(Values { reader, remaining }))
     }
 
     fn deserialize_struct<V: Visitor<'a>>(
@@ -461,7 +461,7 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
         _: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value> {
-        self.inside(|reader| visitor.visit_enum(reader))
+        self.nested(|reader| visitor.visit_enum(reader))
     }
 
     fn deserialize_identifier<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value> {
@@ -476,17 +476,17 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
 /// A list or a map that is being read, and the number of its remaining elements.
 struct Values<'r, 'a> {
     reader: &'r mut Reader<'a>,
-    left: u64,
+    remaining: u64,
 }
 
 impl<'a> SeqAccess<'a> for Values<'_, 'a> {
     type Error = Malformed;
 
     fn next_element_seed<T: DeserializeSeed<'a>>(&mut self, seed: T) -> Result<Option<T::Value>> {
-        if self.left == 0 {
+        if self.remaining == 0 {
             return Ok(None);
         }
-        self.left -= 1;
+        self.remaining -= 1;
         seed.deserialize(&mut *self.reader).map(Some)
     }
 }

@@ -18,7 +18,7 @@ const VERSIONS: [&str; 4] = ["quorate 0.1.0", "quorate-state 2", "quorate-state 
 /// The state hash comes last, where releases without checksums look for it, so that most states survive a downgrade.
 pub(super) fn seal(kind: &str, hash: u64, machine: &impl Serialize) -> Vec<u8> {
     let mut body = Vec::new();
-    let mut writer = Writer::of_version_3(&mut body);
+    let mut writer = Writer::for_version_3(&mut body);
     // Derived serializers of plain data cannot fail.
     let _ = machine.serialize(&mut writer);
     let (version, body) = match writer.needs_version_4 {
@@ -53,7 +53,7 @@ impl<'a> Envelope<'a> {
         };
         let (hash, body) = hex_word(rest, b'\n')?;
         Ok(Self {
-            body: Reader::of_version(version, body),
+            body: Reader::for_version(version, body),
             state_hash: hash,
             checksum_matches: stored_checksum.map(|stored| version >= 3 && stored == checksum(kind, hash, body)),
         })

@@ -11,7 +11,7 @@ pub fn glob(pattern: &[u8], text: &[u8]) -> bool {
             star = Some((p, t));
             continue;
         }
-        if let Some(next) = one(pattern, p, text[t]) {
+        if let Some(next) = match_element(pattern, p, text[t]) {
             p = next;
             t += 1;
             continue;
@@ -24,38 +24,38 @@ pub fn glob(pattern: &[u8], text: &[u8]) -> bool {
 }
 
 /// Returns the index after the pattern element at `p`, if that element matches `byte`.
-fn one(pattern: &[u8], p: usize, byte: u8) -> Option<usize> {
+fn match_element(pattern: &[u8], p: usize, byte: u8) -> Option<usize> {
     match *pattern.get(p)? {
         b'?' => Some(p + 1),
-        b'[' => class(pattern, p + 1, byte),
+        b'[' => match_class(pattern, p + 1, byte),
         b'\\' if p + 1 < pattern.len() => (pattern[p + 1] == byte).then_some(p + 2),
         other => (other == byte).then_some(p + 1),
     }
 }
 
-fn class(pattern: &[u8], mut p: usize, byte: u8) -> Option<usize> {
+fn match_class(pattern: &[u8], mut p: usize, byte: u8) -> Option<usize> {
     let negated = pattern.get(p) == Some(&b'^');
     p += usize::from(negated);
-    let mut fits = false;
+    let mut is_match = false;
     while let Some(&first) = pattern.get(p) {
         match first {
             b']' => break,
             b'\\' if p + 1 < pattern.len() => {
-                fits |= pattern[p + 1] == byte;
+                is_match |= pattern[p + 1] == byte;
                 p += 2;
             }
             _ if pattern.get(p + 1) == Some(&b'-') && p + 2 < pattern.len() => {
                 let (low, high) = (first.min(pattern[p + 2]), first.max(pattern[p + 2]));
-                fits |= (low..=high).contains(&byte);
+                is_match |= (low..=high).contains(&byte);
                 p += 3;
             }
             _ => {
-                fits |= first == byte;
+                is_match |= first == byte;
                 p += 1;
             }
         }
     }
-    (fits != negated).then_some((p + 1).min(pattern.len()))
+    (is_match != negated).then_some((p + 1).min(pattern.len()))
 }
 
 #[cfg(test)]
@@ -63,8 +63,8 @@ mod tests {
     use super::glob;
 
     #[test]
-    fn patterns_are_the_servers() {
-        let fits = [
+    fn patterns_match_like_stringmatch() {
+        let matching = [
             "*",
             "+s*",
             "+*down",
@@ -75,7 +75,7 @@ mod tests {
             "+sdown*",
             "[^-]sdown",
         ];
-        for pattern in fits {
+        for pattern in matching {
             assert!(glob(pattern.as_bytes(), b"+sdown"), "{pattern}");
         }
         for pattern in ["", "sdown", "+s", "[^+]sdown", "+sdown?", "+[a-c]down", "*x*"] {

@@ -63,8 +63,8 @@ pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     };
     let (pairs, rest) = bytes.as_chunks();
     let mut text = alloc::string::String::new();
-    for letter in char::decode_utf16(pairs.iter().copied().map(unit)) {
-        text.push(letter.map_err(|_| NotText::after(text.as_bytes()))?);
+    for character in char::decode_utf16(pairs.iter().copied().map(unit)) {
+        text.push(character.map_err(|_| NotText::after(text.as_bytes()))?);
     }
     match rest {
         [] => Ok(text.into()),
