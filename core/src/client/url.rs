@@ -84,7 +84,10 @@ impl Config {
     /// use quorate::client::{Config, Servers};
     ///
     /// let config = Config::from_url("redis-sentinel://10.0.0.9,10.0.0.10/0?master=orders")?;
-    /// assert!(matches!(config.servers, Servers::Sentinels { name, sentinels } if name == "orders" && sentinels[1].port == 26379));
+    /// assert!(matches!(
+    ///     config.servers,
+    ///     Servers::Sentinels { name, sentinels } if name == "orders" && sentinels[1].port == 26379
+    /// ));
     /// # Ok::<(), quorate::client::UrlError>(())
     /// ```
     ///
