@@ -1,4 +1,4 @@
-//! Users and their permissions (`acl.c`). A sentinel has no keys, so only rules about commands and channels have an effect.
+//! Users and their permissions (`acl.c`). A sentinel has no keys, so only command and channel rules have an effect.
 
 use alloc::borrow::ToOwned;
 use alloc::collections::BTreeMap;
@@ -31,11 +31,11 @@ pub(super) struct Acl {
 pub(super) struct User {
     pub(super) is_enabled: bool,
     pub(super) has_nopass: bool,
-    /// SHA-256, in hexadecimal.
+    /// The SHA-256 hashes of the passwords, in hexadecimal.
     pub(super) passwords: Vec<String>,
     /// Rules such as `+@all` and `-sentinel|set`. The last one that matches a command decides.
     commands: Vec<String>,
-    /// Patterns, without `&`.
+    /// Channel patterns, without the `&` prefix.
     channels: Vec<String>,
     /// Rules such as `~*`, kept only to be listed.
     pub(super) keys: Vec<String>,
@@ -65,7 +65,8 @@ impl User {
         }
     }
 
-    /// Applies rules (`ACLSetUser`). The error is the server's text. In a file, granting a command of a newer server is no error.
+    /// Applies rules (`ACLSetUser`). Errors have the same text as in Redis. In a file, granting an unknown command is
+    /// allowed, since a newer server may have written it.
     pub(super) fn apply(&mut self, rules: &[String], is_file: bool) -> Result<(), String> {
         rules.iter().try_for_each(|rule| {
             self.apply_rule(rule, is_file).map_err(|reason| {
@@ -91,7 +92,7 @@ impl User {
             ("allkeys" | "~*", _) => self.keys = Vec::from(["~*".into()]),
             ("resetkeys", _) => self.keys.clear(),
             ("reset", _) => *self = Self::default(),
-            // These are about `RESTORE`, selectors and databases, of which a sentinel has none.
+            // These concern `RESTORE`, selectors and databases, which a sentinel does not have.
             ("sanitize-payload" | "skip-sanitize-payload" | "clearselectors" | "alldbs", _) => {}
             (_, (sign @ (">" | "<"), password)) => self.set_password(&sha256(password.as_bytes()), sign == ">")?,
             (_, (sign @ ("#" | "!"), hash)) => self.set_password(hash, sign == "#")?,
@@ -208,7 +209,7 @@ impl Sentinel {
         }
     }
 
-    /// Returns whether clients are the default user without a login.
+    /// Returns whether clients act as the default user without authenticating.
     pub(super) fn is_default_user_open(&self) -> bool {
         match self.acl.users.get(DEFAULT_USER) {
             Some(user) => user.is_enabled && user.has_nopass,
@@ -220,7 +221,8 @@ impl Sentinel {
     pub(super) fn load_user(&mut self, name: &str, rules: &[String]) -> Result<(), String> {
         let mut user = User::default();
         user.apply(rules, true)?;
-        // Servers write `user default on nopass` by themselves, and it then cancels a `requirepass` that is added later. Not so here.
+        // Redis writes `user default on nopass` by itself, which then overrides a `requirepass` that is added later.
+        // Here `requirepass` wins.
         if let Some(password) = self.config.requirepass.as_ref().filter(|_| name == DEFAULT_USER)
             && (user.has_nopass || !self.acl.persists_requirepass)
         {

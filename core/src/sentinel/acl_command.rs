@@ -15,7 +15,7 @@ use super::syntax::{self, CATEGORIES, Command};
 use crate::hash::serde_names;
 use crate::resp::Value;
 
-/// How many entries `ACL LOG` keeps, and how many characters of a name.
+/// The maximum number of `ACL LOG` entries, and of characters in each logged name.
 const MAX_DENIALS: usize = 128;
 
 /// An entry of `ACL LOG`.
@@ -31,7 +31,7 @@ pub(super) struct Denial {
 }
 
 impl Sentinel {
-    /// Returns a client's user, or `None` if it must log in first.
+    /// Returns a client's user, or `None` if it must authenticate first.
     pub(super) fn user_of(&self, client: ClientId) -> Option<&str> {
         let user = self.connections.open.get(&client).and_then(|open| open.user.as_deref());
         user.or_else(|| self.is_default_user_open().then_some(DEFAULT_USER))
@@ -86,7 +86,7 @@ impl Sentinel {
             ));
         }
         if !user.accepts(password) {
-            // An unknown name may be a password in the wrong place.
+            // An unknown username may be a password passed as the wrong argument, so do not log it.
             let shown = if self.user(&name).is_some() { &name } else { "(unknown)" };
             self.log_denial(["auth", "AUTH", shown], now);
             return Err(Refusal::new(

@@ -1,4 +1,4 @@
-//! The clients' connections, and the `CLIENT` command.
+//! Client connections, and the `CLIENT` command.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
@@ -24,7 +24,7 @@ pub(super) struct Connections {
     pub(super) open: BTreeMap<ClientId, Connection>,
     /// `maxclients`, if a line has set it.
     pub(super) max_clients: Option<u32>,
-    /// The newest come first.
+    /// The entries of `ACL LOG`, newest first.
     pub(super) denials: VecDeque<Denial>,
 }
 
@@ -38,23 +38,23 @@ impl Connections {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Connection {
-    /// Empty unless the driver has told it.
+    /// The client's `host:port`. Empty unless the driver has reported it.
     address: String,
     name: String,
-    /// `None` until it has logged in.
+    /// The authenticated user, or `None` before authentication.
     pub(super) user: Option<String>,
     opened_at: Millis,
     pub(super) active_at: Millis,
     pub(super) last_command: String,
-    /// How many of the next replies `CLIENT REPLY` drops.
+    /// The number of upcoming replies to drop because of `CLIENT REPLY`.
     pub(super) skipped_replies: u64,
-    /// Whether it has killed itself, and is closed after the reply.
+    /// Whether the client has killed its own connection, which is closed after the reply.
     pub(super) is_killed: bool,
 }
 
 impl Sentinel {
-    /// Reports a new client and its `host:port`, for `CLIENT LIST`, `CLIENT KILL` and `maxclients`. Without this, a client is known from
-    /// its first command.
+    /// Reports a new client connection and its `host:port`, for `CLIENT LIST`, `CLIENT KILL` and `maxclients`. Without
+    /// this call, a client is registered by its first command.
     pub fn accepted(&mut self, client: ClientId, address: &str, now: Millis) {
         self.connection(client, now).address = address.into();
         if self.connections.open.len() as u64 > u64::from(self.connections.limit()) {
@@ -64,7 +64,7 @@ impl Sentinel {
     }
 
     pub(super) fn connection(&mut self, client: ClientId, now: Millis) -> &mut Connection {
-        // In states of earlier releases, only the session knows of a login.
+        // In saved states of earlier releases, only the session records authentication.
         let is_default = self.is_default_user_open() || self.clients.get(&client).is_some_and(|one| one.authenticated);
         self.connections.open.entry(client).or_insert_with(|| Connection {
             user: is_default.then(|| DEFAULT_USER.into()),
@@ -79,7 +79,7 @@ impl Sentinel {
         self.push(Output::CloseClient { client });
     }
 
-    /// Closes the connections that match, and returns their number. That of `caller` is closed after its reply.
+    /// Closes the matching connections, and returns their number. The caller's own is closed after its reply.
     pub(super) fn kill_clients(&mut self, caller: ClientId, matches: impl Fn(&Self, ClientId) -> bool) -> usize {
         let clients = self.connections.open.keys().copied();
         let killed: Vec<ClientId> = clients.filter(|client| matches(self, *client)).collect();
@@ -165,7 +165,7 @@ impl Sentinel {
         }
     }
 
-    /// Returns a client's line of `CLIENT LIST`, without the fields about sockets and buffers, which only the driver knows.
+    /// Returns a client's line of `CLIENT LIST`, without the socket and buffer fields, which only the driver knows.
     fn client_line(&self, client: ClientId, now: Millis) -> String {
         let Some(connection) = self.connections.open.get(&client) else {
             return String::new();

@@ -1,4 +1,4 @@
-//! What clients and other sentinels may say to a sentinel.
+//! Dispatch of commands from clients and other sentinels.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -11,7 +11,7 @@ use super::session::{Session, bulk};
 use super::syntax::{self, Command};
 use crate::resp::{Bytes, Value};
 
-/// What a command is refused with, in the server's words.
+/// The text of an error reply, worded as in Redis.
 pub(super) struct Refusal(pub(super) String);
 
 pub(super) type Answer = Result<Value, Refusal>;
@@ -31,9 +31,9 @@ impl Refusal {
 }
 
 impl Sentinel {
-    /// Runs a client's command. If `may_wait`, one that has a host name waits until that is resolved.
+    /// Runs a client's command. If `may_wait` is set, a command with a hostname is deferred until that is resolved.
     pub(super) fn client_command(&mut self, client: ClientId, argv: &[&[u8]], may_wait: bool, now: Millis) {
-        // An empty request is no command; the server passes over it, too.
+        // Like Redis, ignore an empty request.
         if argv.is_empty() {
             return;
         }
@@ -97,7 +97,7 @@ impl Sentinel {
         Ok(command)
     }
 
-    /// In RESP2, a subscriber could not tell a reply from a message.
+    /// Returns whether the client is in RESP2 subscriber mode, where replies cannot be distinguished from messages.
     fn is_resp2_subscriber(&self, client: ClientId) -> bool {
         let session = self.clients.get(&client);
         session.is_some_and(|session| session.subscriptions() > 0 && !session.resp3)
@@ -105,7 +105,7 @@ impl Sentinel {
 
     pub(super) fn answer(&mut self, client: ClientId, answer: Answer) {
         let value = answer.unwrap_or_else(|Refusal(text)| {
-            // An error is one line.
+            // An error reply must be a single line.
             Value::SimpleError(text.replace(['\r', '\n'], " ").into())
         });
         let connection = self.connections.open.get_mut(&client);
@@ -123,7 +123,7 @@ impl Sentinel {
         self.clients.get(&client).is_some_and(|session| session.resp3)
     }
 
-    /// Names and values, as the client's protocol has them: a map, or one after the other.
+    /// Returns key-value pairs as a map in RESP3, or as a flat array in RESP2.
     pub(super) fn pairs(&self, client: ClientId, pairs: Vec<(Value, Value)>) -> Value {
         if self.speaks_resp3(client) {
             return Value::Map(pairs.into());
@@ -132,7 +132,7 @@ impl Sentinel {
         Value::Array(flat.into())
     }
 
-    /// As [`pairs`](Self::pairs), for fixed names.
+    /// Returns a map or a flat array like [`pairs`](Self::pairs), for static keys.
     pub(super) fn fields(&self, client: ClientId, fields: impl IntoIterator<Item = (&'static str, Value)>) -> Value {
         self.pairs(
             client,
@@ -149,7 +149,7 @@ impl Sentinel {
         }
     }
 
-    /// A hello that comes directly (`sentinelPublishCommand`).
+    /// Handles a hello published directly to this sentinel (`sentinelPublishCommand`).
     fn publish_command(&mut self, channel: &[u8], payload: &[u8], now: Millis) -> Answer {
         if channel != HELLO_CHANNEL.as_bytes() {
             return Err(Refusal::new(
@@ -282,12 +282,12 @@ pub(super) fn ok() -> Value {
     Value::SimpleString("OK".into())
 }
 
-/// Whether the word is one of these, in capitals or not.
+/// Returns whether `word` is one of `words`, ignoring ASCII case.
 pub(super) fn any_of(word: &[u8], words: &[&str]) -> bool {
     words.iter().any(|known| word.eq_ignore_ascii_case(known.as_bytes()))
 }
 
-/// Checks the options of `SHUTDOWN`. A sentinel has no data and waits for no replica, so only `ABORT` makes a difference.
+/// Checks the options of `SHUTDOWN`. A sentinel has no data and waits for no replica, so only `ABORT` has an effect.
 fn check_shutdown(options: &[&[u8]]) -> Result<(), Refusal> {
     let has = |name| options.iter().any(|option| any_of(option, &[name]));
     let are_known = options

@@ -1,4 +1,4 @@
-//! Settings: of the sentinel as a whole, and of each master.
+//! Global sentinel settings and per-master settings.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -15,41 +15,44 @@ use crate::secrets::debug_without_secrets;
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {
-    /// The sentinel's run id: 40 lower-case hexadecimal digits, its own for good (`sentinel myid`). A line that was persisted
-    /// goes before it.
+    /// The sentinel's permanent run ID: 40 lower-case hexadecimal digits. A `sentinel myid` line overrides it.
     pub id: String,
-    /// Where the random numbers begin: the jitter of the ticks, and of the start of failovers. No two sentinels should share it.
+    /// The random seed for the jitter of ticks and of failover start times. Give each sentinel a different seed.
     pub seed: u64,
-    /// The IP address at which others reach this sentinel. [`announce_ip`](Self::announce_ip) goes before it. Default 127.0.0.1.
+    /// The IP address at which others reach this sentinel. [`announce_ip`](Self::announce_ip) overrides it. Default
+    /// 127.0.0.1.
     pub ip: String,
-    /// The port at which others reach this sentinel. [`announce_port`](Self::announce_port) goes before it. Default 26379.
+    /// The port at which others reach this sentinel. [`announce_port`](Self::announce_port) overrides it. Default
+    /// 26379.
     pub port: u16,
-    /// Which rules of epochs hold. Default [`Profile::Compat`].
+    /// The rules for epochs and votes. Default [`Profile::Compat`].
     pub profile: Profile,
-    /// The masters that are monitored from the start. More come with `SENTINEL MONITOR` or with the lines of the configuration.
-    /// One that `SENTINEL REMOVE` has removed stays so: the persisted lines say it.
+    /// The masters to monitor from the start. `SENTINEL MONITOR` and configuration lines can add more. A master removed
+    /// with `SENTINEL REMOVE` stays removed after a restart, because the persisted lines record the removal.
     pub masters: Vec<MasterConfig>,
-    /// `sentinel announce-ip`: the host that hellos name instead of [`ip`](Self::ip).
+    /// The host to announce in hello messages instead of [`ip`](Self::ip) (`sentinel announce-ip`).
     pub announce_ip: Option<String>,
-    /// `sentinel announce-port`: the port that hellos name instead of [`port`](Self::port).
+    /// The port to announce in hello messages instead of [`port`](Self::port) (`sentinel announce-port`).
     pub announce_port: Option<u16>,
-    /// `sentinel resolve-hostnames`: whether names may stand where addresses do. Default false.
+    /// Whether hostnames are accepted as well as IP addresses (`sentinel resolve-hostnames`). Default false.
     pub resolve_hostnames: bool,
-    /// `sentinel announce-hostnames`: whether to name hosts by their names in replies, hellos and commands. Default false.
+    /// Whether replies, hello messages and commands use hostnames instead of IP addresses
+    /// (`sentinel announce-hostnames`). Default false.
     pub announce_hostnames: bool,
-    /// `requirepass`: what clients must say, and what other sentinels are told if no [`sentinel_pass`](Self::sentinel_pass) is set.
+    /// The password that clients must authenticate with (`requirepass`). It is also used to authenticate to other
+    /// sentinels, unless [`sentinel_pass`](Self::sentinel_pass) is set.
     pub requirepass: Option<String>,
-    /// `sentinel sentinel-user`: as whom to log in at other sentinels.
+    /// The username for authenticating to other sentinels (`sentinel sentinel-user`).
     pub sentinel_user: Option<String>,
-    /// `sentinel sentinel-pass`: the password at other sentinels.
+    /// The password for authenticating to other sentinels (`sentinel sentinel-pass`).
     pub sentinel_pass: Option<String>,
-    /// `sentinel deny-scripts-reconfig`: whether `SENTINEL SET` may not change scripts. Default true.
+    /// Whether `SENTINEL SET` is forbidden to change script paths (`sentinel deny-scripts-reconfig`). Default true.
     pub deny_scripts_reconfig: bool,
-    /// Periods and limits that are the same in every real sentinel, unless `SENTINEL DEBUG` changed them.
+    /// The periods and timeouts that are constant in a real sentinel unless `SENTINEL DEBUG` changes them.
     pub timing: Timing,
-    /// Whether [`Output::Trace`](super::Output::Trace) is given out. Default false.
+    /// Whether to emit [`Output::Trace`](super::Output::Trace) diagnostics. Default false.
     pub trace: bool,
-    /// The most instances that are kept, of all kinds together; more are ignored. Default 100,000.
+    /// The maximum total number of masters, replicas and sentinels to track. Further ones are ignored. Default 100,000.
     pub max_instances: usize,
 }
 
@@ -59,7 +62,7 @@ debug_without_secrets!(Config {
 });
 
 impl Config {
-    /// The settings of a sentinel with this run id and seed, which monitors nothing yet.
+    /// Creates default settings with the given run ID and random seed, and no masters.
     pub fn new(id: &str, seed: u64) -> Self {
         Self {
             id: id.to_owned(),
@@ -82,7 +85,7 @@ impl Config {
         }
     }
 
-    /// Treats empty texts as not set, as Redis does.
+    /// Treats empty strings as unset, as Redis does.
     pub(super) fn unset_empty_values(&mut self) {
         let own = [
             &mut self.announce_ip,
@@ -103,7 +106,7 @@ impl Config {
         }
     }
 
-    /// Checks what can be checked without the rest.
+    /// Validates the settings, as far as that is possible without the configuration lines.
     pub(super) fn check(&self) -> Result<(), Error> {
         if !is_run_id(&self.id) {
             return Err(Error::Config(format!(
@@ -121,60 +124,64 @@ impl Config {
     }
 }
 
-/// Whether the text is a run id: 40 lower-case hexadecimal digits.
+/// Returns whether `text` is a run ID: 40 lower-case hexadecimal digits.
 pub(super) fn is_run_id(text: &str) -> bool {
     text.len() == 40 && text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))
 }
 
-/// Whether epochs are handled as real sentinels do, or as they should be.
+/// The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Profile {
-    /// As real sentinels do: votes are asked for and counted by the one current epoch that all masters share. Failovers of
-    /// several masters at once then disturb each other, and one outage may see two leaders (redis/redis#12865). And a leader that hears
-    /// of a newer configuration may give its epoch to the replica that it promoted itself.
+    /// The behaviour of Redis: votes are requested and counted in the current epoch, which all masters share.
+    /// Concurrent failovers of several masters therefore interfere, and one outage may have two leaders
+    /// (redis/redis#12865). Also, a leader that learns of a newer configuration may assign that epoch to the replica
+    /// that it promoted itself.
     #[default]
     Compat,
-    /// Votes are asked for and counted by the epoch of the attempt itself, so that there is at most one leader for a master and
-    /// an epoch. A newer configuration is taken over whole, and ends a failover that is older, so that there is one master for an
-    /// epoch. Safe among real sentinels; of use to all where everybody does it.
+    /// Stricter rules: votes are requested and counted in the epoch of the failover attempt, so there is at most one
+    /// leader per master and epoch. A newer configuration is adopted as a whole and ends an older failover, so there is
+    /// one master per epoch. This is safe alongside real sentinels, but the guarantees need all sentinels to use it.
     Strict,
 }
 
-/// Settings of one master.
+/// Settings for one monitored master.
 #[pinned]
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MasterConfig {
-    /// What the group is called, by all sentinels and clients alike. No spaces or commas.
+    /// The master name, by which all sentinels and clients refer to it. It must not contain spaces or commas.
     pub name: String,
-    /// Its host: an IP address, or a name if [`Config::resolve_hostnames`].
+    /// The master's IP address, or its hostname if [`Config::resolve_hostnames`] is set.
     pub host: String,
-    /// Its port.
+    /// The master's TCP port.
     pub port: u16,
-    /// How many sentinels must hold the master for down before a failover is tried. At least 1. Electing a leader needs a
-    /// majority of all sentinels besides.
+    /// The number of sentinels that must consider the master down before a failover is attempted. At least 1. Electing
+    /// a leader also needs a majority of all sentinels.
     pub quorum: u32,
-    /// `down-after-milliseconds`: silence after which an instance counts as down. Default 30,000 ms; at least 1.
+    /// The time without a valid reply after which an instance is considered down (`down-after-milliseconds`). Default
+    /// 30,000 ms; at least 1.
     pub down_after: Millis,
-    /// `failover-timeout`. Default 180,000 ms; at least 1.
+    /// The time limit for each stage of a failover (`failover-timeout`). Attempts are at least twice this far apart.
+    /// Default 180,000 ms; at least 1.
     pub failover_timeout: Millis,
-    /// `parallel-syncs`: how many replicas are pointed to the new master at once. Default 1; at least 1.
+    /// The number of replicas that a failover reconfigures at the same time (`parallel-syncs`). Default 1; at least 1.
     pub parallel_syncs: u32,
-    /// `master-reboot-down-after-period`: how long a master that restarted may load before it counts as down; 0 says for ever.
-    /// Default 0 ms.
+    /// The time that a restarted master may spend loading before it is considered down
+    /// (`master-reboot-down-after-period`). Default 0 ms, which means no limit.
     pub master_reboot_down_after: Millis,
-    /// `auth-user`: as whom to log in at the master and its replicas.
+    /// The username for authenticating to the master and its replicas (`auth-user`).
     pub auth_user: Option<String>,
-    /// `auth-pass`: the password there.
+    /// The password for authenticating to the master and its replicas (`auth-pass`).
     pub auth_pass: Option<String>,
-    /// `notification-script`: run for each event that is a warning.
+    /// The path of a script to run for each warning-level event (`notification-script`).
     pub notification_script: Option<String>,
-    /// `client-reconfig-script`: run when the master's address changes.
+    /// The path of a script to run when the master's address changes (`client-reconfig-script`).
     pub client_reconfig_script: Option<String>,
-    /// `rename-command`: the commands that are called otherwise at the master and its replicas, each with its other name.
+    /// The commands that are renamed on the master and its replicas, as pairs of the original name and the new name
+    /// (`rename-command`).
     pub renamed_commands: Vec<(String, String)>,
 }
 
@@ -184,7 +191,7 @@ debug_without_secrets!(MasterConfig {
 });
 
 impl MasterConfig {
-    /// The settings of a master that differs from the defaults in nothing.
+    /// Creates settings for the master at `host` and `port`, with defaults for everything else.
     pub fn new(name: &str, host: &str, port: u16, quorum: u32) -> Self {
         Self {
             name: name.to_owned(),
@@ -223,36 +230,43 @@ impl MasterConfig {
     }
 }
 
-/// Periods and limits in milliseconds: constants of the server, which only `SENTINEL DEBUG` changes.
+/// Periods and timeouts in milliseconds. In Redis they are constants that only `SENTINEL DEBUG` can change.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Timing {
-    /// `ping-period`: the longest time between two PINGs. Default 1,000.
+    /// The maximum interval between PINGs to an instance (`ping-period`). Default 1,000 ms.
     pub ping: Millis,
-    /// `info-period`: the time between two INFOs; one second while a failover may need it. Default 10,000.
+    /// The interval between INFO requests (`info-period`). A replica is polled every second instead while its master is
+    /// objectively down or failing over, or its replication link is down. Default 10,000 ms.
     pub info: Millis,
-    /// `ask-period`: the time between two questions whether a master is down. Default 1,000.
+    /// The interval between requests that ask another sentinel whether a master is down (`ask-period`). Default 1,000
+    /// ms.
     pub ask: Millis,
-    /// `publish-period`: the time between two hellos. Default 2,000.
+    /// The interval between hello messages (`publish-period`). Default 2,000 ms.
     pub publish: Millis,
-    /// `default-down-after`: what a master that `SENTINEL MONITOR` adds begins with. Default 30,000.
+    /// The initial `down-after-milliseconds` of a master added by `SENTINEL MONITOR` (`default-down-after`). Default
+    /// 30,000 ms.
     pub default_down_after: Millis,
-    /// `default-failover-timeout`: likewise. Default 180,000.
+    /// The initial `failover-timeout` of a master added by `SENTINEL MONITOR` (`default-failover-timeout`). Default
+    /// 180,000 ms.
     pub default_failover_timeout: Millis,
-    /// `tilt-trigger`: the longest time between two ticks that is believed. Default 2,000.
+    /// The longest gap between two ticks that does not trigger TILT mode (`tilt-trigger`). Default 2,000 ms.
     pub tilt_trigger: Millis,
-    /// `tilt-period`: how long nothing is done after one that was not. Default 30,000.
+    /// The duration of TILT mode, in which the sentinel takes no action (`tilt-period`). Default 30,000 ms.
     pub tilt_period: Millis,
-    /// `slave-reconf-timeout`: how long a replica may take to follow the new master. Default 10,000.
+    /// The time that a replica may take to switch to the new master (`slave-reconf-timeout`). Default 10,000 ms.
     pub slave_reconf_timeout: Millis,
-    /// `min-link-reconnect-period`: how old a link must be before it is closed for its silence. Default 15,000.
+    /// The minimum age of a connection before it may be closed for inactivity (`min-link-reconnect-period`). Default
+    /// 15,000 ms.
     pub min_link_reconnect: Millis,
-    /// `election-timeout`: how long an attempt waits to be elected, if `failover-timeout` is not less. Default 10,000.
+    /// The time that a failover attempt waits to win its election, capped by `failover-timeout` (`election-timeout`).
+    /// Default 10,000 ms.
     pub election_timeout: Millis,
-    /// `script-max-runtime`. Default 60,000.
+    /// The time after which a running script is killed (`script-max-runtime`). Default 60,000 ms.
     pub script_max_runtime: Millis,
-    /// `script-retry-delay`: before the first retry; it doubles with each. Default 30,000.
+    /// The delay before the first retry of a script, doubled for each further retry (`script-retry-delay`). Default
+    /// 30,000 ms.
     pub script_retry_delay: Millis,
 }
 
@@ -277,7 +291,7 @@ impl Default for Timing {
 }
 
 impl Timing {
-    /// Each period by the name that `SENTINEL DEBUG` has for it, in the order of that command's reply.
+    /// Returns each period with its name in `SENTINEL DEBUG`, in the order of that command's reply.
     pub(super) fn fields(&mut self) -> [(&'static str, &mut Millis); 13] {
         [
             ("info-period", &mut self.info),

@@ -10,19 +10,20 @@ use super::error::Error;
 use super::sentinel_command::in_old_words;
 use crate::resp::split_inline;
 
-/// What is shown in place of a secret.
+/// The text that replaces a secret.
 pub(super) const HIDDEN: &str = "******";
 
-/// Begins the comment that keeps a master of [`Config::masters`](super::Config::masters) removed. Servers skip it.
+/// The prefix of a comment that records the removal of a master in [`Config::masters`](super::Config::masters). Real
+/// sentinels ignore it.
 pub(super) const REMOVED_MASTER: &str = "# removed master ";
 
 /// The directives that the sentinel applies.
 const APPLIED: [&str; 4] = ["sentinel", "requirepass", "user", "maxclients"];
 
-/// Directives that may restrict access, and that a driver cannot apply either.
+/// Directives that are rejected, because they may restrict access and a driver cannot apply them either.
 const REFUSED: [(&str, &str); 3] = [
-    ("aclfile", "an ACL file is not read; put its `user` lines here"),
-    ("include", "other files are not read; put their lines here"),
+    ("aclfile", "ACL files are not supported; put the `user` lines here"),
+    ("include", "includes are not supported; put the included lines here"),
     (
         "rename-command",
         "a sentinel's own commands cannot be renamed; forbid them with a `user` line",
@@ -33,7 +34,7 @@ const REFUSED: [(&str, &str); 3] = [
 pub(super) struct Directive<'a> {
     number: usize,
     text: &'a str,
-    /// The first is in lower case.
+    /// The words of the line. The first is in lower case.
     pub(super) words: Vec<String>,
 }
 
@@ -47,7 +48,7 @@ impl Directive<'_> {
         self.name() == "sentinel" && self.words.get(1).is_some_and(|word| word.eq_ignore_ascii_case(option))
     }
 
-    /// Returns the error for this line. It leaves out values that may be secret.
+    /// Returns an error for this line, with possibly secret values masked.
     pub(super) fn error(&self, reason: &str) -> Error {
         let text = self.text.replace('\0', "");
         let names = if text.to_ascii_lowercase().contains("sentinel ") {
@@ -70,7 +71,7 @@ impl Directive<'_> {
         }
     }
 
-    /// Returns the words that say which setting this line has, or `None` if the sentinel never writes such a line.
+    /// Returns the words that identify this line's setting, or `None` if the sentinel never writes such a line.
     fn setting(&self) -> Option<Vec<String>> {
         let mut words = self.words.clone();
         let length = match (self.name(), words.get_mut(1)) {
@@ -97,9 +98,9 @@ fn parse_line(index: usize, text: &str) -> Result<Option<Directive<'_>>, Error> 
         words: Vec::new(),
     };
     if content.contains('\0') {
-        return Err(directive.error("it has NUL bytes: a file in UTF-16 was read as UTF-8"));
+        return Err(directive.error("contains NUL bytes: a UTF-16 file was read as UTF-8"));
     }
-    let words = split_inline(content.as_bytes()).map_err(|_| directive.error("the quotes do not match"))?;
+    let words = split_inline(content.as_bytes()).map_err(|_| directive.error("unbalanced quotes"))?;
     let words = words.iter().map(|word| String::from_utf8_lossy(word).into_owned());
     directive.words = words.collect();
     if let Some(name) = directive.words.first_mut() {
@@ -118,13 +119,14 @@ pub(super) fn parse(lines: &[String]) -> Result<Vec<Directive<'_>>, Error> {
         .collect()
 }
 
-/// Returns the directives of a configuration file that a [`Sentinel`](super::Sentinel) does not apply, such as `port`, `bind` and
-/// `tls-port`. Each is a list of words, with its name in lower case.
+/// Returns the directives of a configuration file that a [`Sentinel`](super::Sentinel) does not apply, such as `port`,
+/// `bind` and `tls-port`. Each is a list of words, with its name in lower case.
 ///
-/// The driver must apply them, or tell its user that it does not. It should refuse to start if it ignores one that restricts access.
+/// The driver must apply them, or warn its user that it does not. It should refuse to start rather than ignore one that
+/// restricts access.
 ///
 /// # Errors
-/// [`Error::Line`].
+/// [`Error::Line`] for a line that is malformed or has an unsupported directive.
 ///
 /// ```
 /// let lines = ["PORT 26380", "requirepass secret", "dir \"/my data\""].map(String::from);
@@ -136,9 +138,10 @@ pub fn driver_directives(lines: &[String]) -> Result<Vec<Vec<String>>, Error> {
     Ok(others.map(|line| line.words).collect())
 }
 
-/// Returns a configuration file with the lines of an [`Output::Persist`](super::Output::Persist) in it (`rewriteConfig`).
+/// Merges the lines of an [`Output::Persist`](super::Output::Persist) into the lines of a configuration file, and
+/// returns the result (`rewriteConfig`).
 ///
-/// Each setting takes the place of its old line, and new settings come last. Comments and other directives stay.
+/// Each setting replaces its old line, and new settings are appended. Comments and other directives are kept.
 ///
 /// ```
 /// let file = ["# orders", "SENTINEL current-epoch 1", "port 26380"].map(String::from);
@@ -171,7 +174,7 @@ pub fn rewrite_config(file: &[String], persisted: &[String]) -> Vec<String> {
     lines
 }
 
-/// Returns a line of these words, with quotes where they are needed to read it back.
+/// Joins words into a line, quoting them where needed so that the line can be parsed again.
 pub(super) fn format_line<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
     let mut line = String::new();
     for word in words {

@@ -1,6 +1,6 @@
-//! `SENTINEL FAILOVER name COORDINATED` of Valkey 9: the master itself hands over, by `FAILOVER`, so that no write is lost.
+//! Valkey 9's `SENTINEL FAILOVER name COORDINATED`: the master hands over with `FAILOVER`, so no write is lost.
 //!
-//! The commands and their order are those that a sentinel of Valkey 9.1 was recorded to send.
+//! The commands and their order follow a recording of a Valkey 9.1 sentinel.
 
 use alloc::string::{String, ToString};
 
@@ -9,7 +9,7 @@ use super::instance::{FailoverState, Flags};
 use super::server::{Millis, Sentinel};
 
 impl Sentinel {
-    /// Whether an instance's last INFO showed that it has the command `FAILOVER`, as servers do since Redis 6.2.
+    /// Returns whether an instance's last INFO showed support for `FAILOVER`, which Redis has since 6.2.
     pub(super) fn can_hand_over(&self, index: usize) -> bool {
         let info = self.instances[index].info.as_ref();
         info.is_some_and(|text| Info::parse(&String::from_utf8_lossy(text)).failover_state.is_some())
@@ -23,7 +23,7 @@ impl Sentinel {
         }
     }
 
-    /// Whether an instance is known to hold back what is written to it.
+    /// Returns whether an instance is known to have paused writes.
     pub(super) fn is_paused(&self, index: usize) -> bool {
         let instance = &self.instances[index];
         let waits = self.groups[instance.group].failover_state == FailoverState::WaitPromotion;
@@ -34,8 +34,8 @@ impl Sentinel {
         self.instances[self.groups[group].master].is(Flags::COORDINATED_FAILOVER)
     }
 
-    /// Tells the master to hand over to a replica, within what is left of the failover's time (`sentinelFailoverTo`). Its clients stay paused beyond
-    /// that, until sentinels name the new master.
+    /// Sends `FAILOVER TO` to the master, with the remaining failover time as its timeout (`sentinelFailoverTo`). Its
+    /// clients stay paused after the handover, until the sentinels report the new master.
     pub(super) fn send_failover(&mut self, group: usize, replica: usize, left: Millis) {
         let address = &self.instances[replica].address;
         let (host, port) = (self.announced(address).to_string(), address.port.to_string());
@@ -49,13 +49,14 @@ impl Sentinel {
         );
     }
 
-    /// The roles have changed: the instance writes that down, and its clients have to ask again who is the master (`sentinelKillClients`).
+    /// After a role change, makes the instance rewrite its configuration, and disconnect and unpause its clients so
+    /// that they look up the master again (`sentinelKillClients`).
     pub(super) fn release_clients(&mut self, index: usize) {
         self.send_transaction(index, &[&AFTER_ROLE_CHANGE[..], &[&["CLIENT", "UNPAUSE"]]].concat());
     }
 }
 
-/// What makes a new role last, and known to clients.
+/// The commands that persist a new role and make clients reconnect.
 pub(super) const AFTER_ROLE_CHANGE: [&[&str]; 3] = [
     &["CONFIG", "REWRITE"],
     &["CLIENT", "KILL", "TYPE", "normal"],

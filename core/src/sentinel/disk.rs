@@ -1,4 +1,5 @@
-//! A slow or failing disk. Outputs wait behind a write, and that wait must not look like the silence of a peer.
+//! Handling of a slow or failing disk. Outputs are held back during a write, and that delay must not make peers look
+//! unresponsive.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -15,21 +16,23 @@ use crate::resp::Value;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Disk {
-    /// If a write was outstanding at the end of the last tick, how many changes were durable then.
+    /// The number of durable changes at the end of the last tick, if a write was outstanding then.
     blocked_at: Option<Ticket>,
-    /// Whether the last write has failed. The next tick repeats it.
+    /// Whether the last write failed. The next tick retries it.
     has_failed: bool,
     /// The clients whose next reply confirms a change that is not durable yet, and that change.
     pub(super) unsaved: BTreeMap<ClientId, Ticket>,
 }
 
 impl Sentinel {
-    /// Reports that the lines of a ticket could not be written. The next tick asks again.
+    /// Reports that the lines of an [`Output::Persist`] could not be written. The write is requested again after the
+    /// next tick.
     ///
-    /// A command that has changed a setting gets an error, as from Redis. Votes and all else that needs the write keep waiting.
+    /// A command that changed a setting gets an error reply, as in Redis. Votes and other outputs that depend on the
+    /// write are still held back.
     ///
     /// # Errors
-    /// [`Error::UnknownTicket`].
+    /// [`Error::UnknownTicket`] if `ticket` is not that of the write in flight.
     pub fn persist_failed(&mut self, ticket: Ticket) -> Result<(), Error> {
         self.check_ticket(ticket)?;
         self.disk.has_failed = true;
@@ -60,7 +63,7 @@ impl Sentinel {
         }
     }
 
-    /// Call this at the start of a tick, with the time since the last.
+    /// Call this at the start of a tick, with the time elapsed since the previous tick.
     pub(super) fn wait_for_disk(&mut self, elapsed: Millis, now: Millis) {
         if core::mem::take(&mut self.disk.has_failed) {
             self.writing = None;
@@ -69,7 +72,8 @@ impl Sentinel {
             return;
         }
         self.pause_timers(elapsed.max(0), now);
-        // The replies to `PING` and to hellos promise nothing. Without them, peers would take this sentinel for dead.
+        // Replies to `PING` and to hellos do not depend on durable state. Without them, peers would mark this sentinel
+        // down.
         self.release_replies(|_, value| match value {
             Value::SimpleString(text) => &text[..] == b"PONG",
             value => matches!(value, Value::Integer(1)),
@@ -81,7 +85,7 @@ impl Sentinel {
         self.disk.blocked_at = (self.changes() > self.durable).then_some(self.durable);
     }
 
-    /// Stops the clock of each link on which no `PING` has left, so that the instance neither goes down nor comes up.
+    /// Pauses the timers of each link that has no `PING` in flight, so that the instance is marked neither down nor up.
     fn pause_timers(&mut self, elapsed: Millis, now: Millis) {
         let mut held = BTreeMap::<LinkId, usize>::new();
         for item in &self.outputs {
@@ -103,7 +107,7 @@ impl Sentinel {
                 link.act_ping.iter_mut().for_each(pause);
                 pause(&mut link.last_avail);
             }
-            // The own hellos are what shows that a subscription is alive.
+            // A subscription is known to be alive from this sentinel's own hellos, which are held back too.
             pause(&mut link.pubsub_activity);
             is_paused.push(!has_ping_left);
         }
@@ -115,7 +119,7 @@ impl Sentinel {
         }
     }
 
-    /// Moves replies ahead of the outstanding write. Of each client, it takes those before the first that `may_pass` refuses.
+    /// Moves replies ahead of the outstanding write: for each client, those before the first that `may_pass` rejects.
     fn release_replies(&mut self, mut may_pass: impl FnMut(ClientId, &mut Value) -> bool) {
         let is_barrier = |item: &Item| matches!(item, Item::Barrier(change) if *change > self.durable);
         let Some(barrier) = self.outputs.iter().position(is_barrier) else {

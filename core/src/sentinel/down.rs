@@ -1,4 +1,4 @@
-//! Down: for this sentinel (SDOWN), and for a quorum (ODOWN).
+//! Failure detection: subjectively down (SDOWN) and objectively down (ODOWN).
 
 use alloc::format;
 
@@ -8,11 +8,11 @@ use super::server::{Millis, NEVER, Sentinel};
 use super::trace::{DownReason, Trace};
 
 impl Sentinel {
-    /// SDOWN has three causes (`sentinelCheckSubjectivelyDown`).
+    /// Updates an instance's SDOWN flag. [`DownReason`] lists the three causes (`sentinelCheckSubjectivelyDown`).
     pub(super) fn check_subjectively_down(&mut self, index: usize, now: Millis) {
         let instance = &self.instances[index];
         let link = &self.links[instance.link];
-        // As it was before a silent link is closed, as the server has it.
+        // As in Redis, measure this before an inactive link is closed.
         let elapsed = match link.act_ping {
             Some(sent) => now.saturating_sub(sent),
             None if link.disconnected => now.saturating_sub(link.last_avail),
@@ -55,7 +55,7 @@ impl Sentinel {
         }
         if instance.role_reported == Role::Replica {
             let elapsed = now.saturating_sub(instance.role_reported_time);
-            // Two INFOs more, so that one that is late does no harm.
+            // Allow two more INFO periods, so that one late reply does no harm.
             let limit = limit.saturating_add(self.config.timing.info.saturating_mul(2));
             if elapsed > limit {
                 return Some(DownReason::ReportsReplica { elapsed, limit });
@@ -71,7 +71,8 @@ impl Sentinel {
         None
     }
 
-    /// A weak quorum: what the others said may be seconds old (`sentinelCheckObjectivelyDown`).
+    /// Updates the master's ODOWN flag. This is a weak quorum: the peers' reports may be seconds old
+    /// (`sentinelCheckObjectivelyDown`).
     pub(super) fn check_objectively_down(&mut self, group: usize, now: Millis) {
         let master = self.groups[group].master;
         let quorum = self.groups[group].config.quorum;
@@ -109,7 +110,7 @@ impl Sentinel {
         }
     }
 
-    /// They are asked for INFO more often from now on.
+    /// Schedules the group's replicas for the next tick, because their INFO period has just become shorter.
     pub(super) fn touch_replicas(&mut self, group: usize) {
         for at in 0..self.groups[group].replicas.len() {
             let index = self.groups[group].replicas[at];

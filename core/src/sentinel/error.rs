@@ -1,43 +1,43 @@
-//! Why an input was refused.
+//! Errors for rejected inputs.
 
 use alloc::string::String;
 
 use super::{LinkId, ScriptId, Ticket};
 
-/// Why an input was refused. The state is as it was before.
+/// The reason why a sentinel rejected an input. Its state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
-    /// A setting is outside its range.
+    /// A setting is invalid or out of range.
     #[error("invalid setting: {0}")]
     Config(String),
-    /// A line of the configuration cannot be read.
+    /// A configuration line is invalid.
     #[error("line {line} of the configuration, `{text}`: {reason}")]
     Line {
-        /// Which line, from 1.
+        /// The line number, starting at 1.
         line: usize,
-        /// The line as it stands, without values that may be secret.
+        /// The text of the line, with possibly secret values masked.
         text: String,
-        /// What is wrong with it.
+        /// The reason why the line is invalid.
         reason: String,
     },
-    /// The link was never asked for, or is closed already. Late news of a link that was closed ends here and does no harm.
+    /// The link is unknown or already closed. This is harmless for input that arrives late on a closed link.
     #[error("link {0} is not open")]
     UnknownLink(LinkId),
-    /// A reply came on a link on which no command waits for one.
-    #[error("a reply came on link {0}, on which no command waits for one")]
+    /// A reply arrived on a link that has no pending command.
+    #[error("unexpected reply on link {0}: no command is pending")]
     UnexpectedReply(LinkId),
-    /// A ticket that was not given out, or was answered already.
-    #[error("ticket {0} is not open")]
+    /// The ticket was never issued, or has already been acknowledged.
+    #[error("ticket {0} is unknown or already acknowledged")]
     UnknownTicket(Ticket),
-    /// The script does not run.
-    #[error("script {0} does not run")]
+    /// The script ID is not that of a running script.
+    #[error("script {0} is not running")]
     UnknownScript(ScriptId),
 }
 
 impl Error {
-    /// A stable name, the same in every binding.
+    /// Returns a stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Config(_) => "invalid_config",

@@ -1,43 +1,43 @@
-//! What a sentinel tells the world, in the server's own words.
+//! Sentinel events, with the same names and messages as in Redis.
 
 use alloc::string::String;
 
 use crate::hash::pinned;
 
-/// One event, as a real sentinel publishes it: the channel is the name of its kind, the payload its message.
+/// An event as a real sentinel publishes it. The name of its kind is the channel, and its message is the payload.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Event {
-    /// What happened.
+    /// The type of the event, such as `+sdown`.
     pub kind: EventKind,
-    /// The payload, exactly as the server prints it.
+    /// The payload, exactly as Redis formats it.
     pub message: String,
-    /// How loud the server is about it.
+    /// The log level that Redis uses for the event.
     pub level: Level,
-    /// The name of the group that it is about, if it is about one.
+    /// The name of the master that the event concerns, if any.
     pub master: Option<String>,
 }
 
-/// How loud an event is. Warnings start the notification script of their master; debugging ones are not published.
+/// The log level of an event. Warnings run the master's notification script, and debug events are not published.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Level {
-    /// Logged alone.
+    /// The debug level: logged, but not published.
     Debug,
-    /// Published.
+    /// The verbose level: logged and published.
     Verbose,
-    /// Published.
+    /// The notice level: logged and published.
     Notice,
-    /// Published, and told to the notification script.
+    /// The warning level: logged, published and passed to the notification script.
     Warning,
 }
 
 macro_rules! kinds {
     ($($(#[$doc:meta])* $name:ident = $text:literal,)*) => {
-        /// What happened.
+        /// The type of a sentinel event, such as `+sdown` or `+switch-master`.
         #[pinned]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -47,10 +47,10 @@ macro_rules! kinds {
         }
 
         impl EventKind {
-            /// All of them, in the order in which they stand here.
+            /// All event kinds, in declaration order.
             pub const ALL: &'static [Self] = &[$(Self::$name,)*];
 
-            /// The name, which is the channel that it is published on.
+            /// Returns the event's name, which is also the channel that it is published on.
             pub fn name(self) -> &'static str {
                 match self { $(Self::$name => $text,)* }
             }
@@ -59,102 +59,102 @@ macro_rules! kinds {
 }
 
 kinds! {
-    /// A master is monitored from now on.
+    /// Monitoring of a master started.
     Monitor = "+monitor",
-    /// A master is monitored no longer.
+    /// Monitoring of a master stopped.
     Unmonitor = "-monitor",
     /// A setting of a master changed.
     Set = "+set",
-    /// A master was reset: its replicas and sentinels are forgotten.
+    /// A master was reset, which removes its known replicas and sentinels.
     ResetMaster = "+reset-master",
-    /// A replica was found.
+    /// A replica was discovered.
     Slave = "+slave",
-    /// Another sentinel was found.
+    /// Another sentinel was discovered.
     Sentinel = "+sentinel",
-    /// A sentinel has moved.
+    /// A known sentinel changed its address.
     SentinelAddressSwitch = "+sentinel-address-switch",
-    /// A sentinel has moved, for these many other masters too.
+    /// A sentinel's new address was also applied to its entries under other masters.
     SentinelAddressUpdate = "+sentinel-address-update",
-    /// A sentinel lost its address to another that says it is there.
+    /// A known sentinel was removed, because another sentinel announced the same address.
     SentinelInvalidAddr = "+sentinel-invalid-addr",
-    /// An instance restarted: its run id is another.
+    /// An instance restarted: its run ID changed.
     Reboot = "+reboot",
-    /// An instance says that it is what it is held for.
+    /// An instance's reported role changed, and now matches the sentinel's configuration.
     RoleChange = "+role-change",
-    /// An instance says that it is not what it is held for.
+    /// An instance's reported role changed, and does not match the sentinel's configuration.
     RoleMismatch = "-role-change",
-    /// An instance is down, as far as this sentinel can tell.
+    /// An instance is subjectively down: this sentinel considers it down.
     Sdown = "+sdown",
-    /// It is up again.
+    /// An instance is no longer subjectively down.
     SdownOver = "-sdown",
-    /// A quorum holds the master for down.
+    /// A master is objectively down: a quorum of sentinels considers it down.
     Odown = "+odown",
-    /// It no longer does.
+    /// A master is no longer objectively down.
     OdownOver = "-odown",
-    /// The epoch rose.
+    /// The current epoch increased.
     NewEpoch = "+new-epoch",
-    /// A vote was given.
+    /// This sentinel voted for a failover leader.
     VoteForLeader = "+vote-for-leader",
-    /// A failover begins, by standing for election.
+    /// This sentinel started a failover attempt, and is waiting to be elected.
     TryFailover = "+try-failover",
-    /// This sentinel leads the failover.
+    /// This sentinel was elected to lead the failover.
     ElectedLeader = "+elected-leader",
-    /// The failover looks for a replica.
+    /// The failover is selecting a replica to promote.
     SelectSlave = "+failover-state-select-slave",
-    /// It found this one.
+    /// A replica was selected for promotion.
     SelectedSlave = "+selected-slave",
-    /// The replica is about to be told.
+    /// The selected replica is about to be sent `SLAVEOF NO ONE`.
     SendSlaveofNoone = "+failover-state-send-slaveof-noone",
-    /// The replica was told.
+    /// The promotion command was sent, and the failover is waiting for it to take effect.
     WaitPromotion = "+failover-state-wait-promotion",
-    /// The replica is a master.
+    /// The selected replica now reports the master role.
     PromotedSlave = "+promoted-slave",
-    /// The other replicas are pointed to it.
+    /// The failover is reconfiguring the other replicas to replicate from the new master.
     ReconfSlaves = "+failover-state-reconf-slaves",
-    /// A replica was told of the new master.
+    /// A replica was sent `SLAVEOF` with the new master's address.
     SlaveReconfSent = "+slave-reconf-sent",
-    /// A replica was told of the new master, with the time for the failover over.
+    /// A replica was sent a best-effort `SLAVEOF` after the failover timed out.
     SlaveReconfSentBe = "+slave-reconf-sent-be",
-    /// A replica has taken the new master for its own.
+    /// A replica has switched to the new master, and is synchronizing.
     SlaveReconfInprog = "+slave-reconf-inprog",
-    /// A replica follows the new master.
+    /// A replica has finished synchronizing with the new master.
     SlaveReconfDone = "+slave-reconf-done",
-    /// A replica did not take the new master for its own in time.
+    /// A replica did not switch to the new master in time.
     SlaveReconfSentTimeout = "-slave-reconf-sent-timeout",
     /// The failover ended.
     FailoverEnd = "+failover-end",
-    /// It ended because its time is over.
+    /// The failover ended by timeout while reconfiguring the replicas.
     FailoverEndForTimeout = "+failover-end-for-timeout",
-    /// The failover was given up: not elected.
+    /// The failover was aborted, because this sentinel was not elected.
     AbortNotElected = "-failover-abort-not-elected",
-    /// The failover was given up: no replica will do.
+    /// The failover was aborted, because no replica is eligible for promotion.
     AbortNoGoodSlave = "-failover-abort-no-good-slave",
-    /// The failover was given up: the replica did not become a master in time.
+    /// The failover was aborted, because the selected replica did not become a master in time.
     AbortSlaveTimeout = "-failover-abort-slave-timeout",
     /// The address of a master changed.
     SwitchMaster = "+switch-master",
-    /// Another sentinel told of a newer configuration.
+    /// Another sentinel announced a newer configuration, which this one adopted.
     ConfigUpdateFrom = "+config-update-from",
-    /// A master that should be a replica is made one.
+    /// An instance that should be a replica but reports the master role was sent `SLAVEOF`.
     ConvertToSlave = "+convert-to-slave",
-    /// A replica that follows the wrong master is put right.
+    /// A replica of the wrong master was sent `SLAVEOF` with the right address.
     FixSlaveConfig = "+fix-slave-config",
-    /// Time cannot be believed; nothing is done for a while.
+    /// The sentinel entered TILT mode after a clock jump or a stall, and takes no action for a while.
     Tilt = "+tilt",
-    /// It can again.
+    /// The sentinel left TILT mode.
     TiltOver = "-tilt",
     /// A script started.
     ScriptChild = "+script-child",
-    /// A script ended.
+    /// A script exited.
     ScriptChildOver = "-script-child",
-    /// A script ended badly, and is not tried again.
+    /// A script failed, and will not be retried.
     ScriptError = "-script-error",
-    /// A script ran for too long.
+    /// A script timed out, and is being killed.
     ScriptTimeout = "-script-timeout",
 }
 
 impl EventKind {
-    /// How loud the server is about it.
+    /// Returns the log level that Redis uses for this kind of event.
     pub fn level(self) -> Level {
         match self {
             Self::ScriptChild | Self::ScriptChildOver => Level::Debug,

@@ -1,4 +1,4 @@
-//! The failover: when it starts, its states, how it ends and how it is given up.
+//! The failover state machine: start, stages, completion and abort.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -16,7 +16,8 @@ use super::trace::Trace;
 const SIMULATED_FAILURE: u8 = 99;
 
 impl Sentinel {
-    /// `sentinelStartFailoverIfNeeded`.
+    /// Starts a failover if the master is objectively down and there was no recent attempt. Returns whether it did
+    /// (`sentinelStartFailoverIfNeeded`).
     pub(super) fn start_failover_if_needed(&mut self, group: usize, now: Millis) -> bool {
         let state = &self.groups[group];
         let master = &self.instances[state.master];
@@ -40,9 +41,9 @@ impl Sentinel {
         true
     }
 
-    /// `sentinelStartFailover`.
+    /// Starts a failover in a new epoch (`sentinelStartFailover`).
     pub(super) fn start_failover(&mut self, group: usize, now: Millis) {
-        // Somebody may have told of the greatest epoch there is.
+        // A peer may have sent the maximum epoch.
         self.current_epoch = self.current_epoch.saturating_add(1);
         let epoch = self.current_epoch;
         let master = self.groups[group].master;
@@ -60,7 +61,7 @@ impl Sentinel {
         self.touch_replicas(group);
     }
 
-    /// `sentinelFailoverStateMachine`.
+    /// Runs the current stage of a failover (`sentinelFailoverStateMachine`).
     pub(super) fn failover_step(&mut self, group: usize, now: Millis) {
         match self.groups[group].failover_state {
             FailoverState::None | FailoverState::UpdateConfig => {}
@@ -68,7 +69,7 @@ impl Sentinel {
             FailoverState::SelectSlave => self.select_slave(group, now),
             FailoverState::SendSlaveofNoone => self.send_slaveof_noone(group, now),
             FailoverState::WaitPromotion => {
-                // The promotion itself is seen in INFO.
+                // The promotion itself is detected from INFO.
                 if self.since_change(group, now) > self.groups[group].config.failover_timeout {
                     self.abort(group, EventKind::AbortSlaveTimeout, now);
                 }
@@ -87,7 +88,7 @@ impl Sentinel {
         state.failover_state_change = now;
     }
 
-    /// `sentinelFailoverWaitStart`.
+    /// Proceeds once this sentinel is elected, or aborts after the election timeout (`sentinelFailoverWaitStart`).
     fn wait_start(&mut self, group: usize, now: Millis) {
         let master = self.groups[group].master;
         let leader = self.leader(group, self.groups[group].failover_epoch, now);
@@ -111,7 +112,7 @@ impl Sentinel {
         self.event(EventKind::SelectSlave, Some(master), about);
     }
 
-    /// `sentinelFailoverSelectSlave`.
+    /// Selects the replica to promote, or aborts if there is none (`sentinelFailoverSelectSlave`).
     fn select_slave(&mut self, group: usize, now: Millis) {
         let Some(replica) = self.select_replica(group, now) else {
             return self.abort(group, EventKind::AbortNoGoodSlave, now);
@@ -124,7 +125,7 @@ impl Sentinel {
         self.event(EventKind::SendSlaveofNoone, Some(replica), about);
     }
 
-    /// `sentinelFailoverSendSlaveOfNoOne`.
+    /// Sends the promotion command once the required links are connected (`sentinelFailoverSendSlaveOfNoOne`).
     fn send_slaveof_noone(&mut self, group: usize, now: Millis) {
         let promoted = self.groups[group].promoted;
         let reached = |index: usize| !self.links[self.instances[index].link].disconnected;
@@ -147,11 +148,12 @@ impl Sentinel {
         self.enter(group, FailoverState::WaitPromotion, now);
     }
 
-    /// The promoted replica says that it is a master: from here on there is no way back (`sentinelRefreshInstanceInfo`).
+    /// Handles the promoted replica reporting the master role. The failover can no longer be aborted
+    /// (`sentinelRefreshInstanceInfo`).
     pub(super) fn promotion_seen(&mut self, group: usize, replica: usize, now: Millis) {
         let state = &mut self.groups[group];
         let master = state.master;
-        // The epoch of the election becomes that of the configuration: it goes before all older ones.
+        // The election's epoch becomes the configuration epoch, so this configuration overrides all older ones.
         state.config_epoch = state.failover_epoch;
         self.enter(group, FailoverState::ReconfSlaves, now);
         self.flush();
@@ -175,7 +177,7 @@ impl Sentinel {
         self.due[master] = NEVER;
     }
 
-    /// `sentinelFailoverReconfNextSlave`.
+    /// Points the other replicas at the new master, `parallel-syncs` at a time (`sentinelFailoverReconfNextSlave`).
     fn reconf_slaves(&mut self, group: usize, now: Millis) {
         let Some(promoted) = self.groups[group].promoted else {
             return;
@@ -189,7 +191,7 @@ impl Sentinel {
                 .filter(|&&index| sentinel.instances[index].is(under_way))
                 .count()
         };
-        // The promoted replica may be known under a second address, and must not be told to follow itself.
+        // The promoted replica may be known under a second address, and must not be made a replica of itself.
         for at in 0..self.groups[group].replicas.len() {
             let index = self.groups[group].replicas[at];
             if index != promoted && self.is_same_server(index, promoted) {
@@ -212,7 +214,7 @@ impl Sentinel {
                 self.event(EventKind::SlaveReconfSentTimeout, Some(index), about);
                 let replica = &mut self.instances[index];
                 replica.flags.clear(Flags::RECONF_SENT);
-                // It is put right later, as one that follows the wrong master.
+                // It is fixed later, like any replica of the wrong master.
                 replica.flags |= Flags::RECONF_DONE;
             }
             let replica = &self.instances[index];
@@ -230,7 +232,7 @@ impl Sentinel {
         self.detect_end(group, promoted, now);
     }
 
-    /// `sentinelFailoverDetectEnd`.
+    /// Ends the failover when all reachable replicas are reconfigured, or on timeout (`sentinelFailoverDetectEnd`).
     fn detect_end(&mut self, group: usize, promoted: usize, now: Millis) {
         if self.instances[promoted].is(Flags::S_DOWN) {
             self.trace(|sentinel| Trace::EndHeldBack {
@@ -258,7 +260,7 @@ impl Sentinel {
         }
     }
 
-    /// The time is over: the rest is told once, whatever comes of it.
+    /// After a timeout, sends one best-effort `SLAVEOF` to each remaining replica.
     fn send_slaveof_to_the_rest(&mut self, group: usize, promoted: usize) {
         let target = self.instances[promoted].address.clone();
         for at in 0..self.groups[group].replicas.len() {
@@ -276,7 +278,7 @@ impl Sentinel {
         }
     }
 
-    /// `sentinelFailoverSwitchToPromotedSlave`.
+    /// Makes the promoted replica the group's master (`sentinelFailoverSwitchToPromotedSlave`).
     pub(super) fn switch_to_promoted(&mut self, group: usize, now: Millis) {
         let state = &self.groups[group];
         let old = self.instances[state.master].address.clone();
@@ -285,7 +287,7 @@ impl Sentinel {
         self.change_master_address(group, &target.host, i64::from(target.port), now);
     }
 
-    /// `+switch-master`, the one event whose text begins with the name alone.
+    /// Emits `+switch-master`, the only event whose message starts with the bare master name.
     pub(super) fn tell_switch(&mut self, group: usize, old: &Address, host: &str, port: u16) {
         let state = &self.groups[group];
         let (name, old_host) = (&state.config.name, self.announced(old));
@@ -293,7 +295,7 @@ impl Sentinel {
         self.event(EventKind::SwitchMaster, Some(state.master), message);
     }
 
-    /// Gives the failover up, which can be done before the promotion alone (`sentinelAbortFailover`).
+    /// Aborts the failover, which is only possible before the promotion (`sentinelAbortFailover`).
     fn abort(&mut self, group: usize, why: EventKind, now: Millis) {
         let master = self.groups[group].master;
         let about = self.describe(master);
@@ -306,8 +308,9 @@ impl Sentinel {
         }
     }
 
-    /// Makes an instance a replica of that address, or a master (`sentinelSendSlaveOf`): a transaction that also rewrites its
-    /// configuration and cuts its clients off, so that they ask again who is the master. What comes of it is seen in INFO.
+    /// Makes an instance a replica of `target`, or a master if that is `None` (`sentinelSendSlaveOf`). The transaction
+    /// also rewrites its configuration and disconnects its clients, so that they look up the master again. The result
+    /// is detected from INFO.
     pub(super) fn send_slaveof(&mut self, index: usize, target: Option<(String, u16)>) {
         let (host, port) = match target {
             Some((host, port)) => (host, port.to_string()),
@@ -315,7 +318,7 @@ impl Sentinel {
         };
         let slaveof = ["SLAVEOF", &host, &port];
         let mut commands = Vec::from([&slaveof[..]]);
-        // One that is stuck in a `FAILOVER` refuses to follow anybody else.
+        // An instance that is stuck in a `FAILOVER` rejects `SLAVEOF`.
         if self.instances[index].is(Flags::HANDS_OVER) {
             commands.insert(0, &["FAILOVER", "ABORT"]);
         }
@@ -323,7 +326,7 @@ impl Sentinel {
         self.send_transaction(index, &commands);
     }
 
-    /// Sends commands between `MULTI` and `EXEC`, by the names that they have there. Nobody reads the answers.
+    /// Sends commands between `MULTI` and `EXEC`, applying `rename-command`. The replies are ignored.
     pub(super) fn send_transaction(&mut self, index: usize, commands: &[&[&str]]) {
         for words in [&[&["MULTI"][..]], commands, &[&["EXEC"]]].concat() {
             let name = words.iter().take(1).map(|name| self.renamed(index, name));

@@ -1,4 +1,4 @@
-//! A sentinel or a discovery that takes the bytes of its connections instead of whole replies.
+//! A wrapper that lets a sentinel or a discovery take raw bytes instead of decoded replies.
 
 use alloc::vec::Vec;
 use core::ops::{Deref, DerefMut};
@@ -48,7 +48,7 @@ impl<M> Framed<M> {
 }
 
 impl Framed<Sentinel> {
-    /// Feeds bytes from a link, in pieces of any size.
+    /// Processes bytes received on a link. They may arrive in chunks of any size.
     ///
     /// # Errors
     /// [`NotTaken::Protocol`] if they are not RESP; otherwise the errors of [`Sentinel::reply`].
@@ -60,26 +60,27 @@ impl Framed<Sentinel> {
             .feed(link, bytes, |reply| self.machine.reply(link, reply, now))
     }
 
-    /// As [`Sentinel::disconnected`].
+    /// Call this when a connection is lost or could not be established. Discards its partial reply, then calls
+    /// [`Sentinel::disconnected`].
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the link is not open.
     pub fn disconnected(&mut self, link: LinkId) -> Result<(), Error> {
         self.links.close(link);
         self.machine.disconnected(link)
     }
 
-    /// As [`Sentinel::poll`].
+    /// Returns the next output like [`Sentinel::poll`], and creates or drops decoders as links open and close.
     pub fn poll(&mut self) -> Option<Output> {
         self.machine.poll().inspect(|output| self.track(output))
     }
 
-    /// As [`Sentinel::poll_encoded`].
+    /// Returns the next output, with the bytes to write if it is a reply. See [`Sentinel::poll_encoded`].
     pub fn poll_encoded(&mut self) -> Option<(Output, Vec<u8>)> {
         self.machine.poll_encoded().inspect(|(output, _)| self.track(output))
     }
 
-    /// As [`Sentinel::drain`].
+    /// Appends all available outputs to `into`, like calling [`poll`](Self::poll) in a loop.
     pub fn drain(&mut self, into: &mut Vec<Output>) {
         into.extend(core::iter::from_fn(|| self.poll()));
     }
@@ -94,7 +95,8 @@ impl Framed<Sentinel> {
 }
 
 impl Framed<Discovery> {
-    /// Feeds bytes from a link that has not been handed out, in pieces of any size.
+    /// Processes bytes received on a link that has not been handed to the caller. They may arrive in chunks of any
+    /// size.
     ///
     /// # Errors
     /// [`NotTaken::Protocol`] if they are not RESP; otherwise the errors of [`Discovery::reply`].
@@ -106,16 +108,17 @@ impl Framed<Discovery> {
             .feed(link, bytes, |reply| self.machine.reply(link, reply, now))
     }
 
-    /// As [`Discovery::disconnected`].
+    /// Call this when a connection is lost or could not be established. Discards its partial reply, then calls
+    /// [`Discovery::disconnected`].
     ///
     /// # Errors
-    /// [`discovery::Error::UnknownLink`].
+    /// [`discovery::Error::UnknownLink`] if the link is not open.
     pub fn disconnected(&mut self, link: LinkId, now: Millis) -> Result<(), discovery::Error> {
         self.links.close(link);
         self.machine.disconnected(link, now)
     }
 
-    /// As [`Discovery::poll`].
+    /// Returns the next output like [`Discovery::poll`], and creates or drops decoders as links open and close.
     pub fn poll(&mut self) -> Option<discovery::Output> {
         use discovery::Output::{Close, Connect, Resolved};
 
@@ -129,7 +132,7 @@ impl Framed<Discovery> {
         Some(output)
     }
 
-    /// As [`Discovery::drain`].
+    /// Appends all available outputs to `into`, like calling [`poll`](Self::poll) in a loop.
     pub fn drain(&mut self, into: &mut Vec<discovery::Output>) {
         into.extend(core::iter::from_fn(|| self.poll()));
     }

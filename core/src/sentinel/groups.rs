@@ -1,4 +1,4 @@
-//! Groups and instances: how they come, are found, and go.
+//! Adding, finding and removing groups and instances.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -13,23 +13,23 @@ use super::link::Link;
 use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
 
-/// Why an instance was not made.
+/// The reason why an instance could not be added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum NotMade {
-    /// There is one of that name.
+    /// An instance with that name or address already exists.
     Exists,
-    /// The host is no address and cannot be looked up.
+    /// The host is not an IP address and cannot be resolved.
     BadHost,
-    /// The port is none.
+    /// The port is out of range.
     BadPort,
-    /// There are as many as the settings allow.
+    /// `max_instances` has been reached.
     TooMany,
 }
 
 impl Sentinel {
-    // ---- questions
+    // ---- queries
 
-    /// The place of the group whose master has that name.
+    /// Returns the index of the group with that master name.
     pub(super) fn find_master(&self, name: &str) -> Option<usize> {
         self.master_position(name).ok().map(|at| self.masters[at])
     }
@@ -39,7 +39,7 @@ impl Sentinel {
             .binary_search_by(|&group| self.groups[group].config.name.as_str().cmp(name))
     }
 
-    /// The first group whose master is at that address (`getSentinelRedisInstanceByAddrAndRunID`).
+    /// Returns the first group whose master is at that address (`getSentinelRedisInstanceByAddrAndRunID`).
     pub(super) fn find_master_at(&self, host: &str, port: u16) -> Option<usize> {
         self.masters.iter().copied().find(|&group| {
             let address = &self.instances[self.groups[group].master].address;
@@ -57,13 +57,14 @@ impl Sentinel {
         places.binary_search_by(|&index| self.instances[index].name.as_str().cmp(name))
     }
 
-    /// Returns whether two instances are one process. A server can have several addresses, but has one run id.
+    /// Returns whether two instances are the same process. A server can have several addresses, but only one run ID.
     pub(super) fn is_same_server(&self, one: usize, other: usize) -> bool {
         let (one, other) = (&self.instances[one], &self.instances[other]);
         one.address.same(&other.address) || (!one.run_id.is_empty() && one.run_id == other.run_id)
     }
 
-    /// Where the master is: where the promoted replica is as soon as it serves (`sentinelGetCurrentMasterAddress`).
+    /// Returns the master's address, or the promoted replica's once its promotion is confirmed
+    /// (`sentinelGetCurrentMasterAddress`).
     pub(super) fn current_address(&self, group: usize) -> &Address {
         let state = &self.groups[group];
         let master = &self.instances[state.master];
@@ -77,7 +78,8 @@ impl Sentinel {
         }
     }
 
-    /// `<type> <name> <ip> <port>`, and ` @ <master> <ip> <port>` for what is no master itself: the `%@` of the server's events.
+    /// Formats an instance like `%@` in Redis events: `<type> <name> <ip> <port>`, followed by
+    /// ` @ <master> <ip> <port>` unless it is a master.
     pub(super) fn describe(&self, index: usize) -> String {
         let instance = &self.instances[index];
         let kind = instance.kind.name();
@@ -100,7 +102,7 @@ impl Sentinel {
         )
     }
 
-    // ---- coming
+    // ---- adding
 
     pub(super) fn add_master(&mut self, config: MasterConfig, now: Millis) -> Result<usize, NotMade> {
         let address = self.make_address(&config.host, i64::from(config.port))?;
@@ -161,7 +163,7 @@ impl Sentinel {
         name
     }
 
-    /// Gives a replica the name of its new address.
+    /// Renames a replica after its address has changed.
     pub(super) fn rename_replica(&mut self, index: usize) {
         self.instances[index].name = self.replica_name(&self.instances[index].address);
         let replicas = &mut self.groups[self.instances[index].group].replicas;
@@ -169,7 +171,7 @@ impl Sentinel {
         self.order_stale = true;
     }
 
-    /// Forgets each replica that has the address of the master or of another replica. A promoted one stays.
+    /// Removes each replica that has the same address as the master or another replica. A promoted replica is kept.
     pub(super) fn drop_duplicate_replicas(&mut self, group: usize) {
         let (master, promoted) = (self.groups[group].master, self.groups[group].promoted);
         let mut kept: Vec<usize> = [master].into_iter().chain(promoted).collect();
@@ -293,7 +295,8 @@ impl Sentinel {
         })
     }
 
-    /// Lets the entry use the link of the same sentinel under another master (`sentinelTryConnectionSharing`).
+    /// Makes a sentinel entry share the link of the same sentinel under another master
+    /// (`sentinelTryConnectionSharing`).
     pub(super) fn share_link(&mut self, index: usize) {
         let (group, link) = (self.instances[index].group, self.instances[index].link);
         if self.links[link].users > 1 {
@@ -310,7 +313,7 @@ impl Sentinel {
         }
     }
 
-    // ---- going
+    // ---- removing
 
     pub(super) fn remove_master(&mut self, name: &str) {
         let Ok(at) = self.master_position(name) else { return };
@@ -334,7 +337,7 @@ impl Sentinel {
         }
     }
 
-    /// Says whether there was one (`removeMatchingSentinelFromMaster`).
+    /// Removes a sentinel from a group. Returns whether it was found (`removeMatchingSentinelFromMaster`).
     pub(super) fn remove_sentinel(&mut self, group: usize, run_id: &str) -> bool {
         let Ok(at) = self.find_in(&self.groups[group].sentinels, run_id) else {
             return false;
@@ -348,7 +351,7 @@ impl Sentinel {
         let instance = &mut self.instances[index];
         instance.live = false;
         self.order_stale = true;
-        // Replies that are on their way for it find another serial number, or none that lives.
+        // Replies still in flight for this instance then fail the serial number check.
         instance.serial = 0;
         instance.info = None;
         let link = instance.link;
@@ -367,7 +370,8 @@ impl Sentinel {
 
     // ---- reset
 
-    /// Forgets what happened to a master (`sentinelResetMaster`). Its sentinels are forgotten too if `all`.
+    /// Resets a master's state and removes its replicas (`sentinelResetMaster`). `Keep::Settings` also removes its
+    /// sentinels.
     pub(super) fn reset_master(&mut self, group: usize, keep: Keep, now: Millis) {
         self.release_replicas(group);
         if keep == Keep::Settings {
@@ -377,7 +381,7 @@ impl Sentinel {
         let link = self.instances[index].link;
         self.close_link(link);
         let state = &mut self.groups[group];
-        // The epoch of the vote stays, so that there is no second vote in it.
+        // Keep `leader_epoch`, to prevent a second vote in that epoch.
         state.leader = None;
         state.failover_state = FailoverState::None;
         state.failover_state_change = NEVER;
@@ -401,8 +405,8 @@ impl Sentinel {
         }
     }
 
-    /// The master is elsewhere: the old one becomes a replica, the new one no longer is one
-    /// (`sentinelResetMasterAndChangeAddress`).
+    /// Switches the group to a new master address. The old master becomes a replica, and the new one leaves the replica
+    /// list (`sentinelResetMasterAndChangeAddress`). Returns false if the address is invalid.
     pub(super) fn change_master_address(&mut self, group: usize, host: &str, port: i64, now: Millis) -> bool {
         let Ok(address) = self.make_address(host, port) else {
             return false;
@@ -444,11 +448,11 @@ impl Sentinel {
     }
 }
 
-/// What a reset leaves.
+/// The state that a reset preserves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Keep {
-    /// The settings alone: `SENTINEL RESET`.
+    /// Only the settings, for `SENTINEL RESET`.
     Settings,
-    /// The settings and the other sentinels: the master's address changes.
+    /// The settings and the other sentinels, for a change of the master's address.
     Sentinels,
 }

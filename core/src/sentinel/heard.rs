@@ -1,4 +1,5 @@
-//! Hellos that were no news. Everybody tells the same every two seconds, over every server: nearly all that a sentinel hears.
+//! A cache of hello messages that changed nothing. Every sentinel repeats its hello every two seconds through every
+//! server, so such messages are nearly all of a sentinel's input.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -7,31 +8,31 @@ use core::fmt;
 use super::server::{Millis, Sentinel};
 use crate::hash::{Pinned, Text};
 
-/// The most bytes of a hello that is kept.
+/// The maximum size of a cached hello, in bytes.
 const LONGEST: usize = 256;
 
-/// In how many places one is looked for.
+/// The number of slots that a lookup probes.
 const PLACES: usize = 4;
 
-/// Hellos that changed nothing, so that they need not be read again while nothing else has changed. It says nothing that the rest
-/// of a state does not say: it counts in no comparison, and neither copies nor what is written down have it.
+/// Hellos that changed nothing, and need not be parsed again until the configuration changes. The cache holds no
+/// information of its own: comparisons ignore it, and clones and saved states omit it.
 #[derive(Default)]
 pub(super) struct Heard {
-    /// As many as a power of two.
+    /// A hash table whose length is a power of two.
     entries: Vec<Option<Entry>>,
 }
 
 struct Entry {
     hash: u64,
     payload: Box<[u8]>,
-    /// How often the configuration had changed.
+    /// The number of configuration changes when the entry was stored.
     changes: u64,
-    /// Whose it is, by place and serial number; None for one's own.
+    /// The sender's index and serial number, or `None` for this sentinel's own hello.
     sender: Option<(usize, u64)>,
 }
 
 impl Sentinel {
-    /// Whether that hello was no news and is none. Its sender was heard then.
+    /// Returns whether this hello is cached and still changes nothing. If so, updates its sender's `last_hello`.
     pub(super) fn heard_before(&mut self, payload: &[u8], now: Millis) -> bool {
         let entries = &self.heard.entries;
         if entries.is_empty() {
@@ -55,9 +56,9 @@ impl Sentinel {
         true
     }
 
-    /// That hello was no news: one's own, or that of an entry.
+    /// Caches a hello that changed nothing. `sender` is `None` for this sentinel's own hello.
     pub(super) fn remember_hello(&mut self, payload: &[u8], sender: Option<usize>) {
-        // Whoever wants to know why something is ignored is told each time.
+        // With tracing on, every ignored hello must produce its trace.
         if self.config.trace || payload.len() > LONGEST {
             return;
         }
@@ -83,14 +84,15 @@ impl Sentinel {
     }
 }
 
-/// Where one of that hash may be.
+/// Returns the slots to probe for `hash`.
 fn places(hash: u64, len: usize) -> impl Iterator<Item = usize> + Clone {
-    // The upper bits are the better ones.
+    // The upper bits are better mixed.
     let first = (hash >> 32) as usize;
     (first..first + PLACES).map(move |place| place & (len - 1))
 }
 
-/// Of the beginning, which says who speaks, and of the end, which says of whom. All else is compared.
+/// Hashes only the start, which identifies the sender, and the end, which identifies the master. Lookups compare the
+/// whole payload.
 fn hash(payload: &[u8]) -> u64 {
     let end = payload.len().saturating_sub(3 * 8);
     let (first, last) = (payload.as_chunks::<8>().0, payload[end..].as_chunks::<8>().0);

@@ -1,4 +1,4 @@
-//! Hellos: how sentinels find each other, and how they come to agree on a master.
+//! Hello messages, through which sentinels discover each other and agree on the current master.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -16,10 +16,10 @@ use super::server::{Millis, Sentinel};
 use super::trace::{HelloRefusal, Trace};
 use crate::resp::push_u64;
 
-/// The channel that hellos go over.
+/// The Pub/Sub channel for hello messages.
 pub(super) const HELLO_CHANNEL: &str = "__sentinel__:hello";
 
-/// What a sentinel tells of itself and of one master: eight parts with commas between them.
+/// A sentinel's announcement of itself and one master: eight comma-separated fields.
 struct Hello<'a> {
     host: &'a str,
     port: i64,
@@ -60,7 +60,7 @@ fn number(payload: &mut Vec<u8>, part: u64) {
 }
 
 impl Sentinel {
-    /// Tells an instance of this sentinel and of its master (`sentinelSendHello`).
+    /// Publishes a hello about this sentinel and the instance's master (`sentinelSendHello`).
     pub(super) fn send_hello(&mut self, index: usize) {
         let instance = &self.instances[index];
         let state = &self.groups[instance.group];
@@ -76,13 +76,13 @@ impl Sentinel {
         text(&mut payload, self.announced(address));
         number(&mut payload, address.port.into());
         number(&mut payload, state.config_epoch);
-        // There is a comma between them, and none behind them.
+        // Remove the trailing comma.
         payload.pop();
         let argv = Vec::from([self.renamed(index, "PUBLISH"), HELLO_CHANNEL.into(), payload.into()]);
         self.send(index, PendingKind::Hello, argv);
     }
 
-    /// Everybody is told in the next tick (`sentinelForceHelloUpdateForMaster`).
+    /// Makes the next tick send a hello to every instance of the group (`sentinelForceHelloUpdateForMaster`).
     pub(super) fn force_hello(&mut self, group: usize) {
         let period = self.config.timing.publish + 1;
         let state = &self.groups[group];
@@ -95,14 +95,14 @@ impl Sentinel {
         }
     }
 
-    /// A hello came from a sentinel itself.
+    /// Handles a hello that another sentinel published directly to this one.
     pub(super) fn hello(&mut self, payload: &[u8], now: Millis) {
         if !self.heard_before(payload, now) {
             self.read_hello(payload, now);
         }
     }
 
-    /// `sentinelProcessHelloMessage`.
+    /// Parses and applies a hello (`sentinelProcessHelloMessage`).
     pub(super) fn read_hello(&mut self, payload: &[u8], now: Millis) {
         let text = String::from_utf8_lossy(payload);
         let Some(hello) = Hello::parse(&text) else {
@@ -115,12 +115,12 @@ impl Sentinel {
             return self.refuse_hello(&text, HelloRefusal::Own);
         }
         if self.hello_awaits_lookup(group, &hello) {
-            // Its sender repeats it.
+            // The sender will repeat it.
             return;
         }
         let master = self.groups[group].master;
         let sender = self.meet(group, &hello, now);
-        // This holds even if the sender cannot be known: epochs only rise.
+        // Adopt the epoch even if the sender cannot be added: epochs only increase.
         if hello.current_epoch > self.current_epoch {
             self.adopt_epoch(master, hello.current_epoch);
         }
@@ -141,13 +141,13 @@ impl Sentinel {
             return self.remember_hello(payload, Some(sender));
         }
         if self.config.profile == Profile::Strict && self.make_address(hello.master_host, hello.master_port).is_err() {
-            // The epoch without the address would be a configuration that nobody ever chose.
+            // Adopting the epoch without the address would create a configuration that no leader chose.
             return self.refuse_hello(&text, HelloRefusal::BadAddress);
         }
         self.take_over(group, sender, &hello, now);
     }
 
-    /// Returns whether a hello has an unresolved name that may stand for a known address.
+    /// Returns whether a hello has an unresolved hostname that may resolve to a known address.
     fn hello_awaits_lookup(&mut self, group: usize, hello: &Hello<'_>) -> bool {
         let sender = self.find_sentinel(group, hello.run_id);
         let has_moved = sender.is_some_and(|sender| !self.same_host(&self.instances[sender].address, hello.host));
@@ -155,7 +155,7 @@ impl Sentinel {
         (has_moved && self.awaits_lookup(hello.host)) | (is_newer && self.awaits_lookup(hello.master_host))
     }
 
-    /// Somebody knows a newer configuration than this sentinel.
+    /// Adopts the newer configuration that a hello announces.
     fn take_over(&mut self, group: usize, sender: usize, hello: &Hello<'_>, now: Millis) {
         let master = self.groups[group].master;
         self.groups[group].config_epoch = hello.config_epoch;
@@ -164,7 +164,7 @@ impl Sentinel {
         };
         let mut old = &self.instances[master].address;
         if named(old) {
-            // The server leaves it at that, even if it has promoted another by now: that one then has this epoch, too.
+            // Redis stops here even if it has promoted another replica since, which then gets this epoch too.
             if self.config.profile == Profile::Compat || !self.is_overtaken(group) {
                 return;
             }
@@ -183,7 +183,7 @@ impl Sentinel {
         }
     }
 
-    /// Whether a failover is under way here that began before the configuration that is known.
+    /// Returns whether this sentinel is running a failover that is older than the known configuration.
     fn is_overtaken(&self, group: usize) -> bool {
         let state = &self.groups[group];
         self.instances[state.master].is(Flags::FAILOVER_IN_PROGRESS) && state.failover_epoch < state.config_epoch
@@ -196,7 +196,7 @@ impl Sentinel {
         });
     }
 
-    /// The entry of whoever sent the hello; made, or made anew where it has moved.
+    /// Returns the entry of a hello's sender. Adds it if it is unknown, and replaces it if its address has changed.
     fn meet(&mut self, group: usize, hello: &Hello<'_>, now: Millis) -> Result<usize, NotMade> {
         if let Some(index) = self.find_sentinel(group, hello.run_id) {
             let address = &self.instances[index].address;
@@ -231,7 +231,7 @@ impl Sentinel {
         Ok(index)
     }
 
-    /// Another sentinel is said to be where one was: that one is forgotten, under all masters.
+    /// Removes the sentinel at this address from all groups, because another sentinel has claimed the address.
     fn drop_sentinel_at(&mut self, group: usize, host: &str, port: i64) {
         let at_that_address = self.groups[group].sentinels.iter().copied().find(|&index| {
             let address = &self.instances[index].address;
@@ -246,7 +246,7 @@ impl Sentinel {
         }
     }
 
-    /// A sentinel has moved, and so it has under all other masters (`sentinelUpdateSentinelAddressInAllMasters`).
+    /// Applies a sentinel's new address to its entries in all groups (`sentinelUpdateSentinelAddressInAllMasters`).
     fn update_sentinel_address(&mut self, index: usize) {
         let (run_id, address) = (
             self.instances[index].run_id.clone(),

@@ -1,16 +1,16 @@
-//! What an instance says in INFO, as far as a sentinel reads it.
+//! A parser for the INFO fields that a sentinel uses.
 
 use alloc::vec::Vec;
 
 use super::instance::Role;
 
-/// What stands in an INFO (the first half of `sentinelRefreshInstanceInfo`).
+/// The parsed fields of an INFO reply (the first half of `sentinelRefreshInstanceInfo`).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Info<'a> {
     pub(super) run_id: Option<&'a str>,
-    /// Where the replicas of a master are, as it tells them.
+    /// The host and port of each replica that a master lists.
     pub(super) replicas: Vec<(&'a str, i64)>,
-    /// How long a replica's link to its master is down, in seconds; 0 if it is not.
+    /// The seconds for which a replica's link to its master has been down, or 0 if it is up.
     pub(super) link_down_seconds: i64,
     pub(super) role: Option<Role>,
     pub(super) master_host: Option<&'a str>,
@@ -19,7 +19,7 @@ pub(super) struct Info<'a> {
     pub(super) priority: Option<i64>,
     pub(super) offset: Option<u64>,
     pub(super) announced: Option<bool>,
-    /// `master_failover_state`, of servers that know `FAILOVER`.
+    /// `master_failover_state`, present on servers that support `FAILOVER`.
     pub(super) failover_state: Option<&'a str>,
 }
 
@@ -48,7 +48,7 @@ impl<'a> Info<'a> {
             {
                 self.replicas.extend(replica(value));
             }
-            // A master may have lines of these names as well; they say nothing then.
+            // The remaining fields count only after `role:slave`. A master may report them too.
             _ if self.role != Some(Role::Replica) => {}
             "master_host" => self.master_host = Some(value),
             "master_port" => self.master_port = Some(leading_int(value)),
@@ -61,7 +61,7 @@ impl<'a> Info<'a> {
     }
 }
 
-/// `ip=127.0.0.1,port=6380,...`, or `127.0.0.1,6380,...` of old.
+/// Parses `ip=127.0.0.1,port=6380,...`, or the legacy format `127.0.0.1,6380,...`.
 fn replica(value: &str) -> Option<(&str, i64)> {
     if !value.contains("ip=") {
         let mut parts = value.split(',');
@@ -76,7 +76,7 @@ fn replica(value: &str) -> Option<(&str, i64)> {
     Some((part("ip")?, leading_int(part("port")?)))
 }
 
-/// The number that a text begins with; 0 if there is none, as in C.
+/// Parses the integer at the start of `text`. Returns 0 if there is none, like `atoi` in C.
 pub(super) fn leading_int(text: &str) -> i64 {
     let text = text.trim_start();
     let (negative, digits) = match text.strip_prefix('-') {
@@ -87,7 +87,7 @@ pub(super) fn leading_int(text: &str) -> i64 {
     if negative { -value } else { value }
 }
 
-/// The number without a sign that a text begins with; 0 if there is none, and the greatest if it is greater still.
+/// Parses the unsigned integer at the start of `text`, saturating on overflow. Returns 0 if there is none.
 pub(super) fn leading_u64(text: &str) -> u64 {
     let digits = text.bytes().take_while(u8::is_ascii_digit);
     digits.fold(0, |value: u64, digit| {
@@ -100,14 +100,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_master_tells_of_its_replicas_in_both_formats() {
+    fn parses_replicas_in_both_formats() {
         let info =
             Info::parse("role:master\r\nslave0:ip=10.0.0.2,port=6380,state=online\r\nslave1:10.0.0.3,6381,online\r\n");
         assert_eq!(info.replicas, [("10.0.0.2", 6380), ("10.0.0.3", 6381)]);
     }
 
     #[test]
-    fn what_a_replica_says_counts_after_its_role_alone() {
+    fn replica_fields_count_only_after_the_replica_role() {
         let before = Info::parse("master_host:10.0.0.1\r\nrole:slave\r\nslave_priority:7\r\n");
         assert_eq!((before.master_host, before.priority), (None, Some(7)));
         assert_eq!(Info::parse("role:master\r\nslave_priority:7").priority, None);
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_are_read_as_far_as_they_go() {
+    fn numbers_are_parsed_up_to_the_first_non_digit() {
         assert_eq!((leading_int("12x"), leading_int("-3"), leading_int("x")), (12, -3, 0));
         assert_eq!(leading_u64("99999999999999999999999"), u64::MAX);
     }

@@ -1,4 +1,4 @@
-//! What a sentinel knows: groups, and the instances in them.
+//! The monitored state: groups and their instances.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,22 +9,22 @@ use super::config::MasterConfig;
 use super::server::{Millis, NEVER};
 use crate::hash::pinned;
 
-/// What an instance is held for.
+/// The kind of a monitored instance, according to the sentinel's configuration.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum InstanceKind {
-    /// The master of a group.
+    /// A monitored master.
     Master,
-    /// One of its replicas.
+    /// A replica of a monitored master.
     Replica,
-    /// Another sentinel that monitors it.
+    /// Another sentinel that monitors the same master.
     Sentinel,
 }
 
 impl InstanceKind {
-    /// The word that events use: `master`, `slave` or `sentinel`.
+    /// Returns the name used in events: `master`, `slave` or `sentinel`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Master => "master",
@@ -34,58 +34,58 @@ impl InstanceKind {
     }
 }
 
-/// What an instance says that it is.
+/// The role that an instance reports in INFO.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Role {
-    /// `role:master`.
+    /// The instance reports `role:master`.
     Master,
-    /// `role:slave`.
+    /// The instance reports `role:slave`.
     Replica,
-    /// Nothing that is known.
+    /// The instance has reported no known role.
     Unknown,
 }
 
-/// What is known about an instance in yes and no.
+/// The status flags of an instance, such as `s_down` and `promoted`.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Flags(u16);
 
 impl Flags {
-    /// Down, as far as this sentinel can tell.
+    /// Subjectively down: this sentinel considers the instance down.
     pub const S_DOWN: Self = Self(1);
-    /// Down, as a quorum says. Masters alone.
+    /// Objectively down: a quorum of sentinels considers the instance down. Set only on masters.
     pub const O_DOWN: Self = Self(1 << 1);
-    /// This other sentinel says that the master is down.
+    /// Set on another sentinel that reports the master as down.
     pub const MASTER_DOWN: Self = Self(1 << 2);
-    /// A failover of this master is in progress here.
+    /// Set on a master while this sentinel runs a failover of it.
     pub const FAILOVER_IN_PROGRESS: Self = Self(1 << 3);
-    /// This replica is to become the master.
+    /// Set on the replica selected for promotion.
     pub const PROMOTED: Self = Self(1 << 4);
-    /// This replica was told of the new master.
+    /// Set on a replica that was sent `SLAVEOF` with the new master's address.
     pub const RECONF_SENT: Self = Self(1 << 5);
-    /// It has taken it for its own.
+    /// Set on a replica that has switched to the new master and is still synchronizing.
     pub const RECONF_INPROG: Self = Self(1 << 6);
-    /// It follows it.
+    /// Set on a replica whose reconfiguration is complete or has timed out.
     pub const RECONF_DONE: Self = Self(1 << 7);
-    /// The failover was asked for by a user.
+    /// Set on a master whose failover was forced with `SENTINEL FAILOVER`.
     pub const FORCE_FAILOVER: Self = Self(1 << 8);
-    /// A slow script was told to stop.
+    /// Set on an instance that was sent `SCRIPT KILL` because it is busy with a script.
     pub const SCRIPT_KILL_SENT: Self = Self(1 << 9);
-    /// The master restarted and is not able to serve yet.
+    /// Set on a master that has restarted and cannot serve yet.
     pub const MASTER_REBOOT: Self = Self(1 << 10);
-    /// The failover was asked for by a user, and the master itself hands over.
+    /// Set on a master during `SENTINEL FAILOVER name COORDINATED`, in which the master itself hands over its role.
     pub const COORDINATED_FAILOVER: Self = Self(1 << 11);
-    /// Its INFO tells of a `FAILOVER` that is under way.
+    /// Set on an instance whose INFO shows a `FAILOVER` command in progress.
     pub(super) const HANDS_OVER: Self = Self(1 << 12);
-    /// This other sentinel's [`MASTER_DOWN`](Self::MASTER_DOWN) was about the master before the current one.
+    /// Set on another sentinel whose [`MASTER_DOWN`](Self::MASTER_DOWN) refers to the previous master.
     pub(super) const STALE_REPORT: Self = Self(1 << 13);
 
-    /// Each flag of Redis with the word that `SENTINEL MASTER` has for it, in the order of that reply. Kind and `disconnected` stand
-    /// between the second and the third.
+    /// The Redis flags with their names in `SENTINEL MASTER`, in the order of that reply. The reply lists the instance
+    /// kind and `disconnected` between the second and the third.
     pub const NAMES: [(Self, &'static str); 11] = [
         (Self::S_DOWN, "s_down"),
         (Self::O_DOWN, "o_down"),
@@ -100,7 +100,7 @@ impl Flags {
         (Self::MASTER_REBOOT, "master_reboot"),
     ];
 
-    /// [`NAMES`](Self::NAMES), with Valkey's flag where Valkey has it.
+    /// Returns [`NAMES`](Self::NAMES) with Valkey's `coordinated_failover` inserted at its position in Valkey.
     pub(super) fn names() -> impl Iterator<Item = &'static (Self, &'static str)> {
         let (before, after) = Self::NAMES.split_at(9);
         before
@@ -109,7 +109,7 @@ impl Flags {
             .chain(after)
     }
 
-    /// Whether one of these is set.
+    /// Returns whether any of `flags` is set.
     pub fn any(self, flags: Self) -> bool {
         self.0 & flags.0 != 0
     }
@@ -133,31 +133,31 @@ impl BitOrAssign for Flags {
     }
 }
 
-/// How far a failover is.
+/// The stage of a failover that this sentinel runs.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum FailoverState {
-    /// There is none.
+    /// No failover is in progress.
     #[default]
     None,
-    /// It waits for this sentinel to be elected.
+    /// Waiting for this sentinel to be elected leader.
     WaitStart,
-    /// A replica is being chosen.
+    /// Selecting the replica to promote.
     SelectSlave,
-    /// The replica is to be told.
+    /// About to send `SLAVEOF NO ONE` to the selected replica.
     SendSlaveofNoone,
-    /// The replica was told.
+    /// Waiting for the selected replica to report the master role.
     WaitPromotion,
-    /// The other replicas are pointed to it.
+    /// Reconfiguring the other replicas to replicate from the new master.
     ReconfSlaves,
-    /// The new master takes the place of the old one.
+    /// Replacing the old master with the new one in the sentinel's configuration.
     UpdateConfig,
 }
 
 impl FailoverState {
-    /// The word that `SENTINEL MASTER` has for it.
+    /// Returns the name of the state as shown by `SENTINEL MASTER`.
     pub fn name(self) -> &'static str {
         match self {
             Self::None => "none",
@@ -171,7 +171,7 @@ impl FailoverState {
     }
 }
 
-/// A master and all that hangs on it.
+/// A master with its replicas, its other sentinels and its failover state.
 #[pinned(
     "Group config master replicas sentinels config_epoch leader leader_epoch failover_state failover_epoch
      failover_state_change failover_start failover_delay_told promoted answered"
@@ -179,25 +179,25 @@ impl FailoverState {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Group {
-    /// The settings. The address is the master instance's.
+    /// The settings. The current address is in the master instance, not here.
     pub(super) config: MasterConfig,
     pub(super) master: usize,
-    /// In the order of their names.
+    /// Instance indexes, sorted by name.
     pub(super) replicas: Vec<usize>,
-    /// In the order of their run ids.
+    /// Instance indexes, sorted by run ID.
     pub(super) sentinels: Vec<usize>,
     pub(super) config_epoch: u64,
-    /// Whom this sentinel voted for. Not persisted, and forgotten by a reset; the epoch is not.
+    /// The run ID that this sentinel voted for. Unlike `leader_epoch`, it is not persisted and a reset clears it.
     pub(super) leader: Option<String>,
     pub(super) leader_epoch: u64,
     pub(super) failover_state: FailoverState,
     pub(super) failover_epoch: u64,
     pub(super) failover_state_change: Millis,
     pub(super) failover_start: Millis,
-    /// For which start the delay was told.
+    /// The `failover_start` for which `Trace::FailoverHeldBack` was already emitted.
     pub(super) failover_delay_told: Millis,
     pub(super) promoted: Option<usize>,
-    /// Some other sentinel has said something of the master that will be too old one day.
+    /// Whether another sentinel's down report or vote is stored and has yet to expire.
     pub(super) answered: bool,
 }
 
@@ -222,7 +222,7 @@ impl Group {
     }
 }
 
-/// One process that is monitored: under each master that it belongs to there is an entry of its own.
+/// A monitored process. It has a separate entry under each master that it belongs to.
 #[pinned(
     "Instance serial live kind group name run_id address link flags down_after last_pub s_down_since o_down_since
      reboot_since info_refresh info role_reported role_reported_time replica peer"
@@ -230,14 +230,14 @@ impl Group {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Instance {
-    /// Unlike the place it stands at, never used again.
+    /// A unique number. Unlike the instance's index, it is never reused.
     pub(super) serial: u64,
-    /// False for a place that is free.
+    /// False if this slot is free.
     pub(super) live: bool,
     pub(super) kind: InstanceKind,
     pub(super) group: usize,
     pub(super) name: String,
-    /// Empty as long as it is not known.
+    /// Empty until known.
     pub(super) run_id: String,
     pub(super) address: Address,
     pub(super) link: usize,
@@ -256,7 +256,8 @@ pub(super) struct Instance {
 }
 
 impl Instance {
-    /// Returns whether this other sentinel reports the current master as down. Redis also counts reports about the master before it.
+    /// Returns whether this peer reports the current master as down. Redis also counts reports about the previous
+    /// master.
     pub(super) fn reports_master_down(&self) -> bool {
         self.is(Flags::MASTER_DOWN) && !self.is(Flags::STALE_REPORT)
     }
@@ -265,14 +266,14 @@ impl Instance {
         self.flags.any(flags)
     }
 
-    /// Whether there was no down event in the last `period` (`sentinelRedisInstanceNoDownFor`).
+    /// Returns whether there was no down event in the last `period` (`sentinelRedisInstanceNoDownFor`).
     pub(super) fn no_down_for(&self, period: Millis, now: Millis) -> bool {
         let recent = self.s_down_since.max(self.o_down_since);
         recent == NEVER || now.saturating_sub(recent) > period
     }
 }
 
-/// What a replica says of itself.
+/// A replica's state, mostly as reported in its INFO.
 #[pinned(
     "ReplicaState priority offset announced link_down_time link_up master_host master_port conf_change_time
      reconf_sent_time"
@@ -291,7 +292,7 @@ pub(super) struct ReplicaState {
     pub(super) reconf_sent_time: Millis,
 }
 
-/// What another sentinel told.
+/// The latest reports from another sentinel.
 #[pinned("PeerState last_hello last_down_reply leader leader_epoch")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]

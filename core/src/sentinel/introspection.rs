@@ -1,4 +1,4 @@
-//! `INFO` and `COMMAND`: what a sentinel says about itself.
+//! The `INFO` and `COMMAND` commands.
 
 use alloc::format;
 use alloc::string::String;
@@ -13,12 +13,13 @@ use crate::resp::Value;
 use crate::text::glob;
 
 impl Sentinel {
-    /// Reports the processor time that the process has used, in microseconds. `INFO` has the section `cpu` only after this.
+    /// Reports the CPU time that the process has used, in microseconds. `INFO` has a `cpu` section only after this
+    /// call.
     pub fn cpu_used(&mut self, user_us: u64, system_us: u64) {
         **self.cpu_us = Some((user_us, system_us));
     }
 
-    /// `sentinelInfoCommand`.
+    /// Returns the reply to `INFO` (`sentinelInfoCommand`).
     pub(super) fn info_command(&self, args: &[&[u8]], now: Millis) -> Value {
         let all = args.is_empty() || args.iter().any(|arg| any_of(arg, &["all", "default", "everything"]));
         let wants = |section| all || args.iter().any(|arg| any_of(arg, &[section]));

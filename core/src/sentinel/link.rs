@@ -1,4 +1,4 @@
-//! Links: the connections to an instance, and what is known of how it answers.
+//! Links: the connections to an instance, and their liveness.
 
 use alloc::collections::VecDeque;
 use alloc::format;
@@ -14,19 +14,19 @@ use crate::hash::pinned;
 use crate::host::is_ip;
 use crate::resp::{Bytes, Value};
 
-/// What a link is for.
+/// The purpose of a connection to a monitored instance.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum LinkKind {
-    /// Commands and their replies.
+    /// A connection for commands and their replies.
     Command,
-    /// A subscription to the channel of hellos.
+    /// A connection that is subscribed to the `__sentinel__:hello` channel.
     PubSub,
 }
 
-/// The connections to an instance (`instanceLink`). All entries of one sentinel, under whatever masters, share one.
+/// The connections to an instance (`instanceLink`). All entries for the same sentinel share one link across masters.
 #[pinned(
     "Link users disconnected command pubsub pending pubsub_pending act_ping last_ping last_avail last_pong
      command_since pubsub_since pubsub_activity last_reconnect resolving"
@@ -34,28 +34,29 @@ pub enum LinkKind {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Link {
-    /// How many instances use it; 0 for a place that is free.
+    /// The number of instances that use this link, or 0 if the slot is free.
     pub(super) users: u32,
-    /// One of the connections that should be there is not.
+    /// Whether a required connection is missing.
     pub(super) disconnected: bool,
     pub(super) command: Option<LinkId>,
     pub(super) pubsub: Option<LinkId>,
-    /// The commands that wait for a reply, oldest first.
+    /// The commands awaiting a reply, oldest first.
     pub(super) pending: VecDeque<Pending>,
-    /// How many replies the subscription's connection owes before the messages begin.
+    /// The number of handshake replies still expected on the Pub/Sub connection.
     pub(super) pubsub_pending: u32,
-    /// When the oldest PING without an answer was sent. At first, when the link was made: who never answers goes down too.
+    /// When the oldest unanswered PING was sent. Initially the link's creation time, so that an instance that never
+    /// replies is also marked down.
     pub(super) act_ping: Option<Millis>,
     pub(super) last_ping: Millis,
-    /// The last answer to a PING that says that the instance is available.
+    /// The time of the last PING reply that showed the instance to be available.
     pub(super) last_avail: Millis,
-    /// The last answer to a PING, whatever it said.
+    /// The time of the last PING reply of any kind.
     pub(super) last_pong: Millis,
     pub(super) command_since: Millis,
     pub(super) pubsub_since: Millis,
     pub(super) pubsub_activity: Millis,
     pub(super) last_reconnect: Millis,
-    /// A name must be resolved before the connection is made.
+    /// Whether the connection is waiting for a hostname lookup.
     pub(super) resolving: bool,
 }
 
@@ -80,7 +81,7 @@ impl Link {
         }
     }
 
-    /// How many commands wait for a reply, on both connections.
+    /// Returns the number of commands awaiting a reply on both connections.
     pub(super) fn pending_commands(&self) -> u32 {
         u32::try_from(self.pending.len())
             .unwrap_or(u32::MAX)
@@ -88,18 +89,18 @@ impl Link {
     }
 }
 
-/// A command that waits for its reply.
+/// A command awaiting its reply.
 #[pinned("Pending kind owner serial")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Pending {
     pub(super) kind: PendingKind,
-    /// Which entry it was sent for, and its serial number: the reply is void if the entry is gone.
+    /// The index and serial number of the instance that it was sent for. They detect an instance removed since.
     pub(super) owner: usize,
     pub(super) serial: u64,
 }
 
-/// What is done with the reply.
+/// The handler for a reply.
 #[pinned("Ping, Info, Hello, Ask, Ignore")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -119,7 +120,7 @@ impl Sentinel {
     }
 
     fn open_position(&self, id: LinkId) -> Option<usize> {
-        // As long as none was closed, they lie at their numbers.
+        // IDs are consecutive until a connection is closed, so try the direct offset first.
         let guess = usize::try_from(id.checked_sub(self.open.first()?.0)?).ok()?;
         if self.open.get(guess).is_some_and(|entry| entry.0 == id) {
             return Some(guess);
@@ -129,11 +130,11 @@ impl Sentinel {
 
     // ---- opening
 
-    /// Opens what is missing, if the last try is long enough ago (`sentinelReconnectInstance`).
+    /// Opens the missing connections, at most once per ping period (`sentinelReconnectInstance`).
     pub(super) fn reconnect(&mut self, index: usize, now: Millis) {
         let instance = &self.instances[index];
         let link = &mut self.links[instance.link];
-        // Port 0 stands for an address that is not valid.
+        // Port 0 marks an invalid address.
         if !link.disconnected
             || instance.address.port == 0
             || now.saturating_sub(link.last_reconnect) < self.config.timing.ping
@@ -142,7 +143,7 @@ impl Sentinel {
         }
         link.last_reconnect = now;
         if link.command.is_none() && !is_ip(&instance.address.host) {
-            // Where a name leads to may have changed.
+            // The hostname may resolve to a different address now.
             link.resolving = true;
             let host = instance.address.host.clone();
             self.look_up(&host);
@@ -191,7 +192,7 @@ impl Sentinel {
         id
     }
 
-    /// Says who comes (`sentinelSendAuthIfNeeded`, `sentinelSetClientName`).
+    /// Authenticates and sets the client name (`sentinelSendAuthIfNeeded`, `sentinelSetClientName`).
     fn log_in(&mut self, index: usize, kind: LinkKind) {
         let instance = &self.instances[index];
         let place = instance.link;
@@ -233,7 +234,7 @@ impl Sentinel {
 
     // ---- sending
 
-    /// What the command is called at that instance: `rename-command` of its group (`sentinelInstanceMapCommand`).
+    /// Returns a command's name on that instance, after its group's `rename-command` (`sentinelInstanceMapCommand`).
     pub(super) fn renamed(&self, index: usize, command: &str) -> Bytes {
         let renamed = &self.groups[self.instances[index].group].config.renamed_commands;
         let found = renamed.iter().find(|(from, _)| from.eq_ignore_ascii_case(command));
@@ -280,7 +281,7 @@ impl Sentinel {
         }
     }
 
-    /// A connection is there no longer (`instanceLinkConnectionError`).
+    /// Records that a connection is closed (`instanceLinkConnectionError`).
     pub(super) fn link_lost(&mut self, place: usize, kind: LinkKind) {
         let link = &mut self.links[place];
         let id = match kind {
@@ -302,9 +303,9 @@ impl Sentinel {
         self.touch_users(place);
     }
 
-    /// Something happened to the link, so that its users must be looked at in the next tick.
+    /// Schedules all instances that use the link for the next tick.
     pub(super) fn touch_users(&mut self, place: usize) {
-        // Entries are few for one link and found by a scan of small numbers; it is rare, too.
+        // A linear scan is fine: it only compares integers, and this is rare.
         for (instance, due) in self.instances.iter().zip(&mut self.due) {
             if instance.link == place {
                 *due = NEVER;
@@ -321,7 +322,7 @@ impl Sentinel {
         let owner = &self.instances[pending.owner];
         let owned = owner.live && owner.serial == pending.serial;
         match pending.kind {
-            // It speaks of the link, whoever asked (`sentinelPingReplyCallback`).
+            // A PING reply applies to the link, even if its instance was removed (`sentinelPingReplyCallback`).
             PendingKind::Ping => self.ping_reply(place, pending.owner, owned, reply, now),
             _ if !owned => {}
             PendingKind::Info => match reply {
@@ -348,7 +349,8 @@ impl Sentinel {
         });
     }
 
-    /// What is available, and what is only there (`sentinelPingReplyCallback`).
+    /// Processes a PING reply. Any reply shows that the link works, but only some show that the instance is available
+    /// (`sentinelPingReplyCallback`).
     fn ping_reply(&mut self, place: usize, index: usize, owned: bool, reply: &Value, now: Millis) {
         let (text, simple) = match reply {
             Value::SimpleString(text) | Value::SimpleError(text) | Value::BulkError(text) => (&text[..], true),
@@ -394,10 +396,11 @@ impl Sentinel {
 
     pub(super) fn pubsub_reply(&mut self, place: usize, reply: &Value, now: Millis) {
         let (Value::Array(items) | Value::Push(items)) = reply else {
-            // Replies to what was said before the subscription.
+            // A reply to a handshake command, sent before `SUBSCRIBE`.
             let link = &mut self.links[place];
             link.pubsub_pending = link.pubsub_pending.saturating_sub(1);
-            // Without a login, no hello will ever come. As in Redis, the instance is then `disconnected` until a login succeeds.
+            // Without authentication no hello will arrive. As in Redis, the instance is `disconnected` until `AUTH`
+            // succeeds.
             if matches!(reply, Value::SimpleError(text) if text.starts_with(b"NOAUTH")) {
                 self.close_connection(place, LinkKind::PubSub);
             }
@@ -416,14 +419,14 @@ impl Sentinel {
     }
 
     pub(super) fn pubsub_message(&mut self, place: usize, payload: &[u8], now: Millis) {
-        // One's own hellos count too: they show that the link is alive.
+        // This sentinel's own hellos count too: they show that the link is alive.
         self.links[place].pubsub_activity = now;
         if self.heard_before(payload, now) {
             return;
         }
         let id = self.config.id.as_bytes();
         if memchr::memmem::find(payload, id).is_some() {
-            // Every hello comes back to who sent it; that is no news.
+            // Every hello is echoed back to its sender, which ignores it.
             if payload.split(|&byte| byte == b',').nth(2) == Some(id) {
                 self.remember_hello(payload, None);
             }
@@ -433,7 +436,7 @@ impl Sentinel {
     }
 }
 
-/// Whether the reply is an error.
+/// Returns whether the reply is an error.
 pub(super) fn reply_is_error(reply: &Value) -> bool {
     matches!(reply, Value::SimpleError(_) | Value::BulkError(_))
 }

@@ -1,28 +1,31 @@
-//! Redis Sentinel: the monitor that votes masters out and replicas in, and the discovery that clients build upon.
+//! Redis Sentinel: monitoring, leader election and failover, and service discovery for clients.
 //!
-//! [`Sentinel`] takes the seat of a `redis-sentinel` process among real ones. It follows Redis 7.0.15 event for event; the code
-//! names the server's function that a rule comes from.
+//! A [`Sentinel`] can replace a `redis-sentinel` process and work alongside real ones. It follows Redis 7.0.15 event
+//! for event. Comments in the code name the Redis function that each rule comes from.
 //!
 //! # Contract
 //!
-//! A [`Sentinel`] is a plain value. Time comes in as milliseconds with each input, and may go backwards: the machine notices and
-//! goes into TILT, as the server does. Randomness comes in as a seed, storage as "persist this" followed by "it is persisted".
-//! Tell it what happened with its input methods; after each, drain [`Sentinel::poll`] until it returns `None`, and do what the
-//! outputs say, in order. What follows a change of what must be durable (a vote, an epoch, a new master) is held back until
-//! [`Sentinel::persisted`], so a vote cannot leave too early. The same inputs give the same outputs everywhere.
+//! A [`Sentinel`] is a plain value that does no I/O. Inputs carry the current time in milliseconds. If the clock goes
+//! backwards, the sentinel enters TILT mode, as Redis does. Randomness comes from a seed, and storage is an
+//! [`Output::Persist`] request that the driver acknowledges.
+//!
+//! Report each event with an input method. Then call [`Sentinel::poll`] until it returns `None`, and carry out the
+//! outputs in order. Outputs that follow a change to durable state (a vote, an epoch, a new master) are held back until
+//! [`Sentinel::persisted`], so a vote is never sent before it is on disk. The same inputs give the same outputs on
+//! every platform.
 //!
 //! ```
 //! use quorate::sentinel::{Config, LinkKind, MasterConfig, Output, Sentinel};
 //!
 //! let mut config = Config::new("0123456789012345678901234567890123456789", 42);
 //! config.masters.push(MasterConfig::new("mymaster", "127.0.0.1", 6379, 2));
-//! let mut sentinel = Sentinel::new(config, &[], 0)?;              // 1. make it, of what was persisted
+//! let mut sentinel = Sentinel::new(config, &[], 0)?;              // 1. create it from the persisted lines
 //! let mut connections = Vec::new();
 //! for now in [0, 100, 200] {
-//!     sentinel.tick(now);                                         // 2. tell it what happened
-//!     while let Some(output) = sentinel.poll() {                  // 3. do what it says
+//!     sentinel.tick(now);                                         // 2. report an input
+//!     while let Some(output) = sentinel.poll() {                  // 3. carry out the outputs
 //!         match output {
-//!             Output::Persist { ticket, lines } => {              // once the lines are on the disk
+//!             Output::Persist { ticket, lines } => {              // acknowledge once the lines are on disk
 //!                 assert!(lines.contains(&"sentinel monitor mymaster 127.0.0.1 6379 2".into()));
 //!                 sentinel.persisted(ticket)?;
 //!             }
@@ -36,10 +39,10 @@
 //! # Ok::<(), quorate::sentinel::Error>(())
 //! ```
 //!
-//! # What it never does
+//! # Guarantees
 //!
-//! It does not panic, and it trusts no number that it is sent. Instances and scripts are bounded by the settings and by the
-//! limits that the server has.
+//! A sentinel does not panic, and trusts no number that it receives. The numbers of instances and scripts are bounded
+//! by the settings and by the limits that Redis has.
 
 mod acl;
 mod acl_command;

@@ -1,4 +1,5 @@
-//! Host names. Redis resolves a name whenever it compares one; here the driver does that, so a decision waits for its answer.
+//! Hostname resolution. Redis resolves a name synchronously whenever it compares one. Here the driver resolves it, so
+//! the decision waits for the result.
 
 use alloc::borrow::ToOwned;
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -13,13 +14,13 @@ use super::server::{ClientId, Millis, NEVER, Output, Sentinel};
 use crate::hash::serde_names;
 use crate::host::{canonical_ip, is_ip, same_host};
 
-/// A lookup without an answer counts as failed after this long.
+/// The time after which an unanswered lookup counts as failed.
 const LOOKUP_TIMEOUT: Millis = 10_000;
 
-/// How many names are kept that no instance has.
+/// The maximum number of cached hostnames that no instance uses.
 const MAX_UNUSED_NAMES: usize = 1_024;
 
-/// The most commands of one client that wait for a lookup. One more ends the wait.
+/// The maximum number of commands per client that wait for a lookup. One more ends the wait.
 const MAX_WAITING_COMMANDS: usize = 256;
 
 type Command = Vec<Vec<u8>>;
@@ -30,12 +31,12 @@ type Command = Vec<Vec<u8>>;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Lookups {
     started: BTreeMap<String, Millis>,
-    /// For each waiting client, the name that its first command needs, and its commands.
+    /// For each waiting client, the hostname that its first command needs, and its queued commands.
     pub(super) waiting: BTreeMap<ClientId, (String, Vec<Command>)>,
 }
 
 impl Sentinel {
-    /// Returns whether a host is at an address, as far as names have been resolved (`sentinelAddrEqualsHostname`).
+    /// Returns whether `host` matches an address, using the hostnames resolved so far (`sentinelAddrEqualsHostname`).
     pub(super) fn same_host(&self, address: &Address, host: &str) -> bool {
         address.is_host(host) || self.ip_of(host).is_some_and(|ip| same_host(&address.ip, ip))
     }
@@ -44,12 +45,13 @@ impl Sentinel {
         self.names.get(name)?.as_deref()
     }
 
-    /// Returns whether a host is a name that may be resolved.
+    /// Returns whether `host` is a hostname and resolution is enabled.
     pub(super) fn is_name(&self, host: &str) -> bool {
         self.config.resolve_hostnames && !host.is_empty() && !is_ip(host)
     }
 
-    /// Returns whether a decision about a host has to wait for a lookup. Starts one for any name, since its address may have changed.
+    /// Returns whether a decision about a host must wait for a lookup. Starts one even for a known hostname, since its
+    /// address may have changed.
     pub(super) fn awaits_lookup(&mut self, host: &str) -> bool {
         if !self.is_name(host) {
             return false;
@@ -62,7 +64,7 @@ impl Sentinel {
         is_new
     }
 
-    /// Returns the address of a host and a port. Its name may not be resolved yet.
+    /// Builds an address from a host and a port. A hostname in it may still be unresolved.
     pub(super) fn make_address(&mut self, host: &str, port: i64) -> Result<Address, NotMade> {
         let port = u16::try_from(port).map_err(|_| NotMade::BadPort)?;
         let mut address = Address::new(host, port);
@@ -135,7 +137,8 @@ impl Sentinel {
             if kind == InstanceKind::Replica {
                 self.rename_replica(index);
             }
-            // Later, two servers may have exchanged their addresses, and one of the names may not have been resolved again yet.
+            // Only on the first lookup: later, two servers may have swapped addresses, with one hostname not yet
+            // resolved again.
             if is_first && kind != InstanceKind::Sentinel {
                 self.drop_duplicate_replicas(group);
             }
@@ -146,9 +149,9 @@ impl Sentinel {
         }
     }
 
-    // ---- commands that wait
+    // ---- deferred commands
 
-    /// Holds a command back until a name has been resolved.
+    /// Defers a command until a hostname has been resolved.
     pub(super) fn defer_command(&mut self, client: ClientId, host: String, argv: &[&[u8]]) {
         if !self.lookups.started.contains_key(&host) {
             self.look_up(&host);
@@ -156,7 +159,7 @@ impl Sentinel {
         self.lookups.waiting.insert(client, (host, Vec::from([owned(argv)])));
     }
 
-    /// Queues a command behind one that waits, to keep the replies in order. Returns whether there is one.
+    /// Queues a command after the client's deferred one, to keep replies in order. Returns false if none is deferred.
     pub(super) fn queue_behind_deferred(&mut self, client: ClientId, argv: &[&[u8]], now: Millis) -> bool {
         let Some((_, commands)) = self.lookups.waiting.get_mut(&client) else {
             return false;

@@ -1,4 +1,4 @@
-//! What is done again and again: PING, INFO and hellos; and the order of a tick.
+//! Periodic work (PING, INFO and hellos), and the order of the steps in a tick.
 
 use alloc::vec::Vec;
 
@@ -7,11 +7,11 @@ use super::link::{LinkKind, PendingKind};
 use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
 
-/// How many commands may wait for a reply on a link, for each entry that uses it.
+/// The maximum number of commands awaiting a reply on a link, per instance that uses it.
 const MAX_PENDING_COMMANDS: u32 = 100;
 
 impl Sentinel {
-    /// Everything that is due (`sentinelHandleDictOfRedisInstances`).
+    /// Handles every instance that is due (`sentinelHandleDictOfRedisInstances`).
     pub(super) fn handle_groups(&mut self, now: Millis) {
         if core::mem::take(&mut self.order_stale) {
             self.make_order();
@@ -25,7 +25,7 @@ impl Sentinel {
             self.handle(index, now);
             let group = self.instances[index].group;
             if self.groups[group].failover_state == FailoverState::UpdateConfig {
-                // One in a tick: the last that is found.
+                // Only one switch per tick: the last one found.
                 switch = Some(group);
             }
         }
@@ -44,7 +44,7 @@ impl Sentinel {
         }
     }
 
-    /// `sentinelHandleRedisInstance`.
+    /// Runs the monitoring and failover steps for one instance (`sentinelHandleRedisInstance`).
     fn handle(&mut self, index: usize, now: Millis) {
         self.reconnect(index, now);
         self.send_periodic(index, now);
@@ -69,7 +69,7 @@ impl Sentinel {
         self.due[index] = if more { NEVER } else { self.next_due(index, now) };
     }
 
-    /// The time before which nothing can be due, unless something happens.
+    /// Returns the earliest time at which the instance may need handling, unless an input affects it first.
     fn next_due(&self, index: usize, now: Millis) -> Millis {
         let instance = &self.instances[index];
         let link = &self.links[instance.link];
@@ -108,7 +108,7 @@ impl Sentinel {
             let silent = link.pubsub_activity.saturating_add(timing.publish.saturating_mul(3));
             due = due.min(silent.max(link.pubsub_since.saturating_add(timing.min_link_reconnect)));
         }
-        // All limits must be exceeded, none only reached; and what is overdue already is tried again.
+        // Limits trigger when exceeded, not when reached, so anything due by now is checked again on the next tick.
         if due <= now { NEVER } else { due }
     }
 
@@ -120,7 +120,7 @@ impl Sentinel {
         if watched { 1_000 } else { self.config.timing.info }
     }
 
-    /// PING, INFO and hellos (`sentinelSendPeriodicCommands`).
+    /// Sends PING, INFO and a hello, if they are due (`sentinelSendPeriodicCommands`).
     fn send_periodic(&mut self, index: usize, now: Millis) {
         let instance = &self.instances[index];
         let link = &self.links[instance.link];
@@ -145,23 +145,23 @@ impl Sentinel {
         if ping {
             self.send_ping(index, now);
         }
-        // A master that hands over pauses whoever publishes, and what ends the pause would wait behind that.
+        // A master in a `FAILOVER` blocks `PUBLISH`, and the command that ends the pause would be queued after it.
         if hello && !self.is_paused(index) {
             self.send_hello(index);
         }
     }
 
-    /// `sentinelSendPing`.
+    /// Sends a PING (`sentinelSendPing`).
     pub(super) fn send_ping(&mut self, index: usize, now: Millis) {
         let argv = Vec::from([self.renamed(index, "PING")]);
         self.send(index, PendingKind::Ping, argv);
         let link = &mut self.links[self.instances[index].link];
         link.last_ping = now;
-        // The oldest without an answer counts.
+        // Keep the time of the oldest unanswered PING.
         link.act_ping.get_or_insert(now);
     }
 
-    /// Closes links over which nothing comes, so that they are made anew (`sentinelCheckSubjectivelyDown`).
+    /// Closes inactive connections, so that they are reopened (`sentinelCheckSubjectivelyDown`).
     pub(super) fn close_silent(&mut self, index: usize, now: Millis) {
         let instance = &self.instances[index];
         let place = instance.link;

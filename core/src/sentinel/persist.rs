@@ -1,4 +1,4 @@
-//! The lines of the configuration: what is persisted, and what is read back.
+//! Writing the persisted configuration lines, and loading them.
 
 use alloc::borrow::ToOwned;
 use alloc::collections::BTreeSet;
@@ -15,8 +15,9 @@ use super::sentinel_command::in_old_words;
 use super::server::{Millis, Sentinel};
 
 impl Sentinel {
-    /// What must survive a restart, as lines of a configuration file (`rewriteConfigSentinelOption`). Of a vote
-    /// the epoch is kept, and not whom it went to: there is no second vote, and no memory of the first.
+    /// Returns the state that must survive a restart, as configuration file lines (`rewriteConfigSentinelOption`).
+    ///
+    /// Only the epoch of a vote is saved, not its candidate. That is enough to prevent a second vote in the same epoch.
     pub fn lines(&self) -> Vec<String> {
         let mut lines = Vec::new();
         let mut line = |words: &[&str]| lines.push(format_line(["sentinel"].iter().chain(words).copied()));
@@ -65,7 +66,7 @@ impl Sentinel {
             line(&["leader-epoch", name, &state.leader_epoch.to_string()]);
             for &index in &state.replicas {
                 let own = &self.instances[index].address;
-                // The promoted replica stands as the master already, so the old master takes its line.
+                // The promoted replica is already written as the master, so list the old master instead.
                 let address = if own.same(current) { master } else { own };
                 line(&[
                     "known-replica",
@@ -110,10 +111,11 @@ impl Sentinel {
         lines
     }
 
-    /// Takes in the settings and the lines.
+    /// Loads the settings and the configuration lines.
     pub(super) fn load(&mut self, lines: &[String], now: Millis) -> Result<(), Error> {
         let mut directives = config_file::parse(lines)?;
-        // Options before masters and users, and masters before their settings, in whatever order they stand.
+        // Apply global options, then masters and users, then per-master settings, regardless of their order in the
+        // file.
         directives.sort_by_key(|line| match line.words.len() {
             _ if line.is("monitor") || line.name() == "user" => 1,
             0..=3 => 0,
@@ -143,7 +145,7 @@ impl Sentinel {
     fn load_directive(&mut self, line: &Directive<'_>, now: Millis) -> Result<(), String> {
         match (line.name(), line.words.get(1..).unwrap_or_default()) {
             ("sentinel", words) => self.load_line(&words.iter().map(String::as_str).collect::<Vec<_>>(), now)?,
-            // An empty line does not cancel the password of the settings.
+            // An empty `requirepass` line does not clear the password from the settings.
             ("requirepass", [password]) if password.is_empty() => {}
             ("requirepass", [password]) => {
                 self.config.requirepass = Some(password.clone());
@@ -152,7 +154,7 @@ impl Sentinel {
             ("user", [name, rules @ ..]) => self.load_user(name, rules)?,
             ("maxclients", [count]) => {
                 let count = count.parse().ok().filter(|count| *count > 0);
-                self.connections.max_clients = Some(count.ok_or("a number of at least 1 is expected")?);
+                self.connections.max_clients = Some(count.ok_or("expected a positive integer")?);
             }
             ("requirepass" | "user" | "maxclients", _) => return Err("wrong number of arguments".into()),
             _ => {}
@@ -160,10 +162,10 @@ impl Sentinel {
         Ok(())
     }
 
-    /// `sentinelHandleConfiguration`.
+    /// Applies the words after `sentinel` in a configuration line (`sentinelHandleConfiguration`).
     fn load_line(&mut self, words: &[&str], now: Millis) -> Result<(), &'static str> {
         let Some((option, rest)) = words.split_first() else {
-            return Err("an option is missing");
+            return Err("missing option name");
         };
         match (in_old_words(&option.to_ascii_lowercase()), rest) {
             ("monitor", [name, host, port, quorum]) => {
@@ -193,9 +195,9 @@ impl Sentinel {
             ("deny-scripts-reconfig", [on]) => set(&mut self.config.deny_scripts_reconfig, yes_no(on)?),
             ("resolve-hostnames", [on]) => set(&mut self.config.resolve_hostnames, yes_no(on)?),
             ("announce-hostnames", [on]) => set(&mut self.config.announce_hostnames, yes_no(on)?),
-            ("monitor", _) => Err("monitor takes a name, a host, a port behind a space, and a quorum"),
+            ("monitor", _) => Err("expected `sentinel monitor <name> <host> <port> <quorum>`"),
             (option, [name, values @ ..]) => {
-                let group = self.find_master(name).ok_or("no master of that name is monitored")?;
+                let group = self.find_master(name).ok_or("unknown master name")?;
                 self.load_master_line(group, option, values, now)
             }
             _ => Err(UNKNOWN),
@@ -222,14 +224,14 @@ impl Sentinel {
                 let count = value.parse().ok().filter(|count| *count > 0);
                 set(
                     &mut config.parallel_syncs,
-                    count.ok_or("a number of at least 1 is expected")?,
+                    count.ok_or("expected a positive integer")?,
                 )
             }
             ("master-reboot-down-after-period", [value]) => {
                 let value = value.parse().ok().filter(|value| *value >= 0);
                 set(
                     &mut config.master_reboot_down_after,
-                    value.ok_or("a number is expected")?,
+                    value.ok_or("expected a non-negative integer")?,
                 )
             }
             ("notification-script", [path]) => set(&mut config.notification_script, unless_empty(path)),
@@ -256,7 +258,7 @@ impl Sentinel {
                 let port = port.parse().map_err(|_| NotMade::BadPort.text())?;
                 known(self.add_replica(group, host, port, now)).map(|_| ())
             }
-            // Of old, without a run id: passed over.
+            // Skip the legacy format, which has no run ID.
             ("known-sentinel", [_, _]) => Ok(()),
             ("known-sentinel", [host, port, run_id]) => {
                 let port = port.parse().map_err(|_| NotMade::BadPort.text())?;
@@ -269,7 +271,7 @@ impl Sentinel {
         }
     }
 
-    /// `sentinelGenerateInitialMonitorEvents`.
+    /// Emits `+monitor` for every master (`sentinelGenerateInitialMonitorEvents`).
     pub(super) fn announce_masters(&mut self) {
         for at in 0..self.masters.len() {
             self.tell_monitor(self.masters[at]);
@@ -283,7 +285,7 @@ impl Sentinel {
         self.event(EventKind::Monitor, Some(master), message);
     }
 
-    /// `sentinelPropagateDownAfterPeriod`.
+    /// Copies the group's `down_after` to all of its instances (`sentinelPropagateDownAfterPeriod`).
     pub(super) fn propagate_down_after(&mut self, group: usize) {
         let state = &self.groups[group];
         for &index in [&state.master]
@@ -297,20 +299,20 @@ impl Sentinel {
     }
 }
 
-const UNKNOWN: &str = "no such option, or not so many arguments";
+const UNKNOWN: &str = "unknown option or wrong number of arguments";
 
 impl NotMade {
     pub(super) fn text(self) -> &'static str {
         match self {
-            Self::Exists => "there is one already",
-            Self::BadHost => "the host is no IP address, and names are not resolved",
+            Self::Exists => "duplicate master name",
+            Self::BadHost => "expected an IP address, or a hostname with resolve-hostnames",
             Self::BadPort => "the port must be a number from 0 to 65535",
-            Self::TooMany => "there are as many instances as the settings allow",
+            Self::TooMany => "max_instances reached",
         }
     }
 }
 
-/// What is there already is no mistake.
+/// Treats an instance that already exists as success.
 fn known(made: Result<usize, NotMade>) -> Result<Option<usize>, &'static str> {
     match made {
         Ok(index) => Ok(Some(index)),
@@ -329,18 +331,18 @@ fn set<T>(setting: &mut T, value: T) -> Result<(), &'static str> {
 }
 
 fn number(text: &str) -> Result<u64, &'static str> {
-    text.parse().map_err(|_| "a number is expected")
+    text.parse().map_err(|_| "expected a non-negative integer")
 }
 
 fn period(text: &str) -> Result<Millis, &'static str> {
     let value = text.parse().ok().filter(|value| *value > 0);
-    value.ok_or("a number of milliseconds above 0 is expected")
+    value.ok_or("expected a positive number of milliseconds")
 }
 
 fn yes_no(text: &str) -> Result<bool, &'static str> {
     match text.to_ascii_lowercase().as_str() {
         "yes" => Ok(true),
         "no" => Ok(false),
-        _ => Err("yes or no is expected"),
+        _ => Err("expected yes or no"),
     }
 }

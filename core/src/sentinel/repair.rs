@@ -1,4 +1,4 @@
-//! What follows from an INFO: new replicas, restarts, roles, and putting right what follows the wrong master.
+//! Processing of INFO replies: new replicas, restarts, role changes, and fixing misconfigured replicas.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -11,7 +11,7 @@ use super::server::{Millis, NEVER, Sentinel};
 use super::trace::{RepairDelay, Trace};
 
 impl Sentinel {
-    /// An INFO came (`sentinelRefreshInstanceInfo`).
+    /// Processes an INFO reply (`sentinelRefreshInstanceInfo`).
     pub(super) fn refresh_info(&mut self, index: usize, text: &[u8], now: Millis) {
         self.instances[index].info = Some(text.into());
         let text = String::from_utf8_lossy(text);
@@ -28,7 +28,7 @@ impl Sentinel {
         let role = info.role.unwrap_or(Role::Unknown);
         self.note_role(index, role, now);
         if self.tilt || self.instances[index].kind != InstanceKind::Replica {
-            // A master that says it is a replica is down before long; nothing else is done about it.
+            // A master that reports the replica role is eventually marked down. No other action is taken.
             return;
         }
         match role {
@@ -64,10 +64,10 @@ impl Sentinel {
         }
     }
 
-    /// Adds the replicas with a newly resolved name that the master's last INFO has listed.
+    /// Adds the replicas that the master's last INFO listed under a newly resolved hostname.
     pub(super) fn add_listed_replicas(&mut self, group: usize, name: &str, now: Millis) {
         let master = &self.instances[self.groups[group].master];
-        // A reset clears the run id. The INFO is then that of an earlier master.
+        // A reset clears the run ID. The cached INFO then belongs to an earlier master.
         let is_current = |info: &_| !master.run_id.is_empty() && memchr::memmem::find(info, name.as_bytes()).is_some();
         let Some(info) = master.info.clone().filter(|info| is_current(info)) else {
             return;
@@ -79,7 +79,8 @@ impl Sentinel {
         }
     }
 
-    /// Adds a replica unless it is known. As in Redis, one whose name does not resolve is not added, and none is ever removed.
+    /// Adds a replica unless it is known. As in Redis, one whose hostname does not resolve is not added, and INFO never
+    /// removes one.
     fn note_replica(&mut self, group: usize, host: &str, port: i64, now: Millis) {
         if self.is_name(host) && self.ip_of(host).is_none() {
             self.awaits_lookup(host);
@@ -141,7 +142,7 @@ impl Sentinel {
         self.event(kind, Some(index), message);
     }
 
-    /// Either it was promoted, or it came back and does not know that it is none any more.
+    /// Handles a replica that reports the master role: either it was promoted, or it is a former master that came back.
     fn replica_is_master(&mut self, index: usize, now: Millis) {
         let instance = &self.instances[index];
         let group = instance.group;
@@ -155,7 +156,7 @@ impl Sentinel {
         if instance.is(Flags::PROMOTED) {
             return;
         }
-        // Time for news of a failover to come: it may have been promoted by another sentinel.
+        // Allow time for hellos to arrive: another sentinel may have promoted it.
         let wait = self.config.timing.publish.saturating_mul(4);
         let since = instance.role_reported_time;
         self.repair(index, EventKind::ConvertToSlave, wait, since, now);
@@ -179,7 +180,7 @@ impl Sentinel {
         self.note_reconf(index);
     }
 
-    /// How far a replica is in following the new master. It may take two steps at once.
+    /// Tracks a replica's progress in switching to the new master. One INFO may advance it by two steps.
     fn note_reconf(&mut self, index: usize) {
         let instance = &self.instances[index];
         let promoted = self.groups[instance.group]
@@ -206,7 +207,8 @@ impl Sentinel {
         }
     }
 
-    /// Makes it a replica of the master, if both have been what they are for long enough.
+    /// Makes the instance a replica of the master, if the master looks sane and the instance has been up and
+    /// misconfigured for longer than `wait`.
     fn repair(&mut self, index: usize, kind: EventKind, wait: Millis, since: Millis, now: Millis) {
         let instance = &self.instances[index];
         if self.is_same_server(index, self.groups[instance.group].master) {
@@ -234,7 +236,7 @@ impl Sentinel {
         });
     }
 
-    /// Whether nothing speaks against the master (`sentinelMasterLooksSane`).
+    /// Returns whether the master is up, reports the master role and has a recent INFO (`sentinelMasterLooksSane`).
     fn looks_sane(&self, index: usize, now: Millis) -> bool {
         let master = &self.instances[index];
         master.role_reported == Role::Master

@@ -1,4 +1,4 @@
-//! Programs that are run when something happens: for notification, and for the clients' sake.
+//! The queue of notification scripts and client reconfiguration scripts.
 
 use alloc::borrow::ToOwned;
 use alloc::collections::VecDeque;
@@ -14,14 +14,14 @@ use super::server::{Millis, NEVER, Output, ScriptExit, ScriptId, Sentinel};
 use super::session::text;
 use crate::hash::pinned;
 
-/// How many scripts wait or run at once; then the oldest that waits is dropped.
+/// The maximum number of queued and running scripts. Beyond it, the oldest queued script is dropped.
 const MAX_QUEUE: usize = 256;
-/// How many run at once.
+/// The maximum number of scripts that run concurrently.
 const MAX_RUNNING: usize = 16;
-/// How often one is tried.
+/// The maximum number of attempts per script.
 const MAX_TRIES: u32 = 10;
 
-/// The scripts that wait or run, oldest first.
+/// The queued and running scripts, oldest first.
 #[pinned("Scripts queue next")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -42,15 +42,15 @@ impl Scripts {
 pub(super) struct Script {
     pub(super) argv: Vec<String>,
     pub(super) tries: u32,
-    /// When it started, or before when it must not.
+    /// The start time of a running script, or the earliest start time of a queued one.
     pub(super) start: Millis,
-    /// The run that is under way.
+    /// The ID of the current run, if the script is running.
     pub(super) run: Option<ScriptId>,
     killed: bool,
 }
 
-/// Returns the paths that a command would set as scripts. A driver can check them, and report each [missing](Sentinel::script_missing)
-/// one before it passes the command on.
+/// Returns the script paths that a `SENTINEL SET` command would set. A driver can check them, and report each
+/// [missing](Sentinel::script_missing) one before it passes the command to the sentinel.
 pub fn script_paths(argv: &[&[u8]]) -> Vec<String> {
     match argv {
         [command, action, _, options @ ..] if any_of(command, &["sentinel"]) && any_of(action, &["set"]) => {
@@ -63,7 +63,8 @@ pub fn script_paths(argv: &[&[u8]]) -> Vec<String> {
 }
 
 impl Sentinel {
-    /// Reports that one of the next command's [`script_paths`] is no executable file. The command is then refused, as by Redis.
+    /// Reports that one of the next command's [`script_paths`] is not an executable file. The command is then rejected,
+    /// as in Redis.
     pub fn script_missing(&mut self, path: &str) {
         self.missing_scripts.push(path.to_owned());
     }
@@ -83,7 +84,7 @@ impl Sentinel {
         }
     }
 
-    /// Runs the notification script of the event's master (`sentinelEvent`).
+    /// Schedules the notification script of the event's master, if the event is a warning (`sentinelEvent`).
     pub(super) fn notify(&mut self, event: &Event) {
         let group = event.master.as_deref().and_then(|name| self.find_master(name));
         let path = group.and_then(|group| self.groups[group].config.notification_script.clone());
@@ -94,7 +95,7 @@ impl Sentinel {
         }
     }
 
-    /// Runs the script that tells clients of another master (`sentinelCallClientReconfScript`).
+    /// Schedules the script that notifies clients of a new master (`sentinelCallClientReconfScript`).
     pub(super) fn client_reconfig(&mut self, group: usize, role: &str, from: &Address, to: &Address) {
         let config = &self.groups[group].config;
         let Some(path) = config.client_reconfig_script.clone() else {
@@ -113,7 +114,7 @@ impl Sentinel {
         self.schedule(argv);
     }
 
-    /// Starts what may start, and kills what ran for too long.
+    /// Starts the scripts that are due, and kills those that have timed out.
     pub(super) fn run_scripts(&mut self, now: Millis) {
         let mut running = self.scripts.running();
         for at in 0..self.scripts.queue.len() {
@@ -153,7 +154,7 @@ impl Sentinel {
         }
     }
 
-    /// `sentinelCollectTerminatedScripts`.
+    /// Records a script's exit, and schedules a retry if needed (`sentinelCollectTerminatedScripts`).
     pub(super) fn finish_script(&mut self, run: ScriptId, exit: ScriptExit, now: Millis) -> Result<(), Error> {
         let Some(at) = self.scripts.queue.iter().position(|script| script.run == Some(run)) else {
             return Err(Error::UnknownScript(run));
@@ -163,7 +164,7 @@ impl Sentinel {
         let (code, signal) = match exit {
             ScriptExit::Code(code) => (code, 0),
             ScriptExit::Signal(signal) => (0, signal),
-            // The code with which the child of Redis exits when `execve` fails.
+            // The exit code of Redis's child process when `execve` fails.
             ScriptExit::NotStarted => (2, 0),
         };
         let again = (signal != 0 || code == 1) && script.tries < MAX_TRIES;

@@ -1,4 +1,4 @@
-//! Which replica is promoted.
+//! Selection of the replica to promote.
 
 use core::cmp::Ordering;
 
@@ -7,7 +7,7 @@ use super::server::{Millis, NEVER, Sentinel};
 use super::trace::{ReplicaRefusal, Trace};
 
 impl Sentinel {
-    /// The best replica that will do (`sentinelSelectSlave`).
+    /// Returns the best eligible replica (`sentinelSelectSlave`).
     pub(super) fn select_replica(&mut self, group: usize, now: Millis) -> Option<usize> {
         let mut best: Option<usize> = None;
         for at in 0..self.groups[group].replicas.len() {
@@ -59,7 +59,7 @@ impl Sentinel {
         if replica.replica.priority == 0 {
             return Some(ReplicaRefusal::PriorityZero);
         }
-        // While the master is down INFO comes every second, and else every ten.
+        // INFO is polled every second while the master is down, and otherwise every ten seconds.
         let down = master.is(Flags::S_DOWN);
         let limit = if down { limit } else { timing.info.saturating_mul(3) };
         let elapsed = now.saturating_sub(replica.info_refresh);
@@ -67,7 +67,7 @@ impl Sentinel {
             let elapsed = (replica.info_refresh != NEVER).then_some(elapsed);
             return Some(ReplicaRefusal::InfoTooOld { elapsed, limit });
         }
-        // A sentinel that came late knows of a short outage only, and may find no replica that will do.
+        // A sentinel that started late has seen only part of the outage, and may find no eligible replica.
         let known = if down {
             now.saturating_sub(master.s_down_since)
         } else {
@@ -79,7 +79,8 @@ impl Sentinel {
     }
 }
 
-/// The better one is less (`compareSlavesForPromotion`): a lower priority, more of the data, a run id that comes first.
+/// Orders replicas best first: by lower priority value, then higher replication offset, then lower run ID
+/// (`compareSlavesForPromotion`).
 fn order(a: &Instance, b: &Instance) -> Ordering {
     let priority = a.replica.priority.cmp(&b.replica.priority);
     let offset = b.replica.offset.cmp(&a.replica.offset);
@@ -88,7 +89,7 @@ fn order(a: &Instance, b: &Instance) -> Ordering {
             let lower = |instance: &Instance| instance.run_id.to_ascii_lowercase();
             lower(a).cmp(&lower(b))
         }
-        // Who does not tell comes last.
+        // A replica without a run ID comes last.
         (a, b) => a.cmp(&b),
     };
     priority.then(offset).then_with(run_id)

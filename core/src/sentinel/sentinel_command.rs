@@ -34,7 +34,7 @@ impl Sentinel {
             }
             ("replicas" | "slaves", [name]) => {
                 let group = self.known_master(name)?;
-                // One that asks not to be announced can be promoted all the same.
+                // A replica with `replica-announced no` is hidden here, but can still be promoted.
                 let replicas = self.groups[group].replicas.iter().copied();
                 let announced = replicas.filter(|&index| self.instances[index].replica.announced);
                 Ok(self.instances_value(client, announced, now))
@@ -89,7 +89,7 @@ impl Sentinel {
         group.ok_or_else(|| Refusal::new("ERR No such master with that name"))
     }
 
-    /// `+monitor`, a new master.
+    /// Runs `SENTINEL MONITOR`, which adds a master.
     fn monitor(&mut self, name: &[u8], host: &[u8], port: &[u8], quorum: &[u8], now: Millis) -> Answer {
         let quorum = integer(quorum).ok_or_else(|| Refusal::new("ERR Invalid quorum"))?;
         let port = integer(port).ok_or_else(|| Refusal::new("ERR Invalid port"))?;
@@ -98,7 +98,7 @@ impl Sentinel {
         let bad_name = || Refusal::new("ERR Invalid master name");
         let name = core::str::from_utf8(name).map_err(|_| bad_name())?;
         if name.is_empty() || name.contains([' ', ',', '\r', '\n']) {
-            // A comma breaks hellos, a space events.
+            // A comma would break hellos, and a space would break events.
             return Err(bad_name());
         }
         let port = u16::try_from(port).map_err(|_| Refusal::new("ERR Invalid port number"))?;
@@ -139,7 +139,7 @@ impl Sentinel {
             if glob(pattern, self.groups[group].config.name.as_bytes()) {
                 let state = &self.groups[group];
                 if self.config.profile == Profile::Strict && state.failover_state >= FailoverState::ReconfSlaves {
-                    // The server goes back to the old master, which then has the epoch of the new one.
+                    // Redis would revert to the old master, which would then have the new master's epoch.
                     self.switch_to_promoted(group, now);
                 }
                 self.reset_master(group, Keep::Settings, now);
@@ -149,7 +149,8 @@ impl Sentinel {
         Value::Integer(count)
     }
 
-    /// A failover that a user wants: without agreement, election or delay, but not without a replica.
+    /// Runs `SENTINEL FAILOVER`. It needs an eligible replica, but no ODOWN and no delay. Only a coordinated failover
+    /// needs an election.
     fn order_failover(&mut self, name: &[u8], option: Option<&[u8]>, now: Millis) -> Answer {
         let group = self.known_master(name)?;
         let master = self.groups[group].master;
@@ -201,10 +202,10 @@ impl Sentinel {
         )))
     }
 
-    /// The question of another sentinel, and perhaps its candidacy.
+    /// Runs `SENTINEL IS-MASTER-DOWN-BY-ADDR`, which is also a vote request unless `run_id` is `*`.
     fn is_master_down(&mut self, host: &[u8], port: &[u8], epoch: &[u8], run_id: &[u8], now: Millis) -> Answer {
         let port = integer(port).ok_or_else(Refusal::not_an_integer)?;
-        // The server takes a negative epoch for a giant one, after which no epoch is left.
+        // Reject a negative epoch. Redis casts it to a huge one, which exhausts the epochs.
         let epoch = integer(epoch)
             .and_then(|epoch| u64::try_from(epoch).ok())
             .ok_or_else(Refusal::not_an_integer)?;
@@ -306,7 +307,7 @@ impl Sentinel {
         Value::Array(values.into())
     }
 
-    /// Names, order and texts of the fields are the server's (`addReplySentinelRedisInstance`).
+    /// Returns an instance's fields with the same names, order and formats as Redis (`addReplySentinelRedisInstance`).
     fn instance_value(&self, client: ClientId, index: usize, now: Millis) -> Value {
         let instance = &self.instances[index];
         let state = &self.groups[instance.group];
@@ -396,7 +397,7 @@ impl Sentinel {
     }
 }
 
-/// What Valkey calls otherwise, by the name that both have.
+/// Maps a Valkey `primary` alias to the `master` name that both Redis and Valkey accept.
 pub(super) fn in_old_words(name: &str) -> &str {
     match name {
         "primaries" => "masters",
@@ -412,18 +413,18 @@ fn down_reply(down: bool, leader: Option<&str>, epoch: u64) -> Value {
     let items = [
         Value::Integer(i64::from(down)),
         bulk(leader.unwrap_or("*")),
-        // As the server casts it.
+        // Redis casts it the same way.
         Value::Integer(epoch.cast_signed()),
     ];
     Value::Array(Vec::from(items).into())
 }
 
-/// How long ago; 0 for never.
+/// Returns the time elapsed since `time`, or 0 for `NEVER`.
 fn since(time: Millis, now: Millis) -> Millis {
     if time == NEVER { 0 } else { now.saturating_sub(time) }
 }
 
-/// An integer as the server reads one: digits with perhaps a sign before them, and nothing else.
+/// Parses an integer as Redis does: an optional minus sign, then only digits.
 pub(super) fn integer(text: &[u8]) -> Option<i64> {
     let text = core::str::from_utf8(text).ok()?;
     (!text.starts_with('+')).then(|| text.parse().ok())?

@@ -1,4 +1,4 @@
-//! The sentinel, as one value: inputs are methods, outputs are drained with [`Sentinel::poll`].
+//! The [`Sentinel`] state machine: inputs are methods, and outputs are drained with [`Sentinel::poll`].
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
@@ -23,122 +23,125 @@ use crate::hash::{self, Pinned, Text, pinned, serde_names};
 use crate::random::Random;
 use crate::resp::{Bytes, Encoder, Protocol, Value};
 
-/// A time, or a span of time, in milliseconds. The clock may start anywhere and go backwards.
+/// A timestamp or a duration in milliseconds. The clock may start at any value and may go backwards.
 pub type Millis = i64;
 
-/// Names one connection. Never used again.
+/// The ID of an outgoing connection. IDs are never reused.
 pub type LinkId = u64;
 
-/// Names a client, as the driver likes.
+/// The ID of a client connection, chosen by the driver.
 pub type ClientId = u64;
 
-/// Names one write.
+/// The ID of a request to persist the configuration.
 pub type Ticket = u64;
 
-/// Names one run of a script.
+/// The ID of one run of a script.
 pub type ScriptId = u64;
 
-/// The time of what has never been: longer ago than any period.
+/// The timestamp of an event that has never happened: further in the past than any period.
 pub(super) const NEVER: Millis = i64::MIN / 4;
 
-/// What the driver must do, or may want to know.
+/// An action for the driver to carry out, or a notification for it.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
-    /// Open a connection. Commands for it follow at once: keep them until it stands. Say [`Sentinel::connected`] or
-    /// [`Sentinel::disconnected`] when it is known what became of it.
+    /// A request to open a connection. Commands for it follow immediately: buffer them until it is established. Report
+    /// the result with [`Sentinel::connected`] or [`Sentinel::disconnected`].
     Connect {
-        /// What the connection is called.
+        /// The ID of the new connection.
         link: LinkId,
-        /// Where to: [`Address::target`].
+        /// The address of the instance. Connect to its [`Address::target`].
         address: Address,
-        /// What for.
+        /// The purpose of the connection: commands or Pub/Sub.
         kind: LinkKind,
-        /// What is there.
+        /// The kind of instance at the address: a master, a replica or a sentinel.
         instance: InstanceKind,
     },
-    /// Close the connection. Nothing needs to be said of it again.
+    /// A request to close a connection. Do not report it as disconnected afterwards.
     Close {
-        /// What it is called.
+        /// The ID of the connection to close.
         link: LinkId,
     },
-    /// Send a command. Replies are matched in the order of the commands of one link.
+    /// A request to send a command. Replies are matched to the commands of a connection in order.
     Send {
-        /// Over which connection.
+        /// The ID of the connection to send on.
         link: LinkId,
         /// The command and its arguments.
         argv: Vec<Bytes>,
     },
-    /// Make these lines durable in place of all that were persisted before, then call [`Sentinel::persisted`] or
-    /// [`Sentinel::persist_failed`]. Other outputs wait until then. They are what [`Sentinel::new`] takes;
-    /// [`rewrite_config`](super::rewrite_config) puts them into a configuration file.
+    /// A request to durably replace all previously persisted configuration lines with these. Afterwards, call
+    /// [`Sentinel::persisted`] or [`Sentinel::persist_failed`]. Other outputs are held back until then.
+    ///
+    /// Pass the lines to [`Sentinel::new`] after a restart. [`rewrite_config`](super::rewrite_config) merges them into
+    /// a configuration file.
     Persist {
-        /// What to answer with.
+        /// The ID with which to acknowledge this write.
         ticket: Ticket,
-        /// The lines, without line ends.
+        /// The configuration lines, without line endings.
         lines: Vec<String>,
     },
-    /// Answer a client, or tell it of a message that it has subscribed to, in the protocol that it speaks.
-    /// [`Sentinel::poll_encoded`] returns the bytes to write.
+    /// A reply or a Pub/Sub message to send to a client, in the client's RESP version. [`Sentinel::poll_encoded`]
+    /// returns the bytes to write.
     Reply {
-        /// Which client.
+        /// The ID of the client to send to.
         client: ClientId,
-        /// The answer.
+        /// The reply or message.
         value: Value,
     },
-    /// Something happened that a real sentinel publishes and logs. Clients that subscribed are told with
-    /// [`Reply`](Self::Reply).
+    /// An event that a real sentinel would publish and log, such as `+sdown`. Subscribed clients receive it through a
+    /// separate [`Reply`](Self::Reply).
     Event(Event),
-    /// Run a program, and say [`Sentinel::script_finished`] when it ended.
+    /// A request to run a script. Call [`Sentinel::script_finished`] when it exits.
     RunScript {
-        /// What the run is called.
+        /// The ID of this run.
         script: ScriptId,
-        /// The program.
+        /// The path of the executable.
         path: String,
-        /// Its arguments.
+        /// The command-line arguments, without the path.
         args: Vec<String>,
     },
-    /// Kill a program that ran for too long. It still has to be said that it ended.
+    /// A request to kill a script that has timed out. Its exit must still be reported with
+    /// [`Sentinel::script_finished`].
     KillScript {
-        /// Which run.
+        /// The ID of the run to kill.
         script: ScriptId,
     },
-    /// Look a name up and say [`Sentinel::resolved`].
+    /// A request to resolve a hostname. Report the result with [`Sentinel::resolved`].
     Resolve {
-        /// The name.
+        /// The hostname to resolve.
         host: String,
     },
-    /// Stop at once: `SHUTDOWN`, or a failure that `SENTINEL SIMULATE-FAILURE` asked for (code 99).
+    /// A request to exit immediately, after `SHUTDOWN` or for a crash set up by `SENTINEL SIMULATE-FAILURE`.
     Exit {
-        /// The exit code.
+        /// The exit code: 0 for `SHUTDOWN`, 99 for a simulated crash.
         code: u8,
     },
-    /// Why something happened, or did not. Only with [`Config::trace`].
+    /// A diagnostic that explains a decision. Emitted only if [`Config::trace`] is set.
     Trace(Trace),
-    /// Close a client's connection after the replies before this: `CLIENT KILL`, a deleted user, or `maxclients`. The sentinel has
-    /// forgotten the client.
+    /// A request to close a client's connection once the preceding replies are sent. The cause is `CLIENT KILL`, a
+    /// deleted user or `maxclients`. The sentinel has already dropped the client's state.
     CloseClient {
-        /// Which client.
+        /// The ID of the client to disconnect.
         client: ClientId,
     },
 }
 
-/// How a script ended.
+/// The exit status of a script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ScriptExit {
-    /// With this code. 0 is success, 1 asks for another try, anything else gives up.
+    /// An exit with this code: 0 is success, 1 requests a retry, and any other code fails without a retry.
     Code(u8),
-    /// By this signal. It is tried again.
+    /// Termination by this signal. The script is retried.
     Signal(u8),
-    /// It could not be started. It is not tried again.
+    /// A failure to start the script. It is not retried.
     NotStarted,
 }
 
-/// A Redis Sentinel. See the [module](super) for the contract.
+/// A Redis Sentinel as a state machine without I/O. See the [module](super) for the contract.
 #[pinned(
     "Sentinel config current_epoch groups masters free_groups instances due order order_stale free_instances links
      free_links open next_link next_serial tilt tilt_start previous_time random tick_period crash_after_election
@@ -150,23 +153,23 @@ pub enum ScriptExit {
 pub struct Sentinel {
     pub(super) config: Config,
     pub(super) current_epoch: u64,
-    /// Places of groups; those of `masters` are in use.
+    /// Storage for groups. Only the indexes in `masters` are in use.
     pub(super) groups: Vec<Group>,
-    /// The groups, in the order of their names.
+    /// The indexes of the live groups, sorted by master name.
     pub(super) masters: Vec<usize>,
     pub(super) free_groups: Vec<usize>,
     pub(super) instances: Vec<Instance>,
-    /// When something may be to do for each instance, unless something happens to it before. Apart from them, so that a tick
-    /// reads little memory.
+    /// For each instance, the earliest time at which it may need handling, unless an input affects it first. Kept apart
+    /// from `instances` so that a tick reads little memory.
     pub(super) due: Vec<Millis>,
-    /// The instances as a tick goes through them: group by group, the master, its replicas, the other sentinels.
+    /// The order in which a tick visits instances: for each group, the master, its replicas, then the other sentinels.
     pub(super) order: Vec<usize>,
-    /// Instances have come or gone since that order was made.
+    /// Whether instances have been added, removed or renamed since `order` was built.
     pub(super) order_stale: bool,
     pub(super) free_instances: Vec<usize>,
     pub(super) links: Vec<Link>,
     pub(super) free_links: Vec<usize>,
-    /// The open connections, in the order of their names.
+    /// The open connections, sorted by ID, each with the index of its link.
     pub(super) open: Vec<(LinkId, usize, LinkKind)>,
     pub(super) next_link: LinkId,
     pub(super) next_serial: u64,
@@ -179,16 +182,16 @@ pub struct Sentinel {
     pub(super) crash_after_promotion: bool,
     pub(super) scripts: Scripts,
     pub(super) clients: BTreeMap<ClientId, Session>,
-    /// The names that were asked for, and what is known of them.
+    /// The hostnames that have been looked up, with their IP addresses if resolved.
     pub(super) names: BTreeMap<String, Option<String>>,
     #[cfg_attr(feature = "serde", serde(skip))]
     pub(super) heard: Heard,
     pub(super) outputs: VecDeque<Item>,
-    /// How often something changed that must be durable.
+    /// The number of changes to durable state so far.
     changes: u64,
-    /// How many of these changes are.
+    /// The number of those changes that have been persisted.
     pub(super) durable: u64,
-    /// Up to which of them a write is under way.
+    /// The value of `changes` that the write in flight covers.
     pub(super) writing: Option<u64>,
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) connections: Added<Unhashed<Connections>, 4>,
@@ -201,21 +204,21 @@ pub struct Sentinel {
     /// The names of [`Config::masters`].
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) configured_masters: Added<Unhashed<BTreeSet<String>>, 4>,
-    /// The scripts that the next command must not set.
+    /// The script paths that the driver reported as missing. The next command must not set them.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) missing_scripts: Added<Vec<String>, 4>,
-    /// User and system time, if the driver reports them.
+    /// User and system CPU time in microseconds, if the driver reports them.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) cpu_us: Added<Unhashed<Option<(u64, u64)>>, 4>,
 }
 
-/// What waits to be given out.
+/// An entry of the output queue.
 #[serde_names("Output, Barrier, Reply client value resp3")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum Item {
     Output(Output),
-    /// What follows must wait until this change is durable.
+    /// Later entries must wait until this change is durable.
     Barrier(u64),
     /// An [`Output::Reply`] with the protocol that the client used at the time. A later `HELLO` must not change it.
     Reply {
@@ -240,14 +243,14 @@ impl Pinned for Item {
 }
 
 impl Sentinel {
-    /// Makes a sentinel that monitors what the settings name and what the lines say: those of a configuration file, or those that
-    /// were persisted last. Where both know a master, what the lines say holds.
+    /// Creates a sentinel from settings and configuration lines. `lines` are those of a configuration file, or the most
+    /// recently persisted ones. If both define the same master, the lines take precedence.
     ///
-    /// It applies the directives `sentinel`, `requirepass`, `user` and `maxclients`, and refuses `aclfile`, `include` and
+    /// Applies the directives `sentinel`, `requirepass`, `user` and `maxclients`, and rejects `aclfile`, `include` and
     /// `rename-command`. [`driver_directives`](super::driver_directives) returns the others.
     ///
     /// # Errors
-    /// [`Error::Config`], [`Error::Line`].
+    /// [`Error::Config`] for an invalid setting, [`Error::Line`] for an invalid line.
     pub fn new(config: Config, lines: &[String], now: Millis) -> Result<Self, Error> {
         config.check()?;
         let seed = config.seed;
@@ -296,13 +299,13 @@ impl Sentinel {
         Ok(sentinel)
     }
 
-    /// The next thing to do, or `None` when there is nothing, or when a write must be answered first.
+    /// Returns the next output, or `None` if there is none or a write must be acknowledged first.
     pub fn poll(&mut self) -> Option<Output> {
         self.next_output().map(|(output, _)| output)
     }
 
-    /// As [`poll`](Self::poll), but also returns the bytes to write for an [`Output::Reply`]. They are empty for other
-    /// outputs.
+    /// Returns the next output like [`poll`](Self::poll), with the bytes to write for an [`Output::Reply`]. The bytes
+    /// are empty for other outputs.
     ///
     /// A reply is encoded in the protocol that its client used at that point, even if a pipelined `HELLO` followed.
     pub fn poll_encoded(&mut self) -> Option<(Output, Vec<u8>)> {
@@ -331,13 +334,13 @@ impl Sentinel {
         if self.writing.is_some() {
             return None;
         }
-        // The lines tell of all changes up to now, so that one write serves several.
+        // The lines reflect all changes so far, so one write covers several changes.
         self.writing = Some(self.changes);
         let (ticket, lines) = (self.changes, self.lines());
         Some((Output::Persist { ticket, lines }, None))
     }
 
-    /// Appends all outputs to `into`: one call for a loop of them.
+    /// Appends all available outputs to `into`, like calling [`poll`](Self::poll) in a loop.
     pub fn drain(&mut self, into: &mut Vec<Output>) {
         while let Some(output) = self.poll() {
             into.push(output);
@@ -346,8 +349,9 @@ impl Sentinel {
 
     // ---- inputs
 
-    /// The clock reads `now`. To be called about every [`tick_period`](Self::tick_period). Cost: linear in the instances, and low
-    /// for those for which nothing is due.
+    /// Runs the timers. Call this about every [`tick_period`](Self::tick_period) with the current time in milliseconds.
+    ///
+    /// The cost is linear in the number of instances, and small for instances with nothing due.
     pub fn tick(&mut self, now: Millis) {
         self.wait_for_disk(now.saturating_sub(self.previous_time), now);
         self.check_tilt(now);
@@ -355,33 +359,33 @@ impl Sentinel {
         self.handle_groups(now);
         self.run_scripts(now);
         self.note_outstanding_write();
-        // Sentinels that tick together ask for votes together, and nobody wins (`sentinelTimer`).
+        // Randomize the period: sentinels that tick in step request votes together and split them (`sentinelTimer`).
         let hz = 10 + i64::try_from(self.random.below(10)).unwrap_or(0);
         self.tick_period = 1_000 / hz;
     }
 
-    /// The connection stands.
+    /// Call this when an outgoing connection is established.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`] for one that was closed meanwhile.
+    /// [`Error::UnknownLink`] if the connection has been closed in the meantime.
     pub fn connected(&mut self, link: LinkId) -> Result<(), Error> {
         self.find_link(link).map(|_| ())
     }
 
-    /// The connection is gone, or did not come about.
+    /// Call this when an outgoing connection is lost or could not be established.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`] for one that was closed meanwhile.
+    /// [`Error::UnknownLink`] if the connection has been closed in the meantime.
     pub fn disconnected(&mut self, link: LinkId) -> Result<(), Error> {
         let (index, kind) = self.find_link(link)?;
         self.link_lost(index, kind);
         Ok(())
     }
 
-    /// A reply came. On a subscription's link, messages may come this way too, as arrays or pushes.
+    /// Processes a reply received on `link`. On a Pub/Sub link, it also accepts messages, as arrays or pushes.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`], [`Error::UnexpectedReply`].
+    /// [`Error::UnknownLink`] if the link is not open, [`Error::UnexpectedReply`] if it has no pending command.
     pub fn reply(&mut self, link: LinkId, reply: &Value, now: Millis) -> Result<(), Error> {
         let (index, kind) = self.find_link(link)?;
         match kind {
@@ -393,24 +397,24 @@ impl Sentinel {
         }
     }
 
-    /// A message came over a subscription.
+    /// Processes the payload of a hello message received on a Pub/Sub link.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the link is not open.
     pub fn message(&mut self, link: LinkId, payload: &[u8], now: Millis) -> Result<(), Error> {
         let (index, _) = self.find_link(link)?;
         self.pubsub_message(index, payload, now);
         Ok(())
     }
 
-    /// A client sent a command. It is answered with [`Output::Reply`], in order.
+    /// Processes a command from a client. Replies are emitted as [`Output::Reply`], in command order.
     pub fn command(&mut self, client: ClientId, argv: &[&[u8]], now: Millis) {
         if !self.queue_behind_deferred(client, argv, now) {
             self.client_command(client, argv, true, now);
         }
     }
 
-    /// A client is gone.
+    /// Call this when a client disconnects. Drops the client's state.
     pub fn client_closed(&mut self, client: ClientId) {
         self.clients.remove(&client);
         self.connections.open.remove(&client);
@@ -418,23 +422,23 @@ impl Sentinel {
         self.disk.unsaved.remove(&client);
     }
 
-    /// A name was looked up: an IP address, or `None` if there is none.
+    /// Reports the result of an [`Output::Resolve`]: the IP address of `host`, or `None` if the lookup failed.
     pub fn resolved(&mut self, host: &str, ip: Option<&str>, now: Millis) {
         self.name_resolved(host, ip, now);
     }
 
-    /// A script ended.
+    /// Call this when a script from [`Output::RunScript`] has exited or could not be started.
     ///
     /// # Errors
-    /// [`Error::UnknownScript`].
+    /// [`Error::UnknownScript`] if the script is not running.
     pub fn script_finished(&mut self, script: ScriptId, exit: ScriptExit, now: Millis) -> Result<(), Error> {
         self.finish_script(script, exit, now)
     }
 
-    /// The lines of that ticket are durable.
+    /// Call this when the lines of an [`Output::Persist`] are durable. Releases the outputs that were held back.
     ///
     /// # Errors
-    /// [`Error::UnknownTicket`].
+    /// [`Error::UnknownTicket`] if `ticket` is not that of the write in flight.
     pub fn persisted(&mut self, ticket: Ticket) -> Result<(), Error> {
         self.check_ticket(ticket)?;
         self.disk.unsaved.retain(|_, change| *change > ticket);
@@ -443,34 +447,35 @@ impl Sentinel {
         Ok(())
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// The run id.
+    /// Returns this sentinel's run ID.
     pub fn id(&self) -> &str {
         &self.config.id
     }
 
-    /// The epoch that all masters share.
+    /// Returns the current epoch, which all monitored masters share.
     pub fn current_epoch(&self) -> u64 {
         self.current_epoch
     }
 
-    /// Whether time is not believed at present, so that nothing is done.
+    /// Returns whether the sentinel is in TILT mode: after a clock jump or a stall, it monitors but takes no action.
     pub fn in_tilt(&self) -> bool {
         self.tilt
     }
 
-    /// How long to wait for the next tick, in milliseconds: 52 to 100, drawn anew at each.
+    /// Returns the delay until the next tick, from 52 to 100 ms. It is chosen at random on every tick.
     pub fn tick_period(&self) -> Millis {
         self.tick_period
     }
 
-    /// Where the master of that name is, as `SENTINEL GET-MASTER-ADDR-BY-NAME` says it.
+    /// Returns the address of the named master, like `SENTINEL GET-MASTER-ADDR-BY-NAME`, or `None` if it is not
+    /// monitored.
     pub fn master_address(&self, name: &str) -> Option<&Address> {
         self.find_master(name).map(|group| self.current_address(group))
     }
 
-    /// What the answers to that client are written in: RESP3 once it said `HELLO 3`.
+    /// Returns the protocol of replies to `client`: RESP2, or RESP3 after `HELLO 3`.
     pub fn protocol(&self, client: ClientId) -> Protocol {
         match self.speaks_resp3(client) {
             true => Protocol::Resp3,
@@ -478,7 +483,7 @@ impl Sentinel {
         }
     }
 
-    /// A hash of everything that the sentinel knows, the same on every platform and in every language.
+    /// Returns a hash of the sentinel's state. It is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
@@ -494,18 +499,18 @@ impl Sentinel {
         self.outputs.push_back(Item::Reply { client, value, resp3 });
     }
 
-    /// Something changed that must be durable before anything else leaves (`sentinelFlushConfig`).
+    /// Records a change that must be persisted before any later output is released (`sentinelFlushConfig`).
     pub(super) fn flush(&mut self) {
         self.changes += 1;
         self.outputs.push_back(Item::Barrier(self.changes));
     }
 
-    /// How often something changed that must be durable.
+    /// Returns the number of changes to durable state so far.
     pub(super) fn changes(&self) -> u64 {
         self.changes
     }
 
-    /// Takes back what was not given out for that connection. Says whether the request to open it was among it.
+    /// Removes the queued `Connect` and `Send` outputs of a connection. Returns whether its `Connect` was still queued.
     pub(super) fn retract(&mut self, gone: LinkId) -> bool {
         let mut unopened = false;
         self.outputs.retain(|item| match item {
@@ -536,7 +541,7 @@ impl Sentinel {
         });
     }
 
-    /// The name of the host as it is told to others.
+    /// Returns the host to announce for an address: its hostname if `announce-hostnames` is set, otherwise its IP.
     pub(super) fn announced<'a>(&self, address: &'a Address) -> &'a str {
         if self.config.announce_hostnames {
             &address.host

@@ -1,4 +1,4 @@
-//! Clients: how they speak, what they may do, and what they have subscribed to.
+//! Client sessions: protocol version, authentication and subscriptions.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -10,12 +10,12 @@ use crate::hash::pinned;
 use crate::resp::{Bytes, Value};
 use crate::text::glob;
 
-/// What is known of a client that is not as all are at first.
+/// Per-client state, kept only once it differs from the default.
 #[pinned("Session resp3 authenticated channels patterns")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Session {
-    /// It said `HELLO 3`.
+    /// Whether the client has sent `HELLO 3`.
     pub(super) resp3: bool,
     pub(super) authenticated: bool,
     pub(super) channels: BTreeSet<Vec<u8>>,
@@ -27,7 +27,7 @@ impl Session {
         self.channels.len() + self.patterns.len()
     }
 
-    /// A message out of turn: a push, or an array where there are none.
+    /// Returns an out-of-band message: a push in RESP3, an array in RESP2.
     pub(super) fn push(&self, items: Vec<Value>) -> Value {
         if self.resp3 {
             Value::Push(items.into())
@@ -38,7 +38,7 @@ impl Session {
 }
 
 impl Sentinel {
-    /// Tells the driver, the clients that have subscribed, and the notification script (`sentinelEvent`).
+    /// Emits an event to the driver, to subscribed clients and to the notification script (`sentinelEvent`).
     pub(super) fn publish(&mut self, event: Event) {
         let channel = event.kind.name();
         let mut messages: Vec<(ClientId, Value)> = Vec::new();

@@ -19,7 +19,7 @@ const SCRIPTS_DENIED: &str = "ERR Reconfiguration of scripts path is denied for 
                               deny-scripts-reconfig configuration directive in your Sentinel configuration";
 
 impl Sentinel {
-    /// What was set before a mistake stays set, as with the server (`sentinelSetCommand`).
+    /// Runs `SENTINEL SET`. As in Redis, options before an invalid one stay applied (`sentinelSetCommand`).
     pub(super) fn set_options(&mut self, name: &[u8], options: &[&[u8]]) -> Answer {
         let group = self.known_master(name)?;
         let mut rest = options;
@@ -106,7 +106,7 @@ impl Sentinel {
                 config
                     .renamed_commands
                     .retain(|(known, _)| !known.eq_ignore_ascii_case(from));
-                // A command that is called what it is called is not renamed.
+                // Renaming a command to its own name removes the mapping.
                 if !from.eq_ignore_ascii_case(to) {
                     config.renamed_commands.push((from.clone(), to.clone()));
                 }
@@ -120,7 +120,7 @@ impl Sentinel {
         Ok(())
     }
 
-    /// With other credentials they are opened anew.
+    /// Closes the links to the master and its replicas, so that they reconnect with new credentials.
     fn drop_data_links(&mut self, group: usize) {
         let state = &self.groups[group];
         let places: Vec<usize> = [state.master]
@@ -199,7 +199,7 @@ impl Sentinel {
 
     // ---- SENTINEL DEBUG
 
-    /// Without arguments the periods, with them other ones.
+    /// Runs `SENTINEL DEBUG`, which returns the periods, or sets them if it has arguments.
     pub(super) fn debug(&mut self, client: ClientId, options: &[&[u8]]) -> Answer {
         if options.is_empty() {
             let fields = self.config.timing.fields();
@@ -221,7 +221,7 @@ impl Sentinel {
                 Refusal(format!("ERR Invalid argument '{value}' for SENTINEL DEBUG '{name}'"))
             })?;
         }
-        // What was thought to be due at some time may be due earlier.
+        // The cached due times may now be too late.
         self.due.fill(NEVER);
         Ok(ok())
     }

@@ -1,4 +1,4 @@
-//! What a sentinel knows and believes, for people, tests and drawings.
+//! A snapshot of a sentinel's state, for display, tests and visualization.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,138 +7,140 @@ use super::address::Address;
 use super::instance::{FailoverState, Flags, Instance, InstanceKind, Role};
 use super::server::{Millis, NEVER, Sentinel};
 
-/// All that a sentinel knows. Times are as they came in; `None` is never.
+/// A snapshot of a sentinel's state. Timestamps are in milliseconds on the driver's clock, and are absent if the event
+/// has never happened.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Status {
-    /// The run id.
+    /// This sentinel's run ID.
     pub id: String,
-    /// The epoch that all masters share.
+    /// The current epoch, which all monitored masters share.
     pub current_epoch: u64,
-    /// When TILT began, while it lasts.
+    /// The time at which TILT mode began. Absent outside TILT mode.
     pub tilt_since: Option<Millis>,
-    /// The masters, in the order of their names.
+    /// The monitored masters, sorted by name.
     pub masters: Vec<MasterStatus>,
 }
 
-/// One master and what hangs on it.
+/// The state of a monitored master, with its replicas, its other sentinels and its failover.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct MasterStatus {
-    /// What the group is called.
+    /// The master name.
     pub name: String,
-    /// The master itself. Its address is the old one until a failover has ended.
+    /// The state of the master instance. It keeps the old master's address until a failover has ended.
     pub instance: InstanceStatus,
-    /// Where clients are sent: the promoted replica as soon as it serves.
+    /// The master address given to clients. During a failover, it changes as soon as the promotion is confirmed.
     pub current_address: Address,
-    /// How many sentinels must hold it for down.
+    /// The number of sentinels that must consider the master down before a failover is attempted.
     pub quorum: u32,
-    /// How many must vote for one leader: of all that were ever known.
+    /// The number of votes that make a majority of all sentinels ever known for this master.
     pub majority: u32,
-    /// How many hold it for down at present, this one included.
+    /// The number of sentinels that currently consider the master down, including this one.
     pub agree: u32,
-    /// The epoch of the configuration.
+    /// The epoch of the master's current configuration.
     pub config_epoch: u64,
-    /// Whom this sentinel voted for.
+    /// The run ID of the sentinel that this one last voted for as failover leader.
     pub leader: Option<String>,
-    /// The epoch of that vote.
+    /// The epoch of this sentinel's last vote.
     pub leader_epoch: u64,
-    /// How far a failover is here.
+    /// The stage of the failover that this sentinel is running, if any.
     pub failover_state: FailoverState,
-    /// The epoch of the last attempt.
+    /// The epoch of this sentinel's last failover attempt.
     pub failover_epoch: u64,
-    /// When the last attempt began, by this sentinel or by one that it voted for.
+    /// The start time of the last failover attempt, by this sentinel or by one that it voted for.
     pub failover_start: Option<Millis>,
-    /// Before this time no other attempt is made.
+    /// The earliest time at which this sentinel starts another automatic failover.
     pub next_failover: Option<Millis>,
-    /// When the failover came to where it is.
+    /// The time at which the failover entered its current stage.
     pub failover_state_change: Option<Millis>,
-    /// The replica that is promoted, by its name.
+    /// The name (`host:port`) of the replica selected for promotion.
     pub promoted: Option<String>,
-    /// `down-after-milliseconds`.
+    /// The time without a valid reply after which an instance is considered down, in milliseconds
+    /// (`down-after-milliseconds`).
     pub down_after: Millis,
-    /// `failover-timeout`.
+    /// The time limit for each stage of a failover, in milliseconds (`failover-timeout`).
     pub failover_timeout: Millis,
-    /// `parallel-syncs`.
+    /// The number of replicas that a failover reconfigures at the same time (`parallel-syncs`).
     pub parallel_syncs: u32,
-    /// The replicas, in the order of their names.
+    /// The master's replicas, sorted by name.
     pub replicas: Vec<ReplicaStatus>,
-    /// The other sentinels, in the order of their run ids.
+    /// The other sentinels that monitor this master, sorted by run ID.
     pub sentinels: Vec<SentinelStatus>,
 }
 
-/// What is known of any instance.
+/// The state common to all monitored instances: masters, replicas and sentinels.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct InstanceStatus {
-    /// What it is held for.
+    /// The kind of instance, according to the sentinel's configuration.
     pub kind: InstanceKind,
-    /// Its name in events.
+    /// The name used in events: the master name, a replica's `host:port`, or a sentinel's run ID.
     pub name: String,
-    /// Its run id, if it is known.
+    /// The instance's run ID, if known.
     pub run_id: Option<String>,
-    /// Where it is.
+    /// The instance's network address.
     pub address: Address,
-    /// The words of its flags, as `SENTINEL MASTER` has them.
+    /// The names of the flags that are set, such as `s_down`, as shown by `SENTINEL MASTER`.
     pub flags: Vec<String>,
-    /// Whether one of its connections is missing.
+    /// Whether the command connection or the Pub/Sub connection to the instance is missing.
     pub disconnected: bool,
-    /// When the oldest PING without an answer was sent.
+    /// The time at which the oldest unanswered PING was sent.
     pub ping_pending_since: Option<Millis>,
-    /// When it last answered well.
+    /// The time of the last valid PING reply, or the start of monitoring if there was none.
     pub last_avail: Option<Millis>,
-    /// Since when it is down for this sentinel; also of the last time that it was.
+    /// The time at which the instance last became subjectively down. It is kept after the instance recovers.
     pub s_down_since: Option<Millis>,
-    /// Since when it is down for a quorum; also of the last time that it was.
+    /// The time at which the instance last became objectively down. It is kept after the instance recovers.
     pub o_down_since: Option<Millis>,
-    /// When the last INFO came.
+    /// The time of the last INFO reply.
     pub info_refresh: Option<Millis>,
-    /// What it says that it is.
+    /// The role that the instance reports in INFO.
     pub role_reported: Role,
-    /// Since when.
+    /// The time at which the reported role last changed.
     pub role_reported_since: Millis,
 }
 
-/// What is known of a replica.
+/// The state of a monitored replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReplicaStatus {
-    /// What is known of any instance.
+    /// The replica's address, flags and liveness.
     pub instance: InstanceStatus,
-    /// `replica-priority`; 0 says never.
+    /// The replica's `replica-priority`. Lower values are promoted first, and 0 means never.
     pub priority: u32,
-    /// How much of the stream it has.
+    /// The replica's replication offset, in bytes.
     pub offset: u64,
-    /// For how long its link to its master is down, as it says.
+    /// The time for which the replica reports its link to the master as down, in milliseconds.
     pub link_down_time: Millis,
-    /// Whether that link is up.
+    /// Whether the replica reports its link to the master as up.
     pub link_up: bool,
-    /// Whom it follows.
+    /// The host of the master that the replica reports replicating from.
     pub master_host: Option<String>,
-    /// At which port.
+    /// The port of the master that the replica reports replicating from.
     pub master_port: u16,
 }
 
-/// What is known of another sentinel.
+/// The state of another sentinel that monitors the same master.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SentinelStatus {
-    /// What is known of any instance.
+    /// The other sentinel's address, flags and liveness.
     pub instance: InstanceStatus,
-    /// Whether it holds the master for down.
+    /// Whether the other sentinel reports the master as down.
     pub master_down: bool,
-    /// When it last said whether.
+    /// The time of the other sentinel's last reply to `SENTINEL IS-MASTER-DOWN-BY-ADDR`.
     pub last_down_reply: Millis,
-    /// When its last hello came.
+    /// The time of the other sentinel's last hello message.
     pub last_hello: Millis,
-    /// Whom it voted for.
+    /// The run ID that the other sentinel voted for as failover leader.
     pub leader: Option<String>,
-    /// The epoch of that vote.
+    /// The epoch of the other sentinel's vote.
     pub leader_epoch: u64,
 }
 
 impl Sentinel {
-    /// What the sentinel knows and believes.
+    /// Returns a snapshot of the sentinel's view of all masters, replicas and other sentinels.
     pub fn status(&self) -> Status {
         Status {
             id: self.config.id.clone(),

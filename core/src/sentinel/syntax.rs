@@ -1,4 +1,4 @@
-//! The commands of a sentinel: how many arguments each takes, and its ACL categories.
+//! The command table of a sentinel: arities and ACL categories.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -14,10 +14,10 @@ use crate::resp::Value;
 pub(super) const CATEGORIES: &str = "keyspace read write set sortedset list hash string bitmap hyperloglog geo stream pubsub \
                                      admin fast slow blocking dangerous connection transaction scripting";
 
-/// A command's name, its least and greatest number of arguments, its categories, and the arguments as `HELP` shows them.
+/// A command's name, minimum and maximum argument count, ACL categories, and arguments as `HELP` shows them.
 type Syntax = (&'static str, u8, u8, &'static str, &'static str);
 
-/// No greatest number of arguments.
+/// The maximum argument count of a command that has no limit.
 const MANY: u8 = u8::MAX;
 
 const SLOW: &str = "slow";
@@ -147,7 +147,7 @@ pub(super) struct Command {
 }
 
 impl Command {
-    /// Returns its name as errors and ACL rules give it, such as `sentinel|myid`.
+    /// Returns the name used in errors and ACL rules, such as `sentinel|myid`.
     pub(super) fn full_name(self) -> String {
         let name = self.name;
         self.subcommand
@@ -158,12 +158,12 @@ impl Command {
         self.syntax.3.split(' ')
     }
 
-    /// Returns whether it may be used before a login.
+    /// Returns whether the command is allowed before authentication.
     pub(super) fn logs_in(self) -> bool {
         matches!(self.name, "auth" | "hello")
     }
 
-    /// Returns the number of its words, negative if that is a minimum.
+    /// Returns the number of words including the name, negated if that is a minimum.
     pub(super) fn arity(self) -> i64 {
         let (_, least, most, ..) = *self.syntax;
         let words = i64::from(least) + if self.subcommand.is_some() { 2 } else { 1 };

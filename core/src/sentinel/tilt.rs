@@ -1,4 +1,4 @@
-//! TILT: time cannot be believed, so nothing is done for a while.
+//! TILT mode: after a clock jump or a stall, timers are unreliable, so the sentinel takes no action for a while.
 
 use alloc::borrow::ToOwned;
 
@@ -7,7 +7,7 @@ use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
 
 impl Sentinel {
-    /// The clock went backwards, or the process did not run for long (`sentinelCheckTiltCondition`).
+    /// Enters TILT mode if the clock went backwards or the process stalled (`sentinelCheckTiltCondition`).
     pub(super) fn check_tilt(&mut self, now: Millis) {
         let delta = now.saturating_sub(self.previous_time);
         self.previous_time = now;
@@ -16,7 +16,7 @@ impl Sentinel {
         }
         self.tilt = true;
         self.tilt_start = now;
-        // What was thought to be due at some time may be due at any.
+        // The cached due times are no longer valid.
         self.due.fill(NEVER);
         self.event(EventKind::Tilt, None, "#tilt mode entered".to_owned());
         let until = now.saturating_add(self.config.timing.tilt_period);

@@ -1,4 +1,4 @@
-//! Why a sentinel did, or did not do, what it did: for logs and visualizers.
+//! Diagnostics that explain a sentinel's decisions, for logs and visualizers.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -6,25 +6,26 @@ use alloc::vec::Vec;
 use super::Millis;
 use crate::hash::pinned;
 
-/// One reason. Groups are named by their master's name, replicas by `host:port`, sentinels by their run id.
+/// A diagnostic that explains one decision of a sentinel. Masters are identified by name, replicas by `host:port`, and
+/// sentinels by run ID. Times are in milliseconds.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
-    reason = "fields are named after what they hold; each variant says what happened"
+    reason = "the field names are self-explanatory, and each variant is documented"
 )]
 pub enum Trace {
-    /// An instance is held for down, and why.
+    /// An instance was marked subjectively down.
     Down { instance: String, reason: DownReason },
-    /// The master is down for this sentinel, but too few agree.
+    /// The master is subjectively down, but fewer sentinels than the quorum agree.
     QuorumMissing { master: String, agree: u32, quorum: u32 },
-    /// No failover starts before that time: one was tried, or another sentinel was voted for, a short while ago.
+    /// No failover starts before `until`, because this sentinel recently attempted one or voted for another sentinel.
     FailoverHeldBack { master: String, until: Millis },
-    /// A vote was asked for, and given.
+    /// This sentinel granted its vote for an epoch.
     VoteGiven { master: String, to: String, epoch: u64 },
-    /// A vote was asked for, and an older one was told instead.
+    /// This sentinel refused a vote request, and replied with its existing vote.
     VoteKept {
         master: String,
         asked: String,
@@ -32,9 +33,9 @@ pub enum Trace {
         vote: Option<String>,
         epoch: u64,
     },
-    /// Somebody asked about an address at which no master is known.
+    /// A sentinel asked whether a master is down, but no master is monitored at that address.
     UnknownAddress { host: String, port: u16 },
-    /// How the votes stand while this sentinel waits to be elected.
+    /// The vote tally while this sentinel waits to be elected.
     VotesCounted {
         master: String,
         epoch: u64,
@@ -44,101 +45,102 @@ pub enum Trace {
         quorum: u32,
         winner: Option<String>,
     },
-    /// A replica will not be promoted, and why.
+    /// A replica is not eligible for promotion.
     ReplicaPassedOver {
         master: String,
         replica: String,
         reason: ReplicaRefusal,
     },
-    /// A replica is the best of those that will do.
+    /// A replica was selected as the best one eligible for promotion.
     ReplicaChosen {
         master: String,
         replica: String,
         priority: u32,
         offset: u64,
     },
-    /// The failover does not end yet: the promoted replica is down itself.
+    /// The failover cannot end yet, because the promoted replica is down.
     EndHeldBack { master: String },
-    /// An instance should be put right, but not yet, and why.
+    /// A misconfigured replica needs to be reconfigured, but that is postponed.
     RepairHeldBack { instance: String, reason: RepairDelay },
-    /// A hello was ignored, and why.
+    /// A hello message was ignored.
     HelloIgnored { payload: String, reason: HelloRefusal },
-    /// A hello told of a configuration that is not newer than what is known.
+    /// A hello message announced a configuration epoch older than the known one.
     HelloNotNewer { master: String, epoch: u64, known: u64 },
-    /// A reply was not what the command should have, and was ignored.
+    /// A reply had an unexpected format for its command, and was ignored.
     ReplyIgnored { instance: String, command: String },
-    /// A PING was answered, but not by what says that the instance is available.
+    /// A PING got a reply other than `PONG`, `LOADING` or `MASTERDOWN`, so the instance does not count as available.
     PongRefused { instance: String, reply: String },
-    /// Nothing is done as long as time cannot be believed.
+    /// The sentinel entered TILT mode, and takes no action before `until`.
     Tilted { until: Millis },
-    /// A link was closed because nothing came over it.
+    /// A connection was closed for inactivity.
     LinkSilent { instance: String, subscription: bool },
-    /// A link has too many commands without an answer to be sent more.
+    /// A link has too many unanswered commands, so periodic commands are skipped.
     LinkFull { instance: String },
-    /// No more instances are kept.
+    /// An instance was not added, because `max_instances` has been reached.
     TooManyInstances { instance: String },
 }
 
-/// Why an instance is held for down (`sentinelCheckSubjectivelyDown`).
+/// The reason why an instance is subjectively down (`sentinelCheckSubjectivelyDown`). Times are in milliseconds.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[allow(missing_docs, reason = "fields are named after what they hold")]
+#[allow(missing_docs, reason = "the field names are self-explanatory")]
 pub enum DownReason {
-    /// It has not answered for that long.
+    /// The instance has given no valid PING reply for longer than the limit.
     Silent { elapsed: Millis, limit: Millis },
-    /// It is held for a master and has said for that long that it is a replica.
+    /// The master has reported the replica role for longer than the limit.
     ReportsReplica { elapsed: Millis, limit: Millis },
-    /// It restarted and has not been able to serve for that long.
+    /// The master restarted, and has been unable to serve for longer than the limit.
     Rebooted { elapsed: Millis, limit: Millis },
 }
 
-/// Why a replica is not promoted (`sentinelSelectSlave`).
+/// The reason why a replica is not eligible for promotion (`sentinelSelectSlave`). Times are in milliseconds.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[allow(missing_docs, reason = "fields are named after what they hold")]
+#[allow(missing_docs, reason = "the field names are self-explanatory")]
 pub enum ReplicaRefusal {
-    /// It is down itself.
+    /// The replica is down.
     Down,
-    /// There is no link to it.
+    /// The sentinel is not connected to the replica.
     Disconnected,
-    /// It has not answered a PING well for too long.
+    /// The replica has given no valid PING reply for longer than the limit.
     Silent { elapsed: Millis, limit: Millis },
-    /// Its priority is 0.
+    /// The replica's priority is 0.
     PriorityZero,
-    /// What it last said of itself is too old.
+    /// The replica's last INFO reply is older than the limit, or there has been none.
     InfoTooOld { elapsed: Option<Millis>, limit: Millis },
-    /// It has been without its master for too long, compared with how long this sentinel has known the master to be down.
+    /// The replica's link to its master has been down too long, relative to how long this sentinel has seen the master
+    /// down.
     LinkDownTooLong { elapsed: Millis, limit: Millis },
 }
 
-/// Why an instance is not put right yet.
+/// The reason why reconfiguring a misconfigured replica is postponed.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum RepairDelay {
-    /// Its master is down, says that it is none, or has not said anything for long.
+    /// The master is down, does not report the master role, or has no recent INFO reply.
     MasterNotSane,
-    /// The instance was down a short while ago.
+    /// The replica was down recently.
     WasDown,
-    /// It has said so for a short while only: news of a failover may be on its way.
+    /// The misconfiguration is recent, so a hello message announcing a failover may still arrive.
     TooEarly,
-    /// There is no link to it.
+    /// The sentinel is not connected to the replica.
     Disconnected,
 }
 
-/// Why a hello was ignored (`sentinelProcessHelloMessage`).
+/// The reason why a hello message was ignored (`sentinelProcessHelloMessage`).
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum HelloRefusal {
-    /// It is this sentinel's own.
+    /// The hello came from this sentinel itself.
     Own,
-    /// It does not have eight parts.
+    /// The hello does not have exactly eight fields.
     Malformed,
-    /// The master that it names is not monitored here.
+    /// The hello is about a master that this sentinel does not monitor.
     UnknownMaster,
-    /// The sentinel's address cannot be used; or, in `strict`, the master's.
+    /// The sender's address is invalid or, in the `strict` profile, the master's address is.
     BadAddress,
 }

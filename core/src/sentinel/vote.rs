@@ -1,4 +1,4 @@
-//! Asking the others, voting, and who leads.
+//! Leader election: querying other sentinels, voting and counting votes.
 
 use alloc::borrow::ToOwned;
 use alloc::collections::BTreeMap;
@@ -14,16 +14,17 @@ use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
 use crate::resp::{Bytes, Value};
 
-/// Starts of failovers are spread over so many milliseconds.
+/// The range of the random delay that spreads out failover starts, in milliseconds.
 pub(super) const MAX_DESYNC: u64 = 1_000;
 
 impl Sentinel {
-    /// Asks the other sentinels whether the master is down, and for their votes if a failover waits for them
-    /// (`sentinelAskMasterStateToOtherSentinels`). Says whether there is something left that time alone will change.
+    /// Asks the other sentinels whether the master is down, and for their votes during a failover
+    /// (`sentinelAskMasterStateToOtherSentinels`). Returns whether the next tick must call this again, to repeat a
+    /// request or to expire a reply.
     pub(super) fn ask_others(&mut self, group: usize, forced: bool, now: Millis) -> bool {
         let mut more = false;
         let master = self.groups[group].master;
-        // A coordinated failover needs votes, although the master is well.
+        // A coordinated failover needs votes even though the master is up.
         let stands = self.is_coordinated(group) && self.groups[group].failover_state == FailoverState::WaitStart;
         let down = stands || self.instances[master].is(Flags::S_DOWN);
         if !down && !self.groups[group].answered {
@@ -36,7 +37,7 @@ impl Sentinel {
             let peer = &mut self.instances[index];
             let elapsed = now.saturating_sub(peer.peer.last_down_reply);
             if elapsed > ask_period.saturating_mul(5) {
-                // It is too old to count, and so is the vote.
+                // The down report and the vote have expired.
                 peer.flags.clear(Flags::MASTER_DOWN | Flags::STALE_REPORT);
                 peer.peer.leader = None;
             }
@@ -59,7 +60,7 @@ impl Sentinel {
         let address = &self.instances[state.master].address;
         let candidate = state.failover_state > FailoverState::None;
         let epoch = match self.config.profile {
-            // What the server asks for, even if it is another attempt's by now.
+            // Redis uses the current epoch, even if another failover attempt has raised it since.
             Profile::Compat => self.current_epoch,
             Profile::Strict if candidate => state.failover_epoch,
             Profile::Strict => self.current_epoch,
@@ -74,7 +75,7 @@ impl Sentinel {
         ])
     }
 
-    /// `sentinelReceiveIsMasterDownReply`.
+    /// Records a peer's down report and vote (`sentinelReceiveIsMasterDownReply`).
     pub(super) fn ask_reply(&mut self, index: usize, reply: &Value, now: Millis) {
         let Value::Array(items) = reply else {
             return self.ignored(index, "SENTINEL is-master-down-by-addr");
@@ -82,7 +83,7 @@ impl Sentinel {
         let [Value::Integer(down), Value::BulkString(leader), Value::Integer(epoch)] = &items[..] else {
             return self.ignored(index, "SENTINEL is-master-down-by-addr");
         };
-        // If this master was never down, the question was about the master before it.
+        // If this master was never down, the request was about the previous master.
         let was_down = self.instances[self.groups[self.instances[index].group].master].s_down_since != NEVER;
         let peer = &mut self.instances[index];
         peer.peer.last_down_reply = now;
@@ -95,7 +96,7 @@ impl Sentinel {
         }
         if &leader[..] != b"*" {
             peer.peer.leader = Some(String::from_utf8_lossy(leader).into_owned());
-            // As the server's unsigned field takes it.
+            // Redis stores the value in an unsigned field.
             peer.peer.leader_epoch = epoch.cast_unsigned();
         }
         let group = peer.group;
@@ -103,8 +104,8 @@ impl Sentinel {
         self.due[self.groups[group].master] = NEVER;
     }
 
-    /// Somebody asks for a vote: gives it, or says whom it went to (`sentinelVoteLeader`). The answer may leave once it is
-    /// durable.
+    /// Handles a vote request, and returns the new or existing vote with its epoch (`sentinelVoteLeader`). The reply is
+    /// held back until the vote is durable.
     pub(super) fn vote(&mut self, group: usize, epoch: u64, run_id: &str, now: Millis) -> (Option<String>, u64) {
         let master = self.groups[group].master;
         if epoch > self.current_epoch {
@@ -112,7 +113,7 @@ impl Sentinel {
         }
         let own = run_id.eq_ignore_ascii_case(&self.config.id);
         let strict = self.config.profile == Profile::Strict;
-        // In `strict` a vote belongs to the epoch that was asked for, and not to whatever epoch another master has reached.
+        // In `strict`, a vote belongs to the requested epoch, even if another master has raised the current epoch.
         let current = strict || self.current_epoch <= epoch;
         if self.groups[group].leader_epoch < epoch && current {
             let stamp = if strict { epoch } else { self.current_epoch };
@@ -127,7 +128,7 @@ impl Sentinel {
                 epoch: stamp,
             });
             if !own {
-                // Whoever was voted for gets the time to finish.
+                // Give the candidate time to finish before starting a failover here.
                 self.groups[group].failover_start = now.saturating_add(self.desync());
             }
         } else {
@@ -146,7 +147,7 @@ impl Sentinel {
         (state.leader.clone(), state.leader_epoch)
     }
 
-    /// A greater epoch is known from now on.
+    /// Raises the current epoch.
     pub(super) fn adopt_epoch(&mut self, about: usize, epoch: u64) {
         self.current_epoch = epoch;
         self.flush();
@@ -157,7 +158,7 @@ impl Sentinel {
         Millis::try_from(self.random.below(MAX_DESYNC)).unwrap_or(0)
     }
 
-    /// Who leads in that epoch, if anybody is known to (`sentinelGetLeader`). This sentinel votes in passing.
+    /// Returns the leader of `epoch`, if one is known (`sentinelGetLeader`). Also casts this sentinel's own vote.
     pub(super) fn leader(&mut self, group: usize, epoch: u64, now: Millis) -> Option<String> {
         let counted = match self.config.profile {
             Profile::Compat => self.current_epoch,
@@ -178,7 +179,7 @@ impl Sentinel {
         let most = |votes: &BTreeMap<String, u32>| -> Option<(String, u32)> {
             let mut winner: Option<(&String, u32)> = None;
             for (run_id, &count) in votes {
-                // At a tie the first stays.
+                // On a tie, the first candidate wins.
                 if winner.is_none_or(|(_, most)| count > most) {
                     winner = Some((run_id, count));
                 }
@@ -199,7 +200,7 @@ impl Sentinel {
                 winner = Some((own_vote, *count));
             }
         }
-        // Of all that were ever known, whether they are up or not; and never less than the quorum.
+        // A leader needs a majority of all sentinels ever known, up or not, and at least the quorum.
         let majority = voters / 2 + 1;
         let elected = winner.filter(|(_, count)| *count >= majority && *count >= quorum);
         self.trace(|sentinel| Trace::VotesCounted {

@@ -1,4 +1,4 @@
-//! What sentinels and servers answer, read from RESP2 and RESP3 alike.
+//! Parsers for the replies of sentinels and servers, in both RESP2 and RESP3.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,11 +7,11 @@ use super::super::Address;
 use crate::hash::pinned;
 use crate::resp::Value;
 
-/// What `SENTINEL GET-MASTER-ADDR-BY-NAME` answers.
+/// The parsed reply to `SENTINEL GET-MASTER-ADDR-BY-NAME`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum AddressAnswer {
     At(Address),
-    /// A null: no such master.
+    /// A null reply: the master name is unknown.
     Unknown,
     Refused(String),
 }
@@ -30,19 +30,19 @@ pub(super) fn address(reply: &Value) -> AddressAnswer {
     }
 }
 
-/// An instance, as `SENTINEL SENTINELS` and `SENTINEL REPLICAS` tell of it.
+/// An entry in the reply to `SENTINEL SENTINELS` or `SENTINEL REPLICAS`.
 #[pinned("Instance address is_down follows")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Instance {
     pub(super) address: Address,
-    /// `s_down`, `o_down` or `disconnected`.
+    /// Whether the flags include `s_down`, `o_down` or `disconnected`.
     pub(super) is_down: bool,
-    /// `master-link-status` is `ok`. Sentinels are not asked.
+    /// Whether `master-link-status` is `ok`. Also true if the field is absent, as it is for sentinels.
     pub(super) follows: bool,
 }
 
-/// `None` if it is an error, as it is for a name that is not known.
+/// Parses a list of instances. Returns `None` for any other reply, such as the error for an unknown master name.
 pub(super) fn instances(reply: &Value) -> Option<Vec<Instance>> {
     let Value::Array(entries) = reply else {
         return None;
@@ -50,7 +50,7 @@ pub(super) fn instances(reply: &Value) -> Option<Vec<Instance>> {
     Some(entries.iter().filter_map(instance).collect())
 }
 
-/// A flat list of names and values, or a map: RESP2 and RESP3.
+/// Parses one instance from a flat array of names and values (RESP2) or from a map (RESP3).
 fn instance(entry: &Value) -> Option<Instance> {
     let field = |name: &str| match entry {
         Value::Array(flat) => {
@@ -75,7 +75,7 @@ fn instance(entry: &Value) -> Option<Instance> {
     })
 }
 
-/// What a server says that it is.
+/// The role that a server reports.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Role {
     Primary,
@@ -83,7 +83,8 @@ pub(super) enum Role {
     Other(String),
 }
 
-/// `ROLE`, or `None` where that is refused, so that `INFO` must be asked: it is older, and seldom forbidden.
+/// Parses the reply to `ROLE`. Returns `None` for an error: the caller then falls back to `INFO`, which is older and
+/// rarely forbidden.
 pub(super) fn role(reply: &Value) -> Option<Role> {
     match reply {
         Value::Array(items) => Some(match (items.first().and_then(text), items.get(3).and_then(text)) {
@@ -98,7 +99,7 @@ pub(super) fn role(reply: &Value) -> Option<Role> {
     }
 }
 
-/// `INFO replication`.
+/// Parses the role from the reply to `INFO replication`.
 pub(super) fn role_of_info(reply: &Value) -> Role {
     let Some(info) = text(reply) else {
         return Role::Other(message(reply));
@@ -113,7 +114,7 @@ pub(super) fn role_of_info(reply: &Value) -> Role {
     }
 }
 
-/// A message that came over a subscription: its channel and what it says. Confirmations are none.
+/// Returns the channel and payload of a Pub/Sub message, or `None` for anything else, such as a confirmation.
 pub(super) fn published(reply: &Value) -> Option<(&str, &[u8])> {
     let (Value::Array(items) | Value::Push(items)) = reply else {
         return None;
@@ -124,7 +125,7 @@ pub(super) fn published(reply: &Value) -> Option<(&str, &[u8])> {
     }
 }
 
-/// `+switch-master NAME OLDIP OLDPORT NEWIP NEWPORT`.
+/// A parsed `+switch-master NAME OLDIP OLDPORT NEWIP NEWPORT` message.
 pub(super) struct Switch<'a> {
     pub(super) name: &'a str,
     pub(super) to: Address,
@@ -153,7 +154,7 @@ fn bytes(value: &Value) -> Option<&[u8]> {
     }
 }
 
-/// An error's text, or the whole of whatever else came.
+/// Returns an error's message, or any other reply formatted as text.
 pub(super) fn message(reply: &Value) -> String {
     match reply {
         Value::SimpleError(message) | Value::BulkError(message) => String::from_utf8_lossy(message).into_owned(),

@@ -1,4 +1,4 @@
-//! Which server a request is given.
+//! Selection of the servers to try for a request.
 
 use alloc::vec::Vec;
 
@@ -8,19 +8,19 @@ use super::answers::Instance;
 use super::config::{Config, Stale};
 use crate::hash::pinned;
 
-/// What a request wants to reach.
+/// The kind of server that a request asks for.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReadPreference {
-    /// The primary.
+    /// Only the primary.
     #[default]
     Primary,
-    /// A replica, and nothing else.
+    /// Only a replica.
     Replica,
-    /// A replica, or the primary where no replica is fit.
+    /// A replica, or the primary if no replica is available.
     ReplicaOrPrimary,
-    /// Any server, by weight.
+    /// The primary or a replica, chosen by weight.
     Any,
 }
 
@@ -37,21 +37,21 @@ impl ReadPreference {
 pub(super) struct Candidate {
     pub(super) address: Address,
     pub(super) role: NodeRole,
-    /// It is taken though it has lost its primary.
+    /// Whether to accept this replica even if its link to the primary is down.
     pub(super) stale: bool,
 }
 
-/// Takes servers in turn, each as often as its weight says, evenly spread: smooth weighted round-robin.
+/// Smooth weighted round-robin: picks each server in proportion to its weight, evenly interleaved.
 #[pinned("Turns")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Turns(Vec<(Address, i64)>);
 
 impl Turns {
-    /// Puts the one whose turn it is first, and the others behind it by how soon theirs comes. Those of weight 0 are left out.
+    /// Sorts the candidates by credit, so that the next pick comes first. Drops those with weight 0.
     fn order(&mut self, config: &Config, mut candidates: Vec<Candidate>) -> Vec<Candidate> {
         candidates.retain(|candidate| config.weight(&candidate.address) > 0);
-        // Who is gone is forgotten, so that the list stays as short as the sentinel's.
+        // Drop servers that are gone, so that this list is no longer than the sentinel's.
         self.0
             .retain(|(address, _)| candidates.iter().any(|candidate| candidate.address.same(address)));
         let mut total = 0;
@@ -78,7 +78,7 @@ impl Turns {
     }
 }
 
-/// Whom to try, in order. `turns` is that of the preference.
+/// Returns the servers to try, in order. `turns` must be the one that belongs to `preference`.
 pub(super) fn candidates(
     config: &Config,
     turns: &mut Turns,

@@ -1,4 +1,4 @@
-//! What a client is told before it looks for servers.
+//! Settings for service discovery.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,55 +11,61 @@ use crate::hash::pinned;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Config {
-    /// What the sentinels call the primary.
+    /// The master name under which the sentinels monitor the primary.
     pub name: String,
-    /// The sentinels that are known from the start, in the order in which they are asked. At least one.
+    /// The addresses of the initial sentinels, in query order. At least one.
     pub sentinels: Vec<Address>,
-    /// Milliseconds for a sentinel to be reached and to answer, before the next is asked. Default 500; at least 1.
+    /// The time to connect to a sentinel and get its replies before trying the next one. Default 500 ms; at least 1.
     pub sentinel_timeout_ms: Millis,
-    /// Milliseconds for a server to be reached and to say what it is. Default 1,000; at least 1.
+    /// The time to connect to a server and verify its role. Default 1,000 ms; at least 1.
     pub node_timeout_ms: Millis,
-    /// How long a request is tried before it fails. Default 10,000; 0 is one round of all sentinels. `None` never gives up.
+    /// The time for which a request is retried before it fails. Default 10,000 ms. With 0, each sentinel is tried once.
+    /// With no value, a request is retried forever.
     pub give_up_after_ms: Option<Millis>,
-    /// Milliseconds between a failed round and the next. It doubles with each that fails, up to
-    /// [`max_backoff_ms`](Self::max_backoff_ms), and up to a quarter of it is added by chance. Default 100; at least 1.
+    /// The delay after a failed round of sentinel queries. It doubles with each failed round, up to
+    /// [`max_backoff_ms`](Self::max_backoff_ms), plus up to 25% jitter. Default 100 ms; at least 1.
     pub backoff_ms: Millis,
-    /// Default 2,000.
+    /// The maximum delay between failed rounds, before jitter. It is also the delay before a lost subscription is
+    /// reopened. Default 2,000 ms.
     pub max_backoff_ms: Millis,
-    /// How often it is asked whether the primary still is one while connections to it are open: a connection that does not break
-    /// tells nothing. Default 10,000; `None` is never.
+    /// The interval between checks that the primary has not changed, while connections to it are open. A working
+    /// connection does not prove that. Default 10,000 ms. With no value, there are no periodic checks.
     pub check_every_ms: Option<Millis>,
-    /// To how many sentinels a subscription is kept, so that a change is known at once. Default 1; 0 is none. Nothing relies on it.
+    /// The number of sentinels to subscribe to, in order to detect a failover immediately. Default 1; 0 disables
+    /// subscriptions. Correctness does not depend on them.
     pub listeners: usize,
-    /// How many other sentinels a sentinel must reach to be believed. Default 0. Those that it calls down do not count.
+    /// The number of other sentinels that a sentinel must be able to reach for its answer to be trusted. Those that it
+    /// reports as down do not count. Default 0.
     pub min_other_sentinels: usize,
-    /// Whether sentinels that others name are asked too, after those known from the start. Dead ones are not learned. Default true.
+    /// Whether to also query sentinels that other sentinels report, after the initial ones. Those reported as down are
+    /// not added. Default true.
     pub learn_sentinels: bool,
-    /// The most sentinels that are known at once. Default 64.
+    /// The maximum number of known sentinels. Default 64.
     pub max_sentinels: usize,
-    /// The most requests at once. Default 1,024.
+    /// The maximum number of pending requests. Default 1,024.
     pub max_requests: usize,
-    /// What to do with replicas that have lost their primary. Default [`Stale::LastResort`].
+    /// The policy for replicas that have lost their link to the primary. Default [`Stale::LastResort`].
     pub stale: Stale,
-    /// Where a server or sentinel is really to be reached, by what it is announced as.
+    /// The NAT mapping: pairs of the announced address of a server or sentinel, and the address to connect to instead.
     pub nat: Vec<(Address, Address)>,
-    /// How often a server is chosen in proportion to others, by what it is announced as. Default 1 for each; 0 is never.
+    /// The relative load-balancing weights of servers, by announced address. Default 1 for each; 0 excludes a server
+    /// from load balancing.
     pub weights: Vec<(Address, u32)>,
-    /// For the part of waiting that is left to chance, so that clients do not come back all at once.
+    /// The random seed for backoff jitter, which keeps clients from retrying all at once.
     pub seed: u64,
-    /// Whether to say why things happen. Default false.
+    /// Whether to emit trace outputs that explain each decision. Default false.
     pub trace: bool,
 }
 
-/// What to do with replicas that have lost their primary, whose data grows old.
+/// The policy for reading from replicas that have lost their link to the primary, and so may have stale data.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Stale {
-    /// They are read from if there is no other: during a failover there is none.
+    /// Use a stale replica only if no other replica is available, as happens during a failover.
     #[default]
     LastResort,
-    /// They are never read from.
+    /// Never use a stale replica.
     Never,
 }
 
@@ -89,7 +95,7 @@ impl Default for Config {
 }
 
 impl Config {
-    /// Settings for the primary of that name, with defaults for the rest.
+    /// Creates settings with a master name and the initial sentinels, and defaults for everything else.
     pub fn new(name: &str, sentinels: &[Address]) -> Self {
         Self {
             name: name.into(),
@@ -103,9 +109,9 @@ impl Config {
         if self.name.is_empty() {
             Err("name must not be empty")
         } else if self.sentinels.is_empty() {
-            Err("sentinels must name at least one")
+            Err("sentinels must not be empty")
         } else if self.sentinels.len() > self.max_sentinels {
-            Err("sentinels must not name more than max_sentinels")
+            Err("the number of sentinels exceeds max_sentinels")
         } else if positive.iter().any(|&setting| setting < 1) {
             Err("sentinel_timeout_ms, node_timeout_ms and backoff_ms must be at least 1")
         } else if self.check_every_ms.is_some_and(|every_ms| every_ms < 1) {

@@ -1,4 +1,4 @@
-//! Why a request failed, and why an input was refused.
+//! Errors for failed requests and rejected inputs.
 
 use alloc::string::String;
 
@@ -6,73 +6,74 @@ use super::super::{Address, LinkId};
 use super::RequestId;
 use crate::hash::pinned;
 
-/// Why a request was not answered with a server.
+/// The reason why a discovery request found no server.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Failure {
-    /// Not one sentinel could be reached, or none answered in time: the network, or all of them, are down.
+    /// No sentinel could be reached or answered in time. Either the network or all sentinels are down.
     #[error("none of {tried} sentinels answered")]
     NoSentinelAnswers {
-        /// How many were asked.
+        /// The number of sentinels tried.
         tried: usize,
     },
-    /// Sentinels answered, and none knows a primary of that name: the name is wrong, or they were set up for others.
+    /// Sentinels answered, but none monitors a master with that name. The name or the sentinel addresses are wrong.
     #[error("{answered} of {tried} sentinels answered, and none knows a master named {name:?}")]
     NoSuchMaster {
-        /// The name.
+        /// The requested master name.
         name: String,
-        /// How many said so.
+        /// The number of sentinels that reported the name as unknown.
         answered: usize,
-        /// How many were asked.
+        /// The number of sentinels tried.
         tried: usize,
     },
-    /// Sentinels that know it are on the smaller side of a split, as far as can be told.
-    #[error("expected a sentinel that reaches {expected} others, found {found} at most")]
+    /// The sentinels that answered reach too few other sentinels, so they may be on the minority side of a partition.
+    #[error("no sentinel reaches {expected} other sentinels; the most is {found}")]
     TooFewSentinels {
-        /// [`Config::min_other_sentinels`](super::Config::min_other_sentinels).
+        /// The required number of other sentinels, [`Config::min_other_sentinels`](super::Config::min_other_sentinels).
         expected: usize,
-        /// The most that one reaches.
+        /// The highest number of other sentinels that any sentinel reaches.
         found: usize,
     },
-    /// A sentinel answered with an error, or with what is no answer: wants a password, perhaps, or is none.
-    #[error("{sentinel} answered {message:?}")]
+    /// A sentinel sent an error or a malformed reply. It may require a password, or may not be a sentinel.
+    #[error("sentinel {sentinel} replied {message:?}")]
     SentinelRefused {
-        /// Which sentinel.
+        /// The address of the sentinel.
         sentinel: Address,
-        /// What it said.
+        /// The error message, or the text of the malformed reply.
         message: String,
     },
-    /// The server that was named could not be reached, or does not answer.
-    #[error("{address} does not answer")]
+    /// The server that a sentinel reported could not be reached, or did not reply in time.
+    #[error("{address} is unreachable")]
     NodeUnreachable {
-        /// Where it was said to be.
+        /// The server's address, as reported by the sentinel.
         address: Address,
     },
-    /// The server that was named says that it is something else: a failover is under way, or what the sentinel says is old.
+    /// The server has a different role than the sentinel reported. A failover is in progress, or the sentinel's
+    /// information is outdated.
     #[error("expected {address} to be a {expected}, found a {found}")]
     WrongRole {
-        /// Where it is.
+        /// The server's address, as reported by the sentinel.
         address: Address,
-        /// What it was said to be.
+        /// The role that the sentinel reported: `primary` or `replica`.
         expected: String,
-        /// What it says, or the error that it answers.
+        /// The role that the server reports, or its error reply.
         found: String,
     },
-    /// A replica was asked for, and there is none that is fit.
-    #[error("none of {known} replicas is fit to read from")]
+    /// A replica was requested, but none is available for reads.
+    #[error("none of {known} replicas is available for reads")]
     NoReplica {
-        /// How many the sentinel knows.
+        /// The number of replicas that the sentinel reported.
         known: usize,
     },
-    /// The time ran out before anything else was known.
-    #[error("the time ran out")]
+    /// The request timed out before any other failure was seen.
+    #[error("discovery timed out")]
     TimedOut,
 }
 
 impl Failure {
-    /// A stable name, the same in every binding.
+    /// Returns a stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::NoSentinelAnswers { .. } => "no_sentinel_answers",
@@ -87,30 +88,30 @@ impl Failure {
     }
 }
 
-/// Why an input was refused. The state is as it was before.
+/// The reason why a discovery rejected an input. Its state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
-    /// A setting is outside its range.
+    /// A setting is invalid or out of range.
     #[error("invalid setting: {0}")]
     Config(String),
-    /// The link was never asked for, or is closed already. Late news of a link that was closed ends here and does no harm.
+    /// The link is unknown or already closed. This is harmless for input that arrives late on a closed link.
     #[error("link {0} is not open")]
     UnknownLink(LinkId),
-    /// A reply came on a link on which no command waits for one.
-    #[error("a reply came on link {0}, on which no command waits for one")]
+    /// A reply arrived on a link that has no pending command.
+    #[error("unexpected reply on link {0}: no command is pending")]
     UnexpectedReply(LinkId),
-    /// The request is answered already, or was never made.
-    #[error("request {0} is not open")]
+    /// The request is unknown or already complete.
+    #[error("request {0} is unknown or already complete")]
     UnknownRequest(RequestId),
-    /// One more request than the settings allow.
-    #[error("{0} requests are open, the most that the settings allow")]
+    /// The number of pending requests has reached `max_requests`.
+    #[error("max_requests reached: {0} requests are pending")]
     TooManyRequests(usize),
 }
 
 impl Error {
-    /// A stable name, the same in every binding.
+    /// Returns a stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Config(_) => "invalid_config",

@@ -1,4 +1,4 @@
-//! Subscriptions at sentinels, by which changes are looked into at once.
+//! Subscriptions to sentinels, which trigger an immediate check after a failover.
 
 use alloc::vec::Vec;
 
@@ -8,18 +8,18 @@ use super::machine::{Discovery, Link};
 use super::output::{Purpose, Trace};
 use crate::hash::pinned;
 
-/// The channels that are subscribed to, by the names under which sentinels really publish.
+/// The Pub/Sub channels that a discovery subscribes to, named exactly as sentinels publish them.
 pub const CHANNELS: [&str; 1] = ["+switch-master"];
 
-/// Who is listened to.
+/// The subscriptions and their reconnect schedule.
 #[pinned("Listening listeners next_at attempts")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Listening {
     listeners: Vec<Listener>,
-    /// Not before.
+    /// The earliest time of the next connection attempt.
     next_at: Option<Millis>,
-    /// How many attempts there were, so that each sentinel has its turn.
+    /// The number of lost or failed subscriptions, used to rotate through the sentinels.
     attempts: usize,
 }
 
@@ -29,7 +29,7 @@ pub(super) struct Listening {
 struct Listener {
     link: LinkId,
     sentinel: Address,
-    /// When the attempt to connect is given up.
+    /// The connect deadline, or `None` once connected.
     give_up_at: Option<Millis>,
 }
 
@@ -78,7 +78,7 @@ impl Discovery {
         }
     }
 
-    /// The next sentinel is tried after a while.
+    /// Drops a subscription, and schedules an attempt with the next sentinel.
     pub(super) fn listen_lost(&mut self, link: LinkId) {
         self.listening.listeners.retain(|listener| listener.link != link);
         self.listening.attempts = self.listening.attempts.wrapping_add(1);
@@ -100,7 +100,8 @@ impl Discovery {
         }
     }
 
-    /// A change was published. It is looked into, and not believed: the sentinel may have been cut off, and tell of what is long past.
+    /// Handles a published message. A switch only triggers a check, because a sentinel that was partitioned may publish
+    /// outdated changes.
     pub(super) fn heard(&mut self, link: LinkId, channel: &str, payload: &[u8]) {
         if channel != CHANNELS[0] {
             return;
@@ -118,7 +119,7 @@ impl Discovery {
             return;
         }
         self.trace(|| Trace::SwitchHeard { to });
-        // Others may not know yet.
+        // Query this sentinel first: the others may not know of the switch yet.
         let mut listeners = self.listening.listeners.iter();
         if let Some(listener) = listeners.find(|listener| listener.link == link) {
             self.rounds.put_first(&listener.sentinel);

@@ -1,4 +1,4 @@
-//! Discovery as one value: requests, the servers that are tried for them, and the connections that were handed out.
+//! The [`Discovery`] state machine: requests, server probes, and the connections handed to the caller.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
@@ -17,7 +17,7 @@ use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Bytes, Value};
 
-/// Finds the primary and its replicas. See the [module](super) for the contract.
+/// A state machine that finds the primary and its replicas through sentinels. See the [module](super) for the contract.
 #[pinned(
     "Discovery config random now links next_link requests next_request rounds listening primary checked_at
      replica_turns any_turns out first_turn"
@@ -34,31 +34,31 @@ pub struct Discovery {
     next_request: RequestId,
     pub(super) rounds: Rounds,
     pub(super) listening: Listening,
-    /// Who said last that it is the primary.
+    /// The last server that confirmed that it is the primary.
     pub(super) primary: Option<Address>,
-    /// When the primary was last looked for.
+    /// The time of the last lookup of the primary.
     checked_at: Millis,
-    /// Whose turn it is, among replicas and among all.
+    /// The round-robin state for requests that prefer replicas, and for `ReadPreference::Any`.
     replica_turns: Turns,
     any_turns: Turns,
     out: VecDeque<Output>,
-    /// Where the turns of the replicas begin.
+    /// The offset at which the round-robin starts.
     #[cfg_attr(feature = "serde", serde(default))]
     first_turn: Added<u32, 4>,
 }
 
-/// What a connection is in use for.
+/// The current use of a connection.
 #[pinned("Ask, Listen, Probe, Handed address role preference")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum Link {
-    /// The round's questions.
+    /// The current round's queries to a sentinel.
     Ask,
     /// A subscription.
     Listen,
-    /// A server that may answer that request.
+    /// A role check of a candidate server for this request.
     Probe(RequestId),
-    /// A server that did; the connection is the caller's.
+    /// A verified connection that the caller owns.
     Handed {
         address: Address,
         role: NodeRole,
@@ -72,22 +72,22 @@ pub(super) enum Link {
 pub(super) struct Request {
     id: RequestId,
     pub(super) preference: ReadPreference,
-    /// Nobody asked for it: it is to find out whether the primary is the same.
+    /// Whether this is an internal request that checks if the primary has changed.
     is_check: bool,
     give_up_at: Option<Millis>,
     probe: Option<Probe>,
-    /// What went wrong last.
+    /// The most recent failure.
     failure: Option<Failure>,
 }
 
 impl Request {
-    /// Whether it waits for a sentinel's answer.
+    /// Returns whether the request is waiting for a sentinel's answer.
     pub(super) fn is_waiting(&self) -> bool {
         self.probe.is_none()
     }
 }
 
-/// A server is being tried.
+/// An attempt to connect to a candidate server and verify its role.
 #[pinned("Probe link candidate give_up_at asked rest")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -96,7 +96,7 @@ struct Probe {
     candidate: Candidate,
     give_up_at: Millis,
     asked: Asked,
-    /// Whom to try next.
+    /// The remaining candidates, in order.
     rest: VecDeque<Candidate>,
 }
 
@@ -110,10 +110,10 @@ enum Asked {
 }
 
 impl Discovery {
-    /// Makes one that knows nothing yet but the settings' sentinels.
+    /// Creates a discovery that initially knows only the sentinels in `config`.
     ///
     /// # Errors
-    /// [`Error::Config`].
+    /// [`Error::Config`] for an invalid setting.
     pub fn new(config: Config) -> Result<Self, Error> {
         config.check().map_err(|reason| Error::Config(reason.into()))?;
         Ok(Self {
@@ -135,22 +135,23 @@ impl Discovery {
         })
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.out.pop_front()
     }
 
-    /// Appends all outputs to `into`: one call for a loop of them.
+    /// Appends all available outputs to `into`, like calling [`poll`](Self::poll) in a loop.
     pub fn drain(&mut self, into: &mut Vec<Output>) {
         into.extend(self.out.drain(..));
     }
 
     // ---- inputs
 
-    /// Asks for a connection. [`Output::Resolved`] or [`Output::Failed`] answers.
+    /// Requests a connection to a server that matches `preference`. The request completes with [`Output::Resolved`] or
+    /// [`Output::Failed`].
     ///
     /// # Errors
-    /// [`Error::TooManyRequests`].
+    /// [`Error::TooManyRequests`] if [`Config::max_requests`] requests are already pending.
     pub fn request(&mut self, preference: ReadPreference, now: Millis) -> Result<RequestId, Error> {
         if self.requests.len() >= self.config.max_requests {
             return Err(Error::TooManyRequests(self.requests.len()));
@@ -161,13 +162,14 @@ impl Discovery {
         Ok(id)
     }
 
-    /// Lets the turns of the replicas begin elsewhere, so that clients do not all choose the same one first.
+    /// Sets the offset at which the round-robin starts, so that clients do not all pick the same replica first.
     #[cfg(feature = "client")]
     pub(crate) fn set_first_turn(&mut self, turn: u32) {
         *self.first_turn = turn;
     }
 
-    /// Never moves a sentinel back or forgets it, and learns dead ones. The simulator's saved runs depend on this.
+    /// Selects the legacy rules, on which the simulator's saved runs depend: sentinels are never moved to the back or
+    /// removed, and those reported as down are learned too.
     #[doc(hidden)]
     #[must_use]
     pub fn with_legacy_rules(mut self) -> Self {
@@ -175,10 +177,10 @@ impl Discovery {
         self
     }
 
-    /// Nobody waits for that request any more.
+    /// Cancels a pending request.
     ///
     /// # Errors
-    /// [`Error::UnknownRequest`].
+    /// [`Error::UnknownRequest`] if the request is unknown or already complete.
     pub fn cancel(&mut self, request: RequestId, now: Millis) -> Result<(), Error> {
         let at = self.request_at(request).ok_or(Error::UnknownRequest(request))?;
         self.now = now;
@@ -188,10 +190,10 @@ impl Discovery {
         Ok(())
     }
 
-    /// The connection stands.
+    /// Call this when a connection is established and its handshake is complete.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the link is not open.
     pub fn connected(&mut self, link: LinkId, now: Millis) -> Result<(), Error> {
         let kind = self.links.get(&link).ok_or(Error::UnknownLink(link))?.clone();
         self.now = now;
@@ -205,10 +207,10 @@ impl Discovery {
         Ok(())
     }
 
-    /// The connection is gone, or did not come about: one of this machine's, or one that was handed out.
+    /// Call this when a connection is lost or could not be established, including one that was handed to the caller.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`] for one that was closed meanwhile.
+    /// [`Error::UnknownLink`] if the connection has been closed in the meantime.
     pub fn disconnected(&mut self, link: LinkId, now: Millis) -> Result<(), Error> {
         let kind = self.links.remove(&link).ok_or(Error::UnknownLink(link))?;
         self.now = now;
@@ -222,10 +224,10 @@ impl Discovery {
         Ok(())
     }
 
-    /// A reply came, or a push: everything that comes over a link goes in here, but for those that were handed out.
+    /// Processes a reply or a push. Pass in everything received on a link, unless the link was handed to the caller.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`], [`Error::UnexpectedReply`].
+    /// [`Error::UnknownLink`] if the link is not open, [`Error::UnexpectedReply`] if it has no pending command.
     pub fn reply(&mut self, link: LinkId, reply: &Value, now: Millis) -> Result<(), Error> {
         let kind = self.links.get(&link).ok_or(Error::UnknownLink(link))?.clone();
         match kind {
@@ -250,10 +252,10 @@ impl Discovery {
             .is_some_and(|kind| !matches!(kind, Link::Handed { .. }))
     }
 
-    /// A message came over a subscription, for drivers that take them apart themselves.
+    /// Processes a Pub/Sub message, for drivers that decode such messages themselves.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the link is not an open subscription.
     pub fn message(&mut self, link: LinkId, channel: &str, payload: &[u8], now: Millis) -> Result<(), Error> {
         if self.links.get(&link) != Some(&Link::Listen) {
             return Err(Error::UnknownLink(link));
@@ -264,11 +266,12 @@ impl Discovery {
         Ok(())
     }
 
-    /// A command over a connection that was handed out was answered with that error. Says whether the connection is of no use any
-    /// more: then it, and all others to that server, are given up with [`Output::Invalidate`].
+    /// Reports an error reply on a connection that was handed to the caller. Returns whether the error makes the
+    /// connection unusable. If so, [`Output::Invalidate`] is emitted for it and for all others to that server in the
+    /// same role.
     ///
     /// # Errors
-    /// [`Error::UnknownLink`].
+    /// [`Error::UnknownLink`] if the link is not an open connection that was handed to the caller.
     pub fn refused(&mut self, link: LinkId, error: &[u8], now: Millis) -> Result<bool, Error> {
         let Some(Link::Handed { address, role, .. }) = self.links.get(&link).cloned() else {
             return Err(Error::UnknownLink(link));
@@ -288,26 +291,27 @@ impl Discovery {
         Ok(is_over)
     }
 
-    /// The clock reads `now`.
+    /// Runs the timers. Call this at [`next_tick_ms`](Self::next_tick_ms) with the current time in milliseconds.
     pub fn tick(&mut self, now: Millis) {
         self.now = now;
         self.expire();
         self.advance();
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// The server that said last that it is the primary, as it is announced. It is no answer to where the primary is.
+    /// Returns the announced address of the last server that confirmed that it is the primary. It may be outdated: use
+    /// [`request`](Self::request) to connect.
     pub fn primary(&self) -> Option<&Address> {
         self.primary.as_ref()
     }
 
-    /// The sentinels, in the order in which they are asked next.
+    /// Returns the known sentinels, in the order in which they will be queried next.
     pub fn sentinels(&self) -> &[Address] {
         &self.rounds.sentinels
     }
 
-    /// The connections that were handed out: what each is called, where it leads, and to what.
+    /// Returns the ID, address and role of each open connection that was handed to the caller.
     pub fn handed_out(&self) -> impl Iterator<Item = (LinkId, &Address, NodeRole)> {
         self.links.iter().filter_map(|(&link, kind)| match kind {
             Link::Handed { address, role, .. } => Some((link, address, *role)),
@@ -315,7 +319,7 @@ impl Discovery {
         })
     }
 
-    /// When [`tick`](Self::tick) has something to do next, or `None` while nothing is under way.
+    /// Returns the time at which to call [`tick`](Self::tick) next, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<Millis> {
         let requests = self.requests.iter().filter(|request| !request.is_check);
         let requests = requests.filter(|request| !self.is_last_chance(request));
@@ -332,17 +336,17 @@ impl Discovery {
             .min()
     }
 
-    /// The settings.
+    /// Returns the settings.
     pub fn config(&self) -> &Config {
         &self.config
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the discovery's state. It is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
 
-    // ---- what every input ends with
+    // ---- steps that follow every input
 
     fn advance(&mut self) {
         if self.next_check().is_some_and(|at| self.now >= at) {
@@ -371,7 +375,7 @@ impl Discovery {
             }
         }
         let over = |request: &Request| request.give_up_at.is_some_and(|at| now >= at);
-        // A round that is under way may still answer, unless the sentinels are asked once only.
+        // A request with a timeout of 0 does not expire until it has had its one round.
         while let Some(at) = self
             .requests
             .iter()
@@ -381,8 +385,8 @@ impl Discovery {
         }
     }
 
-    /// A request whose time is 0 has one round, and the servers that this one names. Where another's round failed a moment ago,
-    /// its own is still to come.
+    /// Returns whether a request with a timeout of 0 is still entitled to its one round and to the servers reported in
+    /// it. If another request's round has just failed, its own round has yet to start.
     fn is_last_chance(&self, request: &Request) -> bool {
         let under_way = self.rounds.current.is_some() || !request.is_waiting();
         self.config.give_up_after_ms == Some(0) && (under_way || request.failure.is_none())
@@ -405,7 +409,7 @@ impl Discovery {
         id
     }
 
-    /// Returns why the latest attempt for a pending request has failed.
+    /// Returns the reason why the latest attempt for a pending request failed.
     #[cfg(feature = "client")]
     pub(crate) fn failure_of(&self, id: RequestId) -> Option<&Failure> {
         self.requests[self.request_at(id)?].failure.as_ref()
@@ -427,7 +431,7 @@ impl Discovery {
         }
     }
 
-    /// All requests that wait for a sentinel got no answer.
+    /// Records a failed round in every request that is waiting for a sentinel.
     pub(super) fn round_failed(&mut self, failure: &Failure, again_in_ms: Millis) {
         self.trace(|| Trace::RoundFailed {
             failure: failure.clone(),
@@ -439,7 +443,7 @@ impl Discovery {
         self.fail_hopeless();
     }
 
-    /// Requests that are tried once only have failed when they are to be tried again.
+    /// Fails the single-round requests that would need a retry.
     fn fail_hopeless(&mut self) {
         while self.config.give_up_after_ms == Some(0) && self.rounds.current.is_none() {
             let hopeless = |request: &Request| request.is_waiting() && request.failure.is_some();
@@ -450,7 +454,7 @@ impl Discovery {
         }
     }
 
-    /// A sentinel answered: each request that waits is given whom to try.
+    /// Handles a sentinel's answer by starting to probe candidates for each waiting request.
     pub(super) fn round_answered(&mut self, round: &Round, primary: &Address, replicas: Option<&[Instance]>) {
         self.checked_at = self.now;
         let waiting: Vec<RequestId> = self
@@ -473,7 +477,7 @@ impl Discovery {
                 if round.asks_replicas() {
                     self.requests[at].failure = Some(Failure::NoReplica { known: 0 });
                 }
-                // It came while the question was under way: the next round asks for replicas too.
+                // The request arrived after the round started. The next round queries the replicas too.
                 continue;
             }
             let replicas = replicas.unwrap_or_default();
@@ -490,14 +494,14 @@ impl Discovery {
         self.fail_hopeless();
     }
 
-    // ---- servers that are tried
+    // ---- probes
 
     fn probe_next(&mut self, id: RequestId, mut rest: VecDeque<Candidate>) {
         let Some(at) = self.request_at(id) else { return };
         let Some(candidate) = rest.pop_front() else {
             let preference = self.requests[at].preference;
             self.requests[at].probe = None;
-            // A request with only one round is still owed the other sentinels.
+            // A single-round request must still try the remaining sentinels.
             if self.rounds.distrust_answer() && self.config.give_up_after_ms == Some(0) {
                 self.start_round_if_due();
                 return;
@@ -587,7 +591,7 @@ impl Discovery {
         self.skip_node(request, candidate, failure, rest);
     }
 
-    /// A replica that has lost its primary since the sentinel looked is tried again behind those that have not.
+    /// Requeues a replica that lost its primary after the sentinel last checked it, after the other replicas.
     fn put_back(&self, at: usize, rest: &mut VecDeque<Candidate>, candidate: &Candidate) {
         let before_the_primary = self.requests[at].preference == ReadPreference::ReplicaOrPrimary && !rest.is_empty();
         let place = rest.len() - usize::from(before_the_primary);
@@ -659,9 +663,9 @@ impl Discovery {
         });
     }
 
-    // ---- changes
+    // ---- primary changes
 
-    /// That server said that it is the primary. What leads elsewhere is given up, and nothing else.
+    /// Records a confirmed primary. If it has changed, invalidates the connections whose server now has the wrong role.
     fn primary_is(&mut self, address: &Address) {
         if self.primary.as_ref().is_some_and(|known| known.same(address)) {
             return;
@@ -694,7 +698,7 @@ impl Discovery {
         }
     }
 
-    /// When it is to be looked whether the primary is the same.
+    /// Returns the time of the next periodic check of the primary.
     fn next_check(&self) -> Option<Millis> {
         let every = self.config.check_every_ms?;
         let handed = self.handed_out().any(|(_, _, role)| role == NodeRole::Primary);
@@ -702,7 +706,7 @@ impl Discovery {
         (handed && !checks).then(|| self.checked_at.saturating_add(every))
     }
 
-    /// Looks whether the primary is the same, unless that is being done.
+    /// Starts a check of whether the primary has changed, unless one is in progress.
     pub(super) fn check_primary(&mut self) {
         self.checked_at = self.now;
         if !self.requests.iter().any(|request| request.is_check) {
@@ -710,7 +714,7 @@ impl Discovery {
         }
     }
 
-    // ---- for the parts
+    // ---- helpers for the other modules
 
     pub(super) fn open(&mut self, kind: Link, address: Address, purpose: Purpose) -> LinkId {
         let link = self.next_link;

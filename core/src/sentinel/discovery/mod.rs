@@ -1,15 +1,15 @@
-//! Discovery: how a client of Redis finds the primary and its replicas through sentinels, and learns that they changed.
+//! Service discovery: how a Redis client finds the primary and its replicas through sentinels, and detects failovers.
 //!
 //! # Contract
 //!
-//! A [`Discovery`] is a plain value that opens no connection. Time comes in as milliseconds of a clock that never goes back. Tell it
-//! what happened with its input methods; after each, drain [`Discovery::poll`] until it returns `None`, and do what the outputs
-//! say, in order. Call [`Discovery::tick`] at [`Discovery::next_tick_ms`].
+//! A [`Discovery`] is a plain value that does no I/O. Inputs carry the time in milliseconds from a monotonic clock.
+//! Report each event with an input method. Then call [`Discovery::poll`] until it returns `None`, and carry out the
+//! outputs in order. Call [`Discovery::tick`] at [`Discovery::next_tick_ms`].
 //!
-//! Ask with [`Discovery::request`] before *every* connection, also one that replaces a broken one: addresses are never remembered.
-//! The answer, [`Output::Resolved`], is a connection that stands, to a server that has said itself that it is what was asked for. It
-//! is the caller's from then on; say [`Discovery::disconnected`] when it ends, [`Discovery::refused`] when a command over it is
-//! answered with an error, and close it at [`Output::Invalidate`].
+//! Call [`Discovery::request`] for *every* connection, including one that replaces a broken one: addresses are never
+//! cached. The result, [`Output::Resolved`], is an established connection to a server that has confirmed the requested
+//! role. The caller then owns it. Call [`Discovery::disconnected`] when it ends and [`Discovery::refused`] when a
+//! command on it gets an error reply, and close it on [`Output::Invalidate`].
 //!
 //! ```
 //! use quorate::resp::Value;
@@ -17,21 +17,21 @@
 //! use quorate::sentinel::discovery::{Config, Discovery, Output, ReadPreference};
 //!
 //! let config = Config { listeners: 0, ..Config::new("mymaster", &[Address::new("10.0.0.9", 26379)]) };
-//! let mut discovery = Discovery::new(config)?;                                    // 1. make it
-//! discovery.request(ReadPreference::Primary, 0)?;                                 // 2. tell it what happened
+//! let mut discovery = Discovery::new(config)?;                                    // 1. create it
+//! discovery.request(ReadPreference::Primary, 0)?;                                 // 2. report an input
 //! let mut log = Vec::new();
-//! while let Some(output) = discovery.poll() {                                     // 3. do what it says
+//! while let Some(output) = discovery.poll() {                                     // 3. carry out the outputs
 //!     match output {
 //!         Output::Connect { link, address, .. } => {
 //!             log.push(address.to_string());
 //!             discovery.connected(link, 0)?;
 //!         }
-//!         Output::Send { link, argv } => {                                        // here, in place of servers
+//!         Output::Send { link, argv } => {                                        // fake the servers' replies
 //!             let bulk = |text: &str| Value::BulkString(text.into());
 //!             let reply = match &*argv[0] {
 //!                 b"ROLE" => vec![bulk("master"), Value::Integer(0), Value::Array(vec![].into())],
 //!                 _ if &*argv[1] == b"GET-MASTER-ADDR-BY-NAME" => vec![bulk("10.0.0.1"), bulk("6379")],
-//!                 _ => vec![],                                                    // SENTINEL SENTINELS: it knows no others
+//!                 _ => vec![],                                                    // SENTINEL SENTINELS: no others
 //!             };
 //!             discovery.reply(link, &Value::Array(reply.into()), 0)?;
 //!         }
@@ -43,17 +43,22 @@
 //! # Ok::<(), quorate::sentinel::discovery::Error>(())
 //! ```
 //!
-//! # The rules
+//! # Rules
 //!
-//! They are those of the guidelines for Sentinel clients of Redis' documentation. Sentinels are asked in order, each with a short
-//! timeout; who answers is asked first the next time. One that does not know the name is passed over. The server that is named must
-//! say with `ROLE` what it is, or everything begins anew after a while. When the primary is another one, connections to the old one
-//! are given up ([`Output::Invalidate`]), and no others. `+switch-master` only makes it look sooner: what a sentinel publishes
-//! is never believed unasked, for one that was cut off tells of old changes.
+//! The rules follow the Sentinel client guidelines in the Redis documentation:
 //!
-//! # What it does not do
+//! - Sentinels are queried in order, each with a short timeout. The one that answers is queried first next time. One
+//!   that does not know the master name is skipped.
+//! - The reported server must confirm its role with `ROLE`. Otherwise discovery starts again after a backoff.
+//! - When the primary changes, connections to the old one are invalidated ([`Output::Invalidate`]), and unaffected ones
+//!   are kept.
+//! - `+switch-master` only triggers an earlier check. A published message is never trusted without a query, because a
+//!   sentinel that was partitioned may publish outdated changes.
 //!
-//! It keeps no pool. A subscription from which nothing comes is not told from a quiet one; that is why nothing relies on it.
+//! # Limitations
+//!
+//! There is no connection pool. A dead subscription cannot be distinguished from an idle one, so correctness does not
+//! depend on subscriptions.
 
 mod answers;
 mod choice;

@@ -1,4 +1,4 @@
-//! What a discovery asks of its caller, and what it tells.
+//! The outputs of a discovery: actions for the caller, results and diagnostics.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,22 +9,22 @@ use super::error::Failure;
 use crate::hash::pinned;
 use crate::resp::Bytes;
 
-/// Names a request. Never used again.
+/// The ID of a discovery request. IDs are never reused.
 pub type RequestId = u64;
 
-/// What a server was asked for as, and has said that it is.
+/// The role of a server, as reported by a sentinel and confirmed by the server itself.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum NodeRole {
-    /// It takes writes.
+    /// The primary, which accepts writes.
     Primary,
-    /// It follows the primary.
+    /// A replica of the primary.
     Replica,
 }
 
 impl NodeRole {
-    /// In words.
+    /// Returns `"primary"` or `"replica"`.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Primary => "primary",
@@ -33,147 +33,149 @@ impl NodeRole {
     }
 }
 
-/// What a connection is for, so that its driver knows how to greet who is there.
+/// The purpose of a connection, which determines the handshake that the driver must perform.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Purpose {
-    /// Questions to a sentinel.
+    /// A connection to a sentinel, for queries.
     Ask,
-    /// A subscription at a sentinel.
+    /// A connection to a sentinel, for a subscription.
     Listen,
-    /// A server: set it up as any connection of the caller's (`AUTH`, `HELLO`, `SELECT`), and only then say that it is connected.
+    /// A connection to a data server. Complete the usual handshake (`AUTH`, `HELLO`, `SELECT`) before reporting it as
+    /// connected.
     Node,
 }
 
-/// Why a connection that was handed out is to be closed.
+/// The reason why a connection that was handed to the caller must be closed.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum InvalidReason {
-    /// Another server is the primary.
+    /// Another server has become the primary.
     PrimaryMoved,
-    /// The server was a replica, and is the primary now.
+    /// The server was a replica, and has been promoted to primary.
     Promoted,
-    /// The server answered with an error that it can only have as something else: `READONLY`, `UNBLOCKED`, `REDIRECT`, `MASTERDOWN`; or, as a
-    /// replica, that it has no data to read: `LOADING`.
+    /// The server sent an error that rules out its role. For a primary, that is `READONLY`, `UNBLOCKED`, `REDIRECT` or
+    /// `MASTERDOWN`. For a replica, it is `LOADING` or `MASTERDOWN`, which mean that it cannot serve reads.
     Refused,
 }
 
-/// What the caller must do, or may want to know.
+/// An action for the caller to carry out, or a notification for it.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
-    /// Open a connection, then say [`Discovery::connected`](super::Discovery::connected) or [`Discovery::disconnected`](super::Discovery::disconnected).
+    /// A request to open a connection. Report the result with [`Discovery::connected`](super::Discovery::connected) or
+    /// [`Discovery::disconnected`](super::Discovery::disconnected).
     Connect {
-        /// What it is called.
+        /// The ID of the new connection.
         link: LinkId,
-        /// Where to: [`Address::target`]. [`Config::nat`](super::Config::nat) is applied.
+        /// The address, with [`Config::nat`](super::Config::nat) already applied. Connect to its [`Address::target`].
         address: Address,
-        /// What for.
+        /// The purpose of the connection, which determines its handshake.
         purpose: Purpose,
     },
-    /// Close the connection. Nothing needs to be said of it again.
+    /// A request to close a connection. Do not report it as disconnected afterwards.
     Close {
-        /// What it is called.
+        /// The ID of the connection to close.
         link: LinkId,
     },
-    /// Send a command. Replies are matched in the order of the commands of one link.
+    /// A request to send a command. Replies are matched to the commands of a connection in order.
     Send {
-        /// Over which connection.
+        /// The ID of the connection to send on.
         link: LinkId,
         /// The command and its arguments.
         argv: Vec<Bytes>,
     },
-    /// The request is answered: this connection is the caller's.
+    /// The successful result of a request: a connection that the caller now owns.
     Resolved {
-        /// Which request.
+        /// The ID of the request.
         request: RequestId,
-        /// The connection, which stands.
+        /// The ID of the established connection.
         link: LinkId,
-        /// Where the server is, as it is announced.
+        /// The server's address as announced by the sentinel, before NAT mapping.
         address: Address,
-        /// What it is.
+        /// The server's confirmed role.
         role: NodeRole,
     },
-    /// The request failed.
+    /// The failure of a request.
     Failed {
-        /// Which request.
+        /// The ID of the request.
         request: RequestId,
-        /// Why.
+        /// The reason why the request failed.
         failure: Failure,
     },
-    /// Close this connection, which was handed out: the server at its end is not what it was any more. Nothing needs to be said of it
-    /// again. Its place is taken by a new request.
+    /// A request to close a connection that was handed to the caller, because the server no longer serves its role. Do
+    /// not report it as disconnected afterwards. Make a new request to replace it.
     Invalidate {
-        /// What it is called.
+        /// The ID of the connection to close.
         link: LinkId,
-        /// Why.
+        /// The reason why the connection is no longer usable.
         reason: InvalidReason,
     },
-    /// Another server is known to be the primary, for it said so.
+    /// A notification that a different server has confirmed that it is the primary.
     PrimaryChanged {
-        /// Which it was, if one was known.
+        /// The address of the previous primary, if one was known.
         from: Option<Address>,
-        /// Which it is.
+        /// The address of the new primary.
         to: Address,
     },
-    /// Why something happened, or did not. Only with [`Config::trace`](super::Config::trace).
+    /// A diagnostic that explains a decision. Emitted only if [`Config::trace`](super::Config::trace) is set.
     Trace(Trace),
 }
 
-/// One thing that happened inside.
+/// A diagnostic that explains one step of discovery.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
-    reason = "fields are named after what they hold; each variant says what happened"
+    reason = "the field names are self-explanatory, and each variant is documented"
 )]
 pub enum Trace {
-    /// A sentinel was passed over.
+    /// A sentinel was skipped.
     SentinelSkipped { sentinel: Address, reason: Skipped },
-    /// A sentinel answered, and is asked first from now on.
+    /// A sentinel reported the primary's address, and is queried first from now on.
     SentinelAnswered { sentinel: Address, primary: Address },
-    /// A sentinel named another that was not known.
+    /// A sentinel reported another sentinel that was not known yet.
     SentinelLearned { sentinel: Address },
-    /// No sentinel had an answer. They are asked again after a while.
+    /// No sentinel gave a usable answer. The next round starts after a backoff.
     RoundFailed { failure: Failure, again_in_ms: Millis },
-    /// A server is no use for a request, and the next is tried.
+    /// A server is unusable for a request, so the next one is tried.
     NodeSkipped { address: Address, failure: Failure },
-    /// No server was of use. Sentinels are asked again after a while.
+    /// None of the reported servers was usable. The sentinels are queried again after a backoff.
     NoneFit {
         preference: ReadPreference,
         again_in_ms: Millis,
     },
-    /// A change was published that is looked into.
+    /// A `+switch-master` message announced a new primary, which triggers a check.
     SwitchHeard { to: Address },
-    /// A change was published that is of another master.
+    /// A `+switch-master` message was about a different master name, and was ignored.
     SwitchOfAnother { name: String },
-    /// It was looked into whether the primary is still the same: it is.
+    /// A check found that the primary has not changed.
     PrimaryUnchanged { address: Address },
 }
 
-/// Why a sentinel was passed over.
+/// The reason why a sentinel was skipped.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Skipped {
-    /// It cannot be reached, or does not answer in time.
+    /// The sentinel could not be reached, or did not reply in time.
     Silent,
-    /// It knows no master of that name.
+    /// The sentinel does not monitor a master with that name.
     UnknownName,
-    /// It reaches too few others: so many.
+    /// The sentinel reaches fewer other sentinels than `min_other_sentinels`.
     Alone {
-        /// How many.
+        /// The number of other sentinels that it reaches.
         others: usize,
     },
-    /// It answered so.
+    /// The sentinel sent an error or a malformed reply.
     Refused {
-        /// What.
+        /// The error message, or the text of the malformed reply.
         message: String,
     },
 }

@@ -1,4 +1,4 @@
-//! One round through the sentinels, until one has an answer.
+//! Rounds: querying the sentinels in order until one gives a usable answer.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -14,39 +14,39 @@ use crate::hash::{pinned, serde_names};
 use crate::random::Random;
 use crate::resp::Value;
 
-/// How many learned sentinels are kept although the last answer called them down or left them out. That answer may come from one that
-/// is cut off, so some must stay; but each dead one costs a timeout.
+/// The maximum number of learned sentinels to keep although the last answer omitted them or reported them as down. That
+/// answer may come from a partitioned sentinel, so some must be kept, but each dead one costs a timeout.
 const MAX_DOUBTED_SENTINELS: usize = 4;
 
-/// The sentinels, and when they are asked.
+/// The known sentinels and the schedule of rounds.
 #[pinned("Rounds sentinels current next_at failed trust")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Rounds {
-    /// Who answered last stands first.
+    /// The sentinels in query order. The last one to answer comes first.
     pub(super) sentinels: Vec<Address>,
     pub(super) current: Option<Round>,
-    /// Not before.
+    /// The earliest start of the next round.
     next_at: Option<Millis>,
-    /// How many in succession were of no use.
+    /// The number of consecutive failed rounds.
     failed: u32,
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) trust: Added<Unhashed<Trust>, 4>,
 }
 
-/// What has come of the sentinels' answers.
+/// Tracks whether the sentinels' answers led to usable servers.
 #[serde_names("Trust is_answer_untested misleading has_legacy_rules")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Trust {
-    /// Whether the first sentinel has named servers that are still being tried.
+    /// Whether the servers reported by the first sentinel are still being probed.
     is_answer_untested: bool,
-    /// How many answers in a row have led to no server.
+    /// The number of consecutive answers that led to no usable server.
     misleading: usize,
     pub(super) has_legacy_rules: bool,
 }
 
-/// A round that is under way.
+/// A round in progress.
 #[pinned(
     "Round order tried link give_up_at questions open primary others living_others replicas unknown most_others
      refused"
@@ -54,19 +54,19 @@ pub(super) struct Trust {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Round {
-    /// Whom to ask, the present one first.
+    /// The sentinels left to query, the current one first.
     order: VecDeque<Address>,
     tried: usize,
     link: LinkId,
     give_up_at: Millis,
     questions: Vec<Question>,
-    /// Those that are not answered.
+    /// The queries awaiting a reply.
     open: VecDeque<Question>,
     primary: Option<Address>,
     others: Option<Vec<Address>>,
     living_others: usize,
     replicas: Option<Vec<Instance>>,
-    /// How many knew no such name.
+    /// The number of sentinels that did not know the master name.
     unknown: usize,
     most_others: Option<usize>,
     refused: Option<(Address, alloc::string::String)>,
@@ -79,7 +79,7 @@ enum Question {
     Address,
     Sentinels,
     Replicas,
-    /// The same by its old name: sentinels before Redis 5, and some proxies, know no other.
+    /// The legacy name of `REPLICAS`, the only one that sentinels before Redis 5 and some proxies support.
     Slaves,
 }
 
@@ -112,11 +112,11 @@ impl Rounds {
         }
     }
 
-    /// Puts the next round off: the longer, the more were of no use.
+    /// Delays the next round with exponential backoff and jitter. Returns the delay in milliseconds.
     pub(super) fn back_off(&mut self, config: &Config, random: &mut Random, now: Millis) -> Millis {
         let doubled = config.backoff_ms.saturating_mul(1 << self.failed.min(20));
         let wait = doubled.min(config.max_backoff_ms).max(config.backoff_ms);
-        // A positive number, so it fits.
+        // The value is positive, so the casts are lossless.
         let chance = random.below((wait / 4 + 1) as u64) as Millis;
         self.failed = self.failed.saturating_add(1);
         let wait = wait.saturating_add(chance);
@@ -130,8 +130,8 @@ impl Rounds {
         (self.trust.is_answer_untested, self.trust.misleading) = (false, 0);
     }
 
-    /// Moves the sentinel that answered last to the back, since its servers were of no use. Returns whether another is left to ask
-    /// before all have had their turn.
+    /// Moves the last sentinel that answered to the back, since its servers were unusable. Returns whether some
+    /// sentinels have not been tried yet.
     pub(super) fn distrust_answer(&mut self) -> bool {
         if core::mem::take(&mut self.trust.is_answer_untested) {
             self.sentinels.rotate_left(1);
@@ -153,7 +153,7 @@ impl Round {
     }
 
     fn failure(self, config: &Config) -> Failure {
-        // The one that says most of what is wrong.
+        // Report the most informative failure.
         if self.unknown > 0 {
             Failure::NoSuchMaster {
                 name: config.name.clone(),
@@ -204,7 +204,7 @@ impl Discovery {
         self.ask_next();
     }
 
-    /// Asks the sentinel that stands first, or ends the round if there is none left.
+    /// Connects to the next sentinel, or fails the round if there is none left.
     fn ask_next(&mut self) {
         let Some(mut round) = self.rounds.current.take() else {
             return;
@@ -322,7 +322,7 @@ impl Discovery {
         self.round_answered(&round, &primary, round.replicas.as_deref());
     }
 
-    /// Learns the living sentinels. Other learned ones go to the back, or are forgotten.
+    /// Adds the live sentinels. Other learned sentinels are moved to the back or removed.
     fn update_sentinels(&mut self, living: &[Address]) {
         let is_doubted = |known: &Address| {
             !living
@@ -362,7 +362,7 @@ impl Discovery {
         self.ask_next();
     }
 
-    /// The sentinel cannot be reached.
+    /// Skips the current sentinel because it is unreachable.
     pub(super) fn round_silent(&mut self) {
         self.skip_sentinel(Skipped::Silent);
     }
