@@ -145,7 +145,7 @@ impl User {
             .iter()
             .rfind(matches)
             .is_some_and(|rule| rule.starts_with('+'));
-        if !is_granted && !command.logs_in() {
+        if !is_granted && !command.is_no_auth() {
             return Some(("command", full_name));
         }
         let channels = match command.name {

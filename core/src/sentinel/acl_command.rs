@@ -117,8 +117,9 @@ impl Sentinel {
             ("dryrun", [name, ..]) => self.dry_run(name, &args[1..]),
             ("cat", []) => Ok(bulks(CATEGORIES.split(' '))),
             ("cat", [name]) if is_category(&name.to_ascii_lowercase()) => {
-                let has_it = |command: &Command| command.categories().any(|other| other.eq_ignore_ascii_case(name));
-                Ok(bulks(syntax::all().filter(has_it).map(Command::full_name)))
+                let in_category =
+                    |command: &Command| command.categories().any(|other| other.eq_ignore_ascii_case(name));
+                Ok(bulks(syntax::all().filter(in_category).map(Command::full_name)))
             }
             ("cat", [name]) => Err(Refusal(format!("ERR Unknown category '{name:.128}'"))),
             ("log", _) => self.denials_value(client, args.first().copied(), now),

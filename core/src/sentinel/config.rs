@@ -93,7 +93,7 @@ impl Config {
             &mut self.sentinel_user,
             &mut self.sentinel_pass,
         ];
-        let of_masters = self.masters.iter_mut().flat_map(|master| {
+        let per_master = self.masters.iter_mut().flat_map(|master| {
             [
                 &mut master.auth_user,
                 &mut master.auth_pass,
@@ -101,7 +101,7 @@ impl Config {
                 &mut master.client_reconfig_script,
             ]
         });
-        for value in own.into_iter().chain(of_masters) {
+        for value in own.into_iter().chain(per_master) {
             value.take_if(|text| text.is_empty());
         }
     }
@@ -211,7 +211,7 @@ impl MasterConfig {
     }
 
     fn check(&self) -> Result<(), Error> {
-        let wrong = if self.name.is_empty() || self.name.contains([' ', ',', '\r', '\n']) {
+        let requirement = if self.name.is_empty() || self.name.contains([' ', ',', '\r', '\n']) {
             "a name without spaces and commas"
         } else if self.quorum == 0 {
             "a quorum of at least 1"
@@ -226,7 +226,7 @@ impl MasterConfig {
         } else {
             return Ok(());
         };
-        Err(Error::Config(format!("master `{}` needs {wrong}", self.name)))
+        Err(Error::Config(format!("master `{}` needs {requirement}", self.name)))
     }
 }
 

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::Error;
-use super::sentinel_command::in_old_words;
+use super::sentinel_command::canonical_name;
 use crate::resp::split_inline;
 
 /// The text that replaces a secret.
@@ -78,7 +78,7 @@ impl Directive<'_> {
             ("requirepass", _) => 1,
             ("user", _) => 2,
             ("sentinel", Some(option)) => {
-                *option = in_old_words(&option.to_ascii_lowercase()).to_owned();
+                *option = canonical_name(&option.to_ascii_lowercase()).to_owned();
                 if self.words.len() > 3 { 3 } else { 2 }
             }
             _ => return None,
@@ -154,21 +154,21 @@ pub fn rewrite_config(file: &[String], persisted: &[String]) -> Vec<String> {
         true => Some(Vec::from([text.to_owned()])),
         false => parse_line(0, text).ok()??.setting(),
     };
-    let mut unplaced = BTreeMap::<Option<Vec<String>>, VecDeque<usize>>::new();
+    let mut unmatched = BTreeMap::<Option<Vec<String>>, VecDeque<usize>>::new();
     for (index, text) in persisted.iter().enumerate() {
-        unplaced.entry(setting(text)).or_default().push_back(index);
+        unmatched.entry(setting(text)).or_default().push_back(index);
     }
     let mut lines = Vec::new();
     for text in file {
         match setting(text) {
             None => lines.push(text.clone()),
             setting => {
-                let index = unplaced.get_mut(&setting).and_then(VecDeque::pop_front);
+                let index = unmatched.get_mut(&setting).and_then(VecDeque::pop_front);
                 lines.extend(index.map(|index| persisted[index].clone()));
             }
         }
     }
-    let mut rest: Vec<usize> = unplaced.into_values().flatten().collect();
+    let mut rest: Vec<usize> = unmatched.into_values().flatten().collect();
     rest.sort_unstable();
     lines.extend(rest.into_iter().map(|index| persisted[index].clone()));
     lines

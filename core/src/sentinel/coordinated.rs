@@ -10,7 +10,7 @@ use super::server::{Millis, Sentinel};
 
 impl Sentinel {
     /// Returns whether an instance's last INFO showed support for `FAILOVER`, which Redis has since 6.2.
-    pub(super) fn can_hand_over(&self, index: usize) -> bool {
+    pub(super) fn supports_handover(&self, index: usize) -> bool {
         let info = self.instances[index].info.as_ref();
         info.is_some_and(|text| Info::parse(&String::from_utf8_lossy(text)).failover_state.is_some())
     }
@@ -18,8 +18,8 @@ impl Sentinel {
     pub(super) fn note_failover_state(&mut self, index: usize, info: &Info<'_>) {
         let flags = &mut self.instances[index].flags;
         match info.failover_state {
-            None | Some("no-failover") => flags.clear(Flags::HANDS_OVER),
-            Some(_) => *flags |= Flags::HANDS_OVER,
+            None | Some("no-failover") => flags.clear(Flags::IN_HANDOVER),
+            Some(_) => *flags |= Flags::IN_HANDOVER,
         }
     }
 
@@ -27,7 +27,7 @@ impl Sentinel {
     pub(super) fn is_paused(&self, index: usize) -> bool {
         let instance = &self.instances[index];
         let waits = self.groups[instance.group].failover_state == FailoverState::WaitPromotion;
-        (waits && instance.is(Flags::COORDINATED_FAILOVER)) || instance.is(Flags::HANDS_OVER)
+        (waits && instance.is(Flags::COORDINATED_FAILOVER)) || instance.is(Flags::IN_HANDOVER)
     }
 
     pub(super) fn is_coordinated(&self, group: usize) -> bool {

@@ -102,14 +102,14 @@ impl Sentinel {
         for link in &mut self.links {
             let unsent = link.command.and_then(|id| held.get(&id)).copied().unwrap_or(0);
             let mut sent = link.pending.iter().rev().skip(unsent);
-            let has_ping_left = sent.any(|pending| pending.kind == PendingKind::Ping);
-            if !has_ping_left {
+            let has_ping_in_flight = sent.any(|pending| pending.kind == PendingKind::Ping);
+            if !has_ping_in_flight {
                 link.act_ping.iter_mut().for_each(pause);
                 pause(&mut link.last_avail);
             }
             // A subscription is known to be alive from this sentinel's own hellos, which are held back too.
             pause(&mut link.pubsub_activity);
-            is_paused.push(!has_ping_left);
+            is_paused.push(!has_ping_in_flight);
         }
         for master in &mut self.instances {
             if master.live && master.kind == InstanceKind::Master && is_paused[master.link] {

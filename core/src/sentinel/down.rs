@@ -18,7 +18,7 @@ impl Sentinel {
             None if link.disconnected => now.saturating_sub(link.last_avail),
             None => 0,
         };
-        self.close_silent(index, now);
+        self.close_idle_connections(index, now);
         let reason = self.down_reason(index, elapsed, now);
         let down = self.instances[index].is(Flags::S_DOWN);
         match reason {
@@ -27,15 +27,15 @@ impl Sentinel {
                     instance: sentinel.instances[index].name.clone(),
                     reason,
                 });
-                let about = self.describe(index);
-                self.event(EventKind::Sdown, Some(index), about);
+                let description = self.describe(index);
+                self.event(EventKind::Sdown, Some(index), description);
                 let instance = &mut self.instances[index];
                 instance.s_down_since = now;
                 instance.flags |= Flags::S_DOWN;
             }
             None if down => {
-                let about = self.describe(index);
-                self.event(EventKind::SdownOver, Some(index), about);
+                let description = self.describe(index);
+                self.event(EventKind::SdownOver, Some(index), description);
                 self.instances[index]
                     .flags
                     .clear(Flags::S_DOWN | Flags::SCRIPT_KILL_SENT);
@@ -84,21 +84,21 @@ impl Sentinel {
                 .count();
             agree = 1 + u32::try_from(down).unwrap_or(u32::MAX - 1);
         }
-        let was = self.instances[master].is(Flags::O_DOWN);
+        let was_down = self.instances[master].is(Flags::O_DOWN);
         if agree > 0 && agree >= quorum {
-            if !was {
-                let about = format!("{} #quorum {agree}/{quorum}", self.describe(master));
-                self.event(EventKind::Odown, Some(master), about);
+            if !was_down {
+                let description = format!("{} #quorum {agree}/{quorum}", self.describe(master));
+                self.event(EventKind::Odown, Some(master), description);
                 let instance = &mut self.instances[master];
                 instance.flags |= Flags::O_DOWN;
                 instance.o_down_since = now;
-                self.touch_replicas(group);
+                self.schedule_replicas(group);
             }
             return;
         }
-        if was {
-            let about = self.describe(master);
-            self.event(EventKind::OdownOver, Some(master), about);
+        if was_down {
+            let description = self.describe(master);
+            self.event(EventKind::OdownOver, Some(master), description);
             self.instances[master].flags.clear(Flags::O_DOWN);
         }
         if agree > 0 {
@@ -111,7 +111,7 @@ impl Sentinel {
     }
 
     /// Schedules the group's replicas for the next tick, because their INFO period has just become shorter.
-    pub(super) fn touch_replicas(&mut self, group: usize) {
+    pub(super) fn schedule_replicas(&mut self, group: usize) {
         for at in 0..self.groups[group].replicas.len() {
             let index = self.groups[group].replicas[at];
             self.due[index] = NEVER;

@@ -28,8 +28,8 @@ impl Sentinel {
             .failover_start
             .saturating_add(state.config.failover_timeout.saturating_mul(2));
         if now < until {
-            if state.failover_delay_told != state.failover_start {
-                self.groups[group].failover_delay_told = state.failover_start;
+            if state.failover_delay_logged != state.failover_start {
+                self.groups[group].failover_delay_logged = state.failover_start;
                 self.trace(|sentinel| Trace::FailoverHeldBack {
                     master: sentinel.groups[group].config.name.clone(),
                     until,
@@ -48,8 +48,8 @@ impl Sentinel {
         let epoch = self.current_epoch;
         let master = self.groups[group].master;
         self.event(EventKind::NewEpoch, Some(master), epoch.to_string());
-        let about = self.describe(master);
-        self.event(EventKind::TryFailover, Some(master), about);
+        let description = self.describe(master);
+        self.event(EventKind::TryFailover, Some(master), description);
         let start = now.saturating_add(self.desync());
         let state = &mut self.groups[group];
         state.failover_state = FailoverState::WaitStart;
@@ -58,7 +58,7 @@ impl Sentinel {
         state.failover_state_change = now;
         self.instances[master].flags |= Flags::FAILOVER_IN_PROGRESS;
         self.due[master] = NEVER;
-        self.touch_replicas(group);
+        self.schedule_replicas(group);
     }
 
     /// Runs the current stage of a failover (`sentinelFailoverStateMachine`).
@@ -101,15 +101,15 @@ impl Sentinel {
             }
             return;
         }
-        let about = self.describe(master);
-        self.event(EventKind::ElectedLeader, Some(master), about.clone());
+        let description = self.describe(master);
+        self.event(EventKind::ElectedLeader, Some(master), description.clone());
         if self.crash_after_election {
             self.push(Output::Exit {
                 code: SIMULATED_FAILURE,
             });
         }
         self.enter(group, FailoverState::SelectSlave, now);
-        self.event(EventKind::SelectSlave, Some(master), about);
+        self.event(EventKind::SelectSlave, Some(master), description);
     }
 
     /// Selects the replica to promote, or aborts if there is none (`sentinelFailoverSelectSlave`).
@@ -117,20 +117,21 @@ impl Sentinel {
         let Some(replica) = self.select_replica(group, now) else {
             return self.abort(group, EventKind::AbortNoGoodSlave, now);
         };
-        let about = self.describe(replica);
-        self.event(EventKind::SelectedSlave, Some(replica), about.clone());
+        let description = self.describe(replica);
+        self.event(EventKind::SelectedSlave, Some(replica), description.clone());
         self.instances[replica].flags |= Flags::PROMOTED;
         self.groups[group].promoted = Some(replica);
         self.enter(group, FailoverState::SendSlaveofNoone, now);
-        self.event(EventKind::SendSlaveofNoone, Some(replica), about);
+        self.event(EventKind::SendSlaveofNoone, Some(replica), description);
     }
 
     /// Sends the promotion command once the required links are connected (`sentinelFailoverSendSlaveOfNoOne`).
     fn send_slaveof_noone(&mut self, group: usize, now: Millis) {
         let promoted = self.groups[group].promoted;
-        let reached = |index: usize| !self.links[self.instances[index].link].disconnected;
+        let is_connected = |index: usize| !self.links[self.instances[index].link].disconnected;
         let coordinated = self.is_coordinated(group);
-        let ready = |replica: &usize| reached(*replica) && (!coordinated || reached(self.groups[group].master));
+        let ready =
+            |replica: &usize| is_connected(*replica) && (!coordinated || is_connected(self.groups[group].master));
         let Some(replica) = promoted.filter(ready) else {
             if self.since_change(group, now) > self.groups[group].config.failover_timeout {
                 self.abort(group, EventKind::AbortSlaveTimeout, now);
@@ -143,8 +144,8 @@ impl Sentinel {
         } else {
             self.send_slaveof(replica, None);
         }
-        let about = self.describe(replica);
-        self.event(EventKind::WaitPromotion, Some(replica), about);
+        let description = self.describe(replica);
+        self.event(EventKind::WaitPromotion, Some(replica), description);
         self.enter(group, FailoverState::WaitPromotion, now);
     }
 
@@ -157,15 +158,15 @@ impl Sentinel {
         state.config_epoch = state.failover_epoch;
         self.enter(group, FailoverState::ReconfSlaves, now);
         self.flush();
-        let about = self.describe(replica);
-        self.event(EventKind::PromotedSlave, Some(replica), about);
+        let description = self.describe(replica);
+        self.event(EventKind::PromotedSlave, Some(replica), description);
         if self.crash_after_promotion {
             self.push(Output::Exit {
                 code: SIMULATED_FAILURE,
             });
         }
-        let about = self.describe(master);
-        self.event(EventKind::ReconfSlaves, Some(master), about);
+        let description = self.describe(master);
+        self.event(EventKind::ReconfSlaves, Some(master), description);
         if self.is_coordinated(group) {
             self.release_clients(master);
             self.release_clients(replica);
@@ -184,11 +185,11 @@ impl Sentinel {
         };
         let target = self.instances[promoted].address.clone();
         let parallel = usize::try_from(self.groups[group].config.parallel_syncs).unwrap_or(usize::MAX);
-        let under_way = Flags::RECONF_SENT | Flags::RECONF_INPROG;
+        let reconfiguring = Flags::RECONF_SENT | Flags::RECONF_INPROG;
         let count = |sentinel: &Self| {
             let replicas = sentinel.groups[group].replicas.iter();
             replicas
-                .filter(|&&index| sentinel.instances[index].is(under_way))
+                .filter(|&&index| sentinel.instances[index].is(reconfiguring))
                 .count()
         };
         // The promoted replica may be known under a second address, and must not be made a replica of itself.
@@ -210,23 +211,23 @@ impl Sentinel {
             }
             let waited = now.saturating_sub(replica.replica.reconf_sent_time);
             if replica.is(Flags::RECONF_SENT) && waited > self.config.timing.slave_reconf_timeout {
-                let about = self.describe(index);
-                self.event(EventKind::SlaveReconfSentTimeout, Some(index), about);
+                let description = self.describe(index);
+                self.event(EventKind::SlaveReconfSentTimeout, Some(index), description);
                 let replica = &mut self.instances[index];
                 replica.flags.clear(Flags::RECONF_SENT);
                 // It is fixed later, like any replica of the wrong master.
                 replica.flags |= Flags::RECONF_DONE;
             }
             let replica = &self.instances[index];
-            if replica.is(under_way) || self.links[replica.link].disconnected {
+            if replica.is(reconfiguring) || self.links[replica.link].disconnected {
                 continue;
             }
             self.send_slaveof(index, Some((self.announced(&target).into(), target.port)));
             let replica = &mut self.instances[index];
             replica.flags |= Flags::RECONF_SENT;
             replica.replica.reconf_sent_time = now;
-            let about = self.describe(index);
-            self.event(EventKind::SlaveReconfSent, Some(index), about);
+            let description = self.describe(index);
+            self.event(EventKind::SlaveReconfSent, Some(index), description);
             in_progress += 1;
         }
         self.detect_end(group, promoted, now);
@@ -247,21 +248,21 @@ impl Sentinel {
             .iter()
             .all(|&index| self.instances[index].is(done));
         let timed_out = self.since_change(group, now) > self.groups[group].config.failover_timeout;
-        let about = self.describe(master);
+        let description = self.describe(master);
         if timed_out {
-            self.event(EventKind::FailoverEndForTimeout, Some(master), about.clone());
+            self.event(EventKind::FailoverEndForTimeout, Some(master), description.clone());
         }
         if all_done || timed_out {
-            self.event(EventKind::FailoverEnd, Some(master), about);
+            self.event(EventKind::FailoverEnd, Some(master), description);
             self.enter(group, FailoverState::UpdateConfig, now);
         }
         if timed_out {
-            self.send_slaveof_to_the_rest(group, promoted);
+            self.send_slaveof_to_remaining(group, promoted);
         }
     }
 
     /// After a timeout, sends one best-effort `SLAVEOF` to each remaining replica.
-    fn send_slaveof_to_the_rest(&mut self, group: usize, promoted: usize) {
+    fn send_slaveof_to_remaining(&mut self, group: usize, promoted: usize) {
         let target = self.instances[promoted].address.clone();
         for at in 0..self.groups[group].replicas.len() {
             let index = self.groups[group].replicas[at];
@@ -272,8 +273,8 @@ impl Sentinel {
                 continue;
             }
             self.send_slaveof(index, Some((self.announced(&target).into(), target.port)));
-            let about = self.describe(index);
-            self.event(EventKind::SlaveReconfSentBe, Some(index), about);
+            let description = self.describe(index);
+            self.event(EventKind::SlaveReconfSentBe, Some(index), description);
             self.instances[index].flags |= Flags::RECONF_SENT;
         }
     }
@@ -283,12 +284,12 @@ impl Sentinel {
         let state = &self.groups[group];
         let old = self.instances[state.master].address.clone();
         let target = self.instances[state.promoted.unwrap_or(state.master)].address.clone();
-        self.tell_switch(group, &old, self.announced(&target), target.port);
+        self.emit_switch_master(group, &old, self.announced(&target), target.port);
         self.change_master_address(group, &target.host, i64::from(target.port), now);
     }
 
     /// Emits `+switch-master`, the only event whose message starts with the bare master name.
-    pub(super) fn tell_switch(&mut self, group: usize, old: &Address, host: &str, port: u16) {
+    pub(super) fn emit_switch_master(&mut self, group: usize, old: &Address, host: &str, port: u16) {
         let state = &self.groups[group];
         let (name, old_host) = (&state.config.name, self.announced(old));
         let message = format!("{name} {old_host} {} {host} {port}", old.port);
@@ -296,10 +297,10 @@ impl Sentinel {
     }
 
     /// Aborts the failover, which is only possible before the promotion (`sentinelAbortFailover`).
-    fn abort(&mut self, group: usize, why: EventKind, now: Millis) {
+    fn abort(&mut self, group: usize, reason: EventKind, now: Millis) {
         let master = self.groups[group].master;
-        let about = self.describe(master);
-        self.event(why, Some(master), about);
+        let description = self.describe(master);
+        self.event(reason, Some(master), description);
         let flags = &mut self.instances[master].flags;
         flags.clear(Flags::FAILOVER_IN_PROGRESS | Flags::FORCE_FAILOVER | Flags::COORDINATED_FAILOVER);
         self.enter(group, FailoverState::None, now);
@@ -319,7 +320,7 @@ impl Sentinel {
         let slaveof = ["SLAVEOF", &host, &port];
         let mut commands = Vec::from([&slaveof[..]]);
         // An instance that is stuck in a `FAILOVER` rejects `SLAVEOF`.
-        if self.instances[index].is(Flags::HANDS_OVER) {
+        if self.instances[index].is(Flags::IN_HANDOVER) {
             commands.insert(0, &["FAILOVER", "ABORT"]);
         }
         commands.extend(AFTER_ROLE_CHANGE);

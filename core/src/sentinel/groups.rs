@@ -15,7 +15,7 @@ use super::trace::Trace;
 
 /// The reason why an instance could not be added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum NotMade {
+pub(super) enum AddError {
     /// An instance with that name or address already exists.
     Exists,
     /// The host is not an IP address and cannot be resolved.
@@ -53,8 +53,8 @@ impl Sentinel {
             .map(|at| self.groups[group].sentinels[at])
     }
 
-    fn find_in(&self, places: &[usize], name: &str) -> Result<usize, usize> {
-        places.binary_search_by(|&index| self.instances[index].name.as_str().cmp(name))
+    fn find_in(&self, indexes: &[usize], name: &str) -> Result<usize, usize> {
+        indexes.binary_search_by(|&index| self.instances[index].name.as_str().cmp(name))
     }
 
     /// Returns whether two instances are the same process. A server can have several addresses, but only one run ID.
@@ -104,16 +104,16 @@ impl Sentinel {
 
     // ---- adding
 
-    pub(super) fn add_master(&mut self, config: MasterConfig, now: Millis) -> Result<usize, NotMade> {
+    pub(super) fn add_master(&mut self, config: MasterConfig, now: Millis) -> Result<usize, AddError> {
         let address = self.make_address(&config.host, i64::from(config.port))?;
         let Err(at) = self.master_position(&config.name) else {
-            return Err(NotMade::Exists);
+            return Err(AddError::Exists);
         };
         let group = match self.free_groups.pop() {
             Some(group) => group,
             None => self.groups.len(),
         };
-        let made = self.add_instance(
+        let added = self.add_instance(
             InstanceKind::Master,
             group,
             config.name.clone(),
@@ -121,7 +121,7 @@ impl Sentinel {
             config.down_after,
             now,
         );
-        let master = match made {
+        let master = match added {
             Ok(master) => master,
             Err(error) => {
                 if group < self.groups.len() {
@@ -140,15 +140,15 @@ impl Sentinel {
         Ok(group)
     }
 
-    pub(super) fn add_replica(&mut self, group: usize, host: &str, port: i64, now: Millis) -> Result<usize, NotMade> {
+    pub(super) fn add_replica(&mut self, group: usize, host: &str, port: i64, now: Millis) -> Result<usize, AddError> {
         let address = self.make_address(host, port)?;
         let (state, name) = (&self.groups[group], self.replica_name(&address));
         let Err(at) = self.find_in(&state.replicas, &name) else {
-            return Err(NotMade::Exists);
+            return Err(AddError::Exists);
         };
-        let is_there = |index: &usize| self.instances[*index].address.same(&address);
-        if is_there(&state.master) || state.replicas.iter().any(is_there) {
-            return Err(NotMade::Exists);
+        let has_address = |index: &usize| self.instances[*index].address.same(&address);
+        if has_address(&state.master) || state.replicas.iter().any(has_address) {
+            return Err(AddError::Exists);
         }
         let down_after = self.groups[group].config.down_after;
         let index = self.add_instance(InstanceKind::Replica, group, name, address, down_after, now)?;
@@ -194,10 +194,10 @@ impl Sentinel {
         host: &str,
         port: i64,
         now: Millis,
-    ) -> Result<usize, NotMade> {
+    ) -> Result<usize, AddError> {
         let address = self.make_address(host, port)?;
         let Err(at) = self.find_in(&self.groups[group].sentinels, run_id) else {
-            return Err(NotMade::Exists);
+            return Err(AddError::Exists);
         };
         let down_after = self.groups[group].config.down_after;
         let index = self.add_instance(
@@ -221,16 +221,16 @@ impl Sentinel {
         address: Address,
         down_after: Millis,
         now: Millis,
-    ) -> Result<usize, NotMade> {
+    ) -> Result<usize, AddError> {
         if self.instances.len() - self.free_instances.len() >= self.config.max_instances {
             self.trace(|_| Trace::TooManyInstances { instance: name });
-            return Err(NotMade::TooMany);
+            return Err(AddError::TooMany);
         }
         let link = Link::new(now);
         let link = match self.free_links.pop() {
-            Some(place) => {
-                self.links[place] = link;
-                place
+            Some(slot) => {
+                self.links[slot] = link;
+                slot
             }
             None => {
                 self.links.push(link);
@@ -282,10 +282,10 @@ impl Sentinel {
         };
         self.order_stale = true;
         Ok(match self.free_instances.pop() {
-            Some(place) => {
-                self.instances[place] = instance;
-                self.due[place] = NEVER;
-                place
+            Some(slot) => {
+                self.instances[slot] = instance;
+                self.due[slot] = NEVER;
+                slot
             }
             None => {
                 self.instances.push(instance);
@@ -400,8 +400,8 @@ impl Sentinel {
         link.last_avail = now;
         link.last_pong = now;
         if keep == Keep::Settings {
-            let about = self.describe(index);
-            self.event(EventKind::ResetMaster, Some(index), about);
+            let description = self.describe(index);
+            self.event(EventKind::ResetMaster, Some(index), description);
         }
     }
 
@@ -439,8 +439,8 @@ impl Sentinel {
         }
         for replica in replicas {
             if let Ok(index) = self.add_replica(group, &replica.host, i64::from(replica.port), now) {
-                let about = self.describe(index);
-                self.event(EventKind::Slave, Some(index), about);
+                let description = self.describe(index);
+                self.event(EventKind::Slave, Some(index), description);
             }
         }
         self.flush();

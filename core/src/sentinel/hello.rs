@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::address::Address;
 use super::config::Profile;
 use super::events::EventKind;
-use super::groups::NotMade;
+use super::groups::AddError;
 use super::info::{leading_int, leading_u64};
 use super::instance::Flags;
 use super::link::{LinkKind, PendingKind};
@@ -97,7 +97,7 @@ impl Sentinel {
 
     /// Handles a hello that another sentinel published directly to this one.
     pub(super) fn hello(&mut self, payload: &[u8], now: Millis) {
-        if !self.heard_before(payload, now) {
+        if !self.check_hello_cache(payload, now) {
             self.read_hello(payload, now);
         }
     }
@@ -119,7 +119,7 @@ impl Sentinel {
             return;
         }
         let master = self.groups[group].master;
-        let sender = self.meet(group, &hello, now);
+        let sender = self.find_or_add_sender(group, &hello, now);
         // Adopt the epoch even if the sender cannot be added: epochs only increase.
         if hello.current_epoch > self.current_epoch {
             self.adopt_epoch(master, hello.current_epoch);
@@ -138,13 +138,13 @@ impl Sentinel {
                     known,
                 });
             }
-            return self.remember_hello(payload, Some(sender));
+            return self.cache_hello(payload, Some(sender));
         }
         if self.config.profile == Profile::Strict && self.make_address(hello.master_host, hello.master_port).is_err() {
             // Adopting the epoch without the address would create a configuration that no leader chose.
             return self.refuse_hello(&text, HelloRefusal::BadAddress);
         }
-        self.take_over(group, sender, &hello, now);
+        self.adopt_config(group, sender, &hello, now);
     }
 
     /// Returns whether a hello has an unresolved hostname that may resolve to a known address.
@@ -156,26 +156,26 @@ impl Sentinel {
     }
 
     /// Adopts the newer configuration that a hello announces.
-    fn take_over(&mut self, group: usize, sender: usize, hello: &Hello<'_>, now: Millis) {
+    fn adopt_config(&mut self, group: usize, sender: usize, hello: &Hello<'_>, now: Millis) {
         let master = self.groups[group].master;
         self.groups[group].config_epoch = hello.config_epoch;
-        let named = |address: &Address| {
+        let is_announced = |address: &Address| {
             hello.master_port == i64::from(address.port) && self.same_host(address, hello.master_host)
         };
         let mut old = &self.instances[master].address;
-        if named(old) {
+        if is_announced(old) {
             // Redis stops here even if it has promoted another replica since, which then gets this epoch too.
-            if self.config.profile == Profile::Compat || !self.is_overtaken(group) {
+            if self.config.profile == Profile::Compat || !self.is_failover_outdated(group) {
                 return;
             }
             old = self.current_address(group);
         }
-        let (old, moved) = (old.clone(), !named(old));
-        let about = self.describe(sender);
-        self.event(EventKind::ConfigUpdateFrom, Some(sender), about);
+        let (old, moved) = (old.clone(), !is_announced(old));
+        let description = self.describe(sender);
+        self.event(EventKind::ConfigUpdateFrom, Some(sender), description);
         if moved {
             let port = u16::try_from(hello.master_port).unwrap_or(0);
-            self.tell_switch(group, &old, hello.master_host, port);
+            self.emit_switch_master(group, &old, hello.master_host, port);
         }
         if self.change_master_address(group, hello.master_host, hello.master_port, now) && moved {
             let new = self.instances[master].address.clone();
@@ -184,7 +184,7 @@ impl Sentinel {
     }
 
     /// Returns whether this sentinel is running a failover that is older than the known configuration.
-    fn is_overtaken(&self, group: usize) -> bool {
+    fn is_failover_outdated(&self, group: usize) -> bool {
         let state = &self.groups[group];
         self.instances[state.master].is(Flags::FAILOVER_IN_PROGRESS) && state.failover_epoch < state.config_epoch
     }
@@ -197,7 +197,7 @@ impl Sentinel {
     }
 
     /// Returns the entry of a hello's sender. Adds it if it is unknown, and replaces it if its address has changed.
-    fn meet(&mut self, group: usize, hello: &Hello<'_>, now: Millis) -> Result<usize, NotMade> {
+    fn find_or_add_sender(&mut self, group: usize, hello: &Hello<'_>, now: Millis) -> Result<usize, AddError> {
         if let Some(index) = self.find_sentinel(group, hello.run_id) {
             let address = &self.instances[index].address;
             if hello.port == i64::from(address.port) && self.same_host(address, hello.host) {
@@ -220,8 +220,8 @@ impl Sentinel {
         }
         let index = self.add_sentinel(group, hello.run_id, hello.host, hello.port, now)?;
         if !moved {
-            let about = self.describe(index);
-            self.event(EventKind::Sentinel, Some(index), about);
+            let description = self.describe(index);
+            self.event(EventKind::Sentinel, Some(index), description);
         }
         self.share_link(index);
         if moved {
@@ -238,8 +238,8 @@ impl Sentinel {
             i64::from(address.port) == port && self.same_host(address, host)
         });
         let Some(other) = at_that_address else { return };
-        let about = self.describe(other);
-        self.event(EventKind::SentinelInvalidAddr, Some(other), about);
+        let description = self.describe(other);
+        self.event(EventKind::SentinelInvalidAddr, Some(other), description);
         let run_id = self.instances[other].run_id.clone();
         for at in 0..self.masters.len() {
             self.remove_sentinel(self.masters[at], &run_id);

@@ -80,7 +80,7 @@ impl Flags {
     /// Set on a master during `SENTINEL FAILOVER name COORDINATED`, in which the master itself hands over its role.
     pub const COORDINATED_FAILOVER: Self = Self(1 << 11);
     /// Set on an instance whose INFO shows a `FAILOVER` command in progress.
-    pub(super) const HANDS_OVER: Self = Self(1 << 12);
+    pub(super) const IN_HANDOVER: Self = Self(1 << 12);
     /// Set on another sentinel whose [`MASTER_DOWN`](Self::MASTER_DOWN) refers to the previous master.
     pub(super) const STALE_REPORT: Self = Self(1 << 13);
 
@@ -195,10 +195,10 @@ pub(super) struct Group {
     pub(super) failover_state_change: Millis,
     pub(super) failover_start: Millis,
     /// The `failover_start` for which `Trace::FailoverHeldBack` was already emitted.
-    pub(super) failover_delay_told: Millis,
+    pub(super) failover_delay_logged: Millis,
     pub(super) promoted: Option<usize>,
     /// Whether another sentinel's down report or vote is stored and has yet to expire.
-    pub(super) answered: bool,
+    pub(super) has_peer_replies: bool,
 }
 
 impl Group {
@@ -215,9 +215,9 @@ impl Group {
             failover_epoch: 0,
             failover_state_change: NEVER,
             failover_start: NEVER,
-            failover_delay_told: NEVER,
+            failover_delay_logged: NEVER,
             promoted: None,
-            answered: false,
+            has_peer_replies: false,
         }
     }
 }

@@ -122,7 +122,7 @@ fn command_info(command: Command) -> Value {
     let flags = command
         .categories()
         .filter(|name| matches!(*name, "admin" | "pubsub" | "fast"));
-    let flags = flags.chain(command.logs_in().then_some("no_auth"));
+    let flags = flags.chain(command.is_no_auth().then_some("no_auth"));
     let categories = command.categories().map(|name| format!("@{name}"));
     array([
         bulk(&command.full_name()),

@@ -153,28 +153,28 @@ impl Sentinel {
     }
 
     pub(super) fn connect(&mut self, index: usize, now: Millis) {
-        let place = self.instances[index].link;
+        let link_index = self.instances[index].link;
         let kind = self.instances[index].kind;
-        if self.links[place].command.is_none() {
+        if self.links[link_index].command.is_none() {
             let id = self.open_connection(index, LinkKind::Command);
-            let link = &mut self.links[place];
+            let link = &mut self.links[link_index];
             link.command = Some(id);
             link.pending.clear();
             link.pubsub_pending = 0;
             link.command_since = now;
-            self.log_in(index, LinkKind::Command);
+            self.send_handshake(index, LinkKind::Command);
             self.send_ping(index, now);
         }
-        if kind != InstanceKind::Sentinel && self.links[place].pubsub.is_none() {
+        if kind != InstanceKind::Sentinel && self.links[link_index].pubsub.is_none() {
             let id = self.open_connection(index, LinkKind::PubSub);
-            let link = &mut self.links[place];
+            let link = &mut self.links[link_index];
             link.pubsub = Some(id);
             link.pubsub_since = now;
-            self.log_in(index, LinkKind::PubSub);
+            self.send_handshake(index, LinkKind::PubSub);
             let argv = [self.renamed(index, "SUBSCRIBE"), HELLO_CHANNEL.into()];
-            self.send_pubsub(place, Vec::from(argv));
+            self.send_pubsub(link_index, Vec::from(argv));
         }
-        self.links[place].disconnected = false;
+        self.links[link_index].disconnected = false;
     }
 
     fn open_connection(&mut self, index: usize, kind: LinkKind) -> LinkId {
@@ -193,9 +193,9 @@ impl Sentinel {
     }
 
     /// Authenticates and sets the client name (`sentinelSendAuthIfNeeded`, `sentinelSetClientName`).
-    fn log_in(&mut self, index: usize, kind: LinkKind) {
+    fn send_handshake(&mut self, index: usize, kind: LinkKind) {
         let instance = &self.instances[index];
-        let place = instance.link;
+        let link_index = instance.link;
         let (user, pass) = if instance.kind != InstanceKind::Sentinel {
             let config = &self.groups[instance.group].config;
             (&config.auth_user, &config.auth_pass)
@@ -225,8 +225,8 @@ impl Sentinel {
             match kind {
                 LinkKind::Command => self.send(index, PendingKind::Ignore, argv),
                 LinkKind::PubSub => {
-                    self.links[place].pubsub_pending += 1;
-                    self.send_pubsub(place, argv);
+                    self.links[link_index].pubsub_pending += 1;
+                    self.send_pubsub(link_index, argv);
                 }
             }
         }
@@ -254,27 +254,27 @@ impl Sentinel {
         self.push(Output::Send { link: id, argv });
     }
 
-    fn send_pubsub(&mut self, place: usize, argv: Vec<Bytes>) {
-        if let Some(id) = self.links[place].pubsub {
+    fn send_pubsub(&mut self, link_index: usize, argv: Vec<Bytes>) {
+        if let Some(id) = self.links[link_index].pubsub {
             self.push(Output::Send { link: id, argv });
         }
     }
 
     // ---- closing
 
-    pub(super) fn close_link(&mut self, place: usize) {
-        self.close_connection(place, LinkKind::Command);
-        self.close_connection(place, LinkKind::PubSub);
+    pub(super) fn close_link(&mut self, link_index: usize) {
+        self.close_connection(link_index, LinkKind::Command);
+        self.close_connection(link_index, LinkKind::PubSub);
     }
 
     /// Closes one connection, if it is open (`instanceLinkCloseConnection`).
-    pub(super) fn close_connection(&mut self, place: usize, kind: LinkKind) {
+    pub(super) fn close_connection(&mut self, link_index: usize, kind: LinkKind) {
         let id = match kind {
-            LinkKind::Command => self.links[place].command,
-            LinkKind::PubSub => self.links[place].pubsub,
+            LinkKind::Command => self.links[link_index].command,
+            LinkKind::PubSub => self.links[link_index].pubsub,
         };
         if let Some(id) = id {
-            self.link_lost(place, kind);
+            self.link_lost(link_index, kind);
             if !self.retract(id) {
                 self.push(Output::Close { link: id });
             }
@@ -282,8 +282,8 @@ impl Sentinel {
     }
 
     /// Records that a connection is closed (`instanceLinkConnectionError`).
-    pub(super) fn link_lost(&mut self, place: usize, kind: LinkKind) {
-        let link = &mut self.links[place];
+    pub(super) fn link_lost(&mut self, link_index: usize, kind: LinkKind) {
+        let link = &mut self.links[link_index];
         let id = match kind {
             LinkKind::Command => {
                 link.pending.clear();
@@ -300,14 +300,14 @@ impl Sentinel {
         {
             self.open.remove(at);
         }
-        self.touch_users(place);
+        self.schedule_users(link_index);
     }
 
     /// Schedules all instances that use the link for the next tick.
-    pub(super) fn touch_users(&mut self, place: usize) {
+    pub(super) fn schedule_users(&mut self, link_index: usize) {
         // A linear scan is fine: it only compares integers, and this is rare.
         for (instance, due) in self.instances.iter().zip(&mut self.due) {
-            if instance.link == place {
+            if instance.link == link_index {
                 *due = NEVER;
             }
         }
@@ -315,21 +315,27 @@ impl Sentinel {
 
     // ---- receiving
 
-    pub(super) fn command_reply(&mut self, id: LinkId, place: usize, reply: &Value, now: Millis) -> Result<(), Error> {
-        let Some(pending) = self.links[place].pending.pop_front() else {
+    pub(super) fn command_reply(
+        &mut self,
+        id: LinkId,
+        link_index: usize,
+        reply: &Value,
+        now: Millis,
+    ) -> Result<(), Error> {
+        let Some(pending) = self.links[link_index].pending.pop_front() else {
             return Err(Error::UnexpectedReply(id));
         };
         let owner = &self.instances[pending.owner];
-        let owned = owner.live && owner.serial == pending.serial;
+        let owner_exists = owner.live && owner.serial == pending.serial;
         match pending.kind {
             // A PING reply applies to the link, even if its instance was removed (`sentinelPingReplyCallback`).
-            PendingKind::Ping => self.ping_reply(place, pending.owner, owned, reply, now),
-            _ if !owned => {}
+            PendingKind::Ping => self.ping_reply(link_index, pending.owner, owner_exists, reply, now),
+            _ if !owner_exists => {}
             PendingKind::Info => match reply {
                 Value::BulkString(text) | Value::Verbatim { data: text, .. } => {
                     self.refresh_info(pending.owner, text, now);
                 }
-                _ => self.ignored(pending.owner, "INFO"),
+                _ => self.trace_ignored_reply(pending.owner, "INFO"),
             },
             PendingKind::Hello => {
                 if !reply_is_error(reply) {
@@ -342,7 +348,7 @@ impl Sentinel {
         Ok(())
     }
 
-    pub(super) fn ignored(&mut self, index: usize, command: &str) {
+    pub(super) fn trace_ignored_reply(&mut self, index: usize, command: &str) {
         self.trace(|sentinel| Trace::ReplyIgnored {
             instance: sentinel.instances[index].name.clone(),
             command: command.into(),
@@ -351,29 +357,29 @@ impl Sentinel {
 
     /// Processes a PING reply. Any reply shows that the link works, but only some show that the instance is available
     /// (`sentinelPingReplyCallback`).
-    fn ping_reply(&mut self, place: usize, index: usize, owned: bool, reply: &Value, now: Millis) {
+    fn ping_reply(&mut self, link_index: usize, index: usize, owner_exists: bool, reply: &Value, now: Millis) {
         let (text, simple) = match reply {
             Value::SimpleString(text) | Value::SimpleError(text) | Value::BulkError(text) => (&text[..], true),
             _ => (&[][..], false),
         };
-        let good = simple
+        let is_available = simple
             && [&b"PONG"[..], b"LOADING", b"MASTERDOWN"]
                 .iter()
                 .any(|word| text.starts_with(word));
-        let link = &mut self.links[place];
+        let link = &mut self.links[link_index];
         link.last_pong = now;
-        if good {
+        if is_available {
             link.last_avail = now;
-            let was_late = link.act_ping.take();
-            if was_late.is_some_and(|sent| now.saturating_sub(sent) > self.config.timing.ping) {
-                self.touch_users(place);
+            let ping_sent = link.act_ping.take();
+            if ping_sent.is_some_and(|sent| now.saturating_sub(sent) > self.config.timing.ping) {
+                self.schedule_users(link_index);
             }
         }
-        if !owned {
+        if !owner_exists {
             return;
         }
         let instance = &mut self.instances[index];
-        if good {
+        if is_available {
             if text.starts_with(b"PONG") && instance.is(Flags::MASTER_REBOOT) {
                 instance.flags.clear(Flags::MASTER_REBOOT);
                 self.due[index] = NEVER;
@@ -394,15 +400,15 @@ impl Sentinel {
         });
     }
 
-    pub(super) fn pubsub_reply(&mut self, place: usize, reply: &Value, now: Millis) {
+    pub(super) fn pubsub_reply(&mut self, link_index: usize, reply: &Value, now: Millis) {
         let (Value::Array(items) | Value::Push(items)) = reply else {
             // A reply to a handshake command, sent before `SUBSCRIBE`.
-            let link = &mut self.links[place];
+            let link = &mut self.links[link_index];
             link.pubsub_pending = link.pubsub_pending.saturating_sub(1);
             // Without authentication no hello will arrive. As in Redis, the instance is `disconnected` until `AUTH`
             // succeeds.
             if matches!(reply, Value::SimpleError(text) if text.starts_with(b"NOAUTH")) {
-                self.close_connection(place, LinkKind::PubSub);
+                self.close_connection(link_index, LinkKind::PubSub);
             }
             return;
         };
@@ -412,23 +418,23 @@ impl Sentinel {
                 Value::BulkString(_),
                 Value::BulkString(payload),
             ] if &kind[..] == b"message" => {
-                self.pubsub_message(place, payload, now);
+                self.pubsub_message(link_index, payload, now);
             }
-            _ => self.links[place].pubsub_activity = now,
+            _ => self.links[link_index].pubsub_activity = now,
         }
     }
 
-    pub(super) fn pubsub_message(&mut self, place: usize, payload: &[u8], now: Millis) {
+    pub(super) fn pubsub_message(&mut self, link_index: usize, payload: &[u8], now: Millis) {
         // This sentinel's own hellos count too: they show that the link is alive.
-        self.links[place].pubsub_activity = now;
-        if self.heard_before(payload, now) {
+        self.links[link_index].pubsub_activity = now;
+        if self.check_hello_cache(payload, now) {
             return;
         }
         let id = self.config.id.as_bytes();
         if memchr::memmem::find(payload, id).is_some() {
             // Every hello is echoed back to its sender, which ignores it.
             if payload.split(|&byte| byte == b',').nth(2) == Some(id) {
-                self.remember_hello(payload, None);
+                self.cache_hello(payload, None);
             }
             return;
         }

@@ -7,8 +7,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::address::Address;
-use super::groups::NotMade;
-use super::heard::Heard;
+use super::groups::AddError;
+use super::hello_cache::HelloCache;
 use super::instance::InstanceKind;
 use super::server::{ClientId, Millis, NEVER, Output, Sentinel};
 use crate::hash::serde_names;
@@ -65,14 +65,14 @@ impl Sentinel {
     }
 
     /// Builds an address from a host and a port. A hostname in it may still be unresolved.
-    pub(super) fn make_address(&mut self, host: &str, port: i64) -> Result<Address, NotMade> {
-        let port = u16::try_from(port).map_err(|_| NotMade::BadPort)?;
+    pub(super) fn make_address(&mut self, host: &str, port: i64) -> Result<Address, AddError> {
+        let port = u16::try_from(port).map_err(|_| AddError::BadPort)?;
         let mut address = Address::new(host, port);
         if is_ip(host) {
             return Ok(address);
         }
         if !self.is_name(host) {
-            return Err(NotMade::BadHost);
+            return Err(AddError::BadHost);
         }
         match self.names.get(host) {
             Some(known) => address.ip = known.clone().unwrap_or_default(),
@@ -110,7 +110,7 @@ impl Sentinel {
         let is_new = ip.is_some() && *known != ip;
         if is_new {
             known.clone_from(&ip);
-            self.heard = Heard::default();
+            self.hello_cache = HelloCache::default();
         }
         for index in 0..self.instances.len() {
             if self.instances[index].live && self.instances[index].address.host == host {

@@ -14,7 +14,7 @@ impl Sentinel {
     /// Handles every instance that is due (`sentinelHandleDictOfRedisInstances`).
     pub(super) fn handle_groups(&mut self, now: Millis) {
         if core::mem::take(&mut self.order_stale) {
-            self.make_order();
+            self.rebuild_order();
         }
         let mut switch = None;
         for at in 0..self.order.len() {
@@ -34,7 +34,7 @@ impl Sentinel {
         }
     }
 
-    fn make_order(&mut self) {
+    fn rebuild_order(&mut self) {
         self.order.clear();
         for &group in &self.masters {
             let state = &self.groups[group];
@@ -56,17 +56,21 @@ impl Sentinel {
             self.leave_tilt();
         }
         self.check_subjectively_down(index, now);
-        let mut more = false;
+        let mut needs_next_tick = false;
         if self.instances[index].kind == InstanceKind::Master {
             let group = self.instances[index].group;
             self.check_objectively_down(group, now);
             if self.start_failover_if_needed(group, now) {
-                self.ask_others(group, true, now);
+                self.ask_other_sentinels(group, true, now);
             }
             self.failover_step(group, now);
-            more = self.ask_others(group, false, now);
+            needs_next_tick = self.ask_other_sentinels(group, false, now);
         }
-        self.due[index] = if more { NEVER } else { self.next_due(index, now) };
+        self.due[index] = if needs_next_tick {
+            NEVER
+        } else {
+            self.next_due(index, now)
+        };
     }
 
     /// Returns the earliest time at which the instance may need handling, unless an input affects it first.
@@ -101,12 +105,12 @@ impl Sentinel {
         }
         if let (Some(_), Some(ping)) = (link.command, link.act_ping) {
             let half = instance.down_after / 2;
-            let silent = ping.max(link.last_pong).saturating_add(half);
-            due = due.min(silent.max(link.command_since.saturating_add(timing.min_link_reconnect)));
+            let idle_at = ping.max(link.last_pong).saturating_add(half);
+            due = due.min(idle_at.max(link.command_since.saturating_add(timing.min_link_reconnect)));
         }
         if link.pubsub.is_some() {
-            let silent = link.pubsub_activity.saturating_add(timing.publish.saturating_mul(3));
-            due = due.min(silent.max(link.pubsub_since.saturating_add(timing.min_link_reconnect)));
+            let idle_at = link.pubsub_activity.saturating_add(timing.publish.saturating_mul(3));
+            due = due.min(idle_at.max(link.pubsub_since.saturating_add(timing.min_link_reconnect)));
         }
         // Limits trigger when exceeded, not when reached, so anything due by now is checked again on the next tick.
         if due <= now { NEVER } else { due }
@@ -115,9 +119,9 @@ impl Sentinel {
     fn info_period(&self, index: usize) -> Millis {
         let instance = &self.instances[index];
         let master = &self.instances[self.groups[instance.group].master];
-        let watched = instance.kind == InstanceKind::Replica
+        let polls_fast = instance.kind == InstanceKind::Replica
             && (master.is(Flags::O_DOWN | Flags::FAILOVER_IN_PROGRESS) || instance.replica.link_down_time != 0);
-        if watched { 1_000 } else { self.config.timing.info }
+        if polls_fast { 1_000 } else { self.config.timing.info }
     }
 
     /// Sends PING, INFO and a hello, if they are due (`sentinelSendPeriodicCommands`).
@@ -162,27 +166,27 @@ impl Sentinel {
     }
 
     /// Closes inactive connections, so that they are reopened (`sentinelCheckSubjectivelyDown`).
-    pub(super) fn close_silent(&mut self, index: usize, now: Millis) {
+    pub(super) fn close_idle_connections(&mut self, index: usize, now: Millis) {
         let instance = &self.instances[index];
-        let place = instance.link;
-        let link = &self.links[place];
+        let link_index = instance.link;
+        let link = &self.links[link_index];
         let half = instance.down_after / 2;
         let timing = &self.config.timing;
         let old = |since: Millis| now.saturating_sub(since) > timing.min_link_reconnect;
-        let silent = link.command.is_some()
+        let command_idle = link.command.is_some()
             && old(link.command_since)
             && link.act_ping.is_some_and(|sent| now.saturating_sub(sent) > half)
             && now.saturating_sub(link.last_pong) > half;
-        let deaf = link.pubsub.is_some()
+        let pubsub_idle = link.pubsub.is_some()
             && old(link.pubsub_since)
             && now.saturating_sub(link.pubsub_activity) > timing.publish.saturating_mul(3);
-        for (close, kind) in [(silent, LinkKind::Command), (deaf, LinkKind::PubSub)] {
+        for (close, kind) in [(command_idle, LinkKind::Command), (pubsub_idle, LinkKind::PubSub)] {
             if close {
                 self.trace(|sentinel| Trace::LinkSilent {
                     instance: sentinel.instances[index].name.clone(),
                     subscription: kind == LinkKind::PubSub,
                 });
-                self.close_connection(place, kind);
+                self.close_connection(link_index, kind);
             }
         }
     }

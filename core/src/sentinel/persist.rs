@@ -10,8 +10,8 @@ use super::config::{MasterConfig, is_run_id};
 use super::config_file::{self, Directive, REMOVED_MASTER, format_line};
 use super::error::Error;
 use super::events::EventKind;
-use super::groups::NotMade;
-use super::sentinel_command::in_old_words;
+use super::groups::AddError;
+use super::sentinel_command::canonical_name;
 use super::server::{Millis, Sentinel};
 
 impl Sentinel {
@@ -127,10 +127,10 @@ impl Sentinel {
         let removed = lines
             .iter()
             .filter_map(|line| line.trim_end().strip_prefix(REMOVED_MASTER));
-        let decided: BTreeSet<&str> = monitored.chain(removed).collect();
+        let overridden: BTreeSet<&str> = monitored.chain(removed).collect();
         for config in core::mem::take(&mut self.config.masters) {
             let (name, host) = (config.name.clone(), config.host.clone());
-            if !decided.contains(name.as_str()) {
+            if !overridden.contains(name.as_str()) {
                 self.add_master(config, now)
                     .map_err(|error| Error::Config(format!("master `{name}` at `{host}`: {}", error.text())))?;
             }
@@ -167,15 +167,15 @@ impl Sentinel {
         let Some((option, rest)) = words.split_first() else {
             return Err("missing option name");
         };
-        match (in_old_words(&option.to_ascii_lowercase()), rest) {
+        match (canonical_name(&option.to_ascii_lowercase()), rest) {
             ("monitor", [name, host, port, quorum]) => {
-                let port = port.parse().map_err(|_| NotMade::BadPort.text())?;
+                let port = port.parse().map_err(|_| AddError::BadPort.text())?;
                 let quorum = quorum.parse().ok().filter(|quorum| *quorum > 0);
                 let quorum = quorum.ok_or("the quorum must be 1 or greater")?;
                 let mut config = MasterConfig::new(name, host, port, quorum);
                 config.down_after = self.config.timing.default_down_after;
                 config.failover_timeout = self.config.timing.default_failover_timeout;
-                self.add_master(config, now).map(|_| ()).map_err(NotMade::text)
+                self.add_master(config, now).map(|_| ()).map_err(AddError::text)
             }
             ("myid", [id]) if is_run_id(id) => {
                 (*id).clone_into(&mut self.config.id);
@@ -188,7 +188,7 @@ impl Sentinel {
             ("announce-ip", [host]) => set(&mut self.config.announce_ip, unless_empty(host)),
             ("announce-port", [port]) => set(
                 &mut self.config.announce_port,
-                Some(port.parse().map_err(|_| NotMade::BadPort.text())?),
+                Some(port.parse().map_err(|_| AddError::BadPort.text())?),
             ),
             ("sentinel-user", [user]) => set(&mut self.config.sentinel_user, unless_empty(user)),
             ("sentinel-pass", [pass]) => set(&mut self.config.sentinel_pass, unless_empty(pass)),
@@ -222,10 +222,7 @@ impl Sentinel {
             ("failover-timeout", [value]) => set(&mut config.failover_timeout, period(value)?),
             ("parallel-syncs", [value]) => {
                 let count = value.parse().ok().filter(|count| *count > 0);
-                set(
-                    &mut config.parallel_syncs,
-                    count.ok_or("expected a positive integer")?,
-                )
+                set(&mut config.parallel_syncs, count.ok_or("expected a positive integer")?)
             }
             ("master-reboot-down-after-period", [value]) => {
                 let value = value.parse().ok().filter(|value| *value >= 0);
@@ -255,14 +252,14 @@ impl Sentinel {
                 Ok(())
             }
             ("known-replica" | "known-slave", [host, port]) => {
-                let port = port.parse().map_err(|_| NotMade::BadPort.text())?;
-                known(self.add_replica(group, host, port, now)).map(|_| ())
+                let port = port.parse().map_err(|_| AddError::BadPort.text())?;
+                ignore_existing(self.add_replica(group, host, port, now)).map(|_| ())
             }
             // Skip the legacy format, which has no run ID.
             ("known-sentinel", [_, _]) => Ok(()),
             ("known-sentinel", [host, port, run_id]) => {
-                let port = port.parse().map_err(|_| NotMade::BadPort.text())?;
-                if let Some(index) = known(self.add_sentinel(group, run_id, host, port, now))? {
+                let port = port.parse().map_err(|_| AddError::BadPort.text())?;
+                if let Some(index) = ignore_existing(self.add_sentinel(group, run_id, host, port, now))? {
                     self.share_link(index);
                 }
                 Ok(())
@@ -274,11 +271,11 @@ impl Sentinel {
     /// Emits `+monitor` for every master (`sentinelGenerateInitialMonitorEvents`).
     pub(super) fn announce_masters(&mut self) {
         for at in 0..self.masters.len() {
-            self.tell_monitor(self.masters[at]);
+            self.emit_monitor(self.masters[at]);
         }
     }
 
-    pub(super) fn tell_monitor(&mut self, group: usize) {
+    pub(super) fn emit_monitor(&mut self, group: usize) {
         let state = &self.groups[group];
         let master = state.master;
         let message = format!("{} quorum {}", self.describe(master), state.config.quorum);
@@ -301,7 +298,7 @@ impl Sentinel {
 
 const UNKNOWN: &str = "unknown option or wrong number of arguments";
 
-impl NotMade {
+impl AddError {
     pub(super) fn text(self) -> &'static str {
         match self {
             Self::Exists => "duplicate master name",
@@ -313,10 +310,10 @@ impl NotMade {
 }
 
 /// Treats an instance that already exists as success.
-fn known(made: Result<usize, NotMade>) -> Result<Option<usize>, &'static str> {
-    match made {
+fn ignore_existing(added: Result<usize, AddError>) -> Result<Option<usize>, &'static str> {
+    match added {
         Ok(index) => Ok(Some(index)),
-        Err(NotMade::Exists) => Ok(None),
+        Err(AddError::Exists) => Ok(None),
         Err(error) => Err(error.text()),
     }
 }

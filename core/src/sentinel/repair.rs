@@ -46,8 +46,8 @@ impl Sentinel {
         }
         let rebooted = !instance.run_id.is_empty();
         if rebooted {
-            let about = self.describe(index);
-            self.event(EventKind::Reboot, Some(index), about);
+            let description = self.describe(index);
+            self.event(EventKind::Reboot, Some(index), description);
         }
         let instance = &mut self.instances[index];
         let period = self.groups[instance.group].config.master_reboot_down_after;
@@ -85,8 +85,8 @@ impl Sentinel {
         if self.is_name(host) && self.ip_of(host).is_none() {
             self.awaits_lookup(host);
         } else if let Ok(replica) = self.add_replica(group, host, port, now) {
-            let about = self.describe(replica);
-            self.event(EventKind::Slave, Some(replica), about);
+            let description = self.describe(replica);
+            self.event(EventKind::Slave, Some(replica), description);
             self.flush();
         }
     }
@@ -128,11 +128,11 @@ impl Sentinel {
         if role == Role::Replica {
             instance.replica.conf_change_time = now;
         }
-        let fits = matches!(
+        let matches_kind = matches!(
             (instance.kind, role),
             (InstanceKind::Master, Role::Master) | (InstanceKind::Replica, Role::Replica)
         );
-        let kind = if fits {
+        let kind = if matches_kind {
             EventKind::RoleChange
         } else {
             EventKind::RoleMismatch
@@ -194,16 +194,16 @@ impl Sentinel {
             let flags = &mut self.instances[index].flags;
             flags.clear(Flags::RECONF_SENT);
             *flags |= Flags::RECONF_INPROG;
-            let about = self.describe(index);
-            self.event(EventKind::SlaveReconfInprog, Some(index), about);
+            let description = self.describe(index);
+            self.event(EventKind::SlaveReconfInprog, Some(index), description);
         }
         let instance = &self.instances[index];
         if instance.is(Flags::RECONF_INPROG) && instance.replica.link_up {
             let flags = &mut self.instances[index].flags;
             flags.clear(Flags::RECONF_INPROG);
             *flags |= Flags::RECONF_DONE;
-            let about = self.describe(index);
-            self.event(EventKind::SlaveReconfDone, Some(index), about);
+            let description = self.describe(index);
+            self.event(EventKind::SlaveReconfDone, Some(index), description);
         }
     }
 
@@ -226,8 +226,8 @@ impl Sentinel {
         } else {
             let target = (self.announced(&master.address).into(), master.address.port);
             self.send_slaveof(index, Some(target));
-            let about = self.describe(index);
-            self.event(kind, Some(index), about);
+            let description = self.describe(index);
+            self.event(kind, Some(index), description);
             return;
         };
         self.trace(|sentinel| Trace::RepairHeldBack {

@@ -167,8 +167,8 @@ impl Sentinel {
             // The exit code of Redis's child process when `execve` fails.
             ScriptExit::NotStarted => (2, 0),
         };
-        let again = (signal != 0 || code == 1) && script.tries < MAX_TRIES;
-        if again {
+        let should_retry = (signal != 0 || code == 1) && script.tries < MAX_TRIES;
+        if should_retry {
             script.run = None;
             let doublings = script.tries.saturating_sub(1).min(MAX_TRIES);
             let delay = self.config.timing.script_retry_delay.saturating_mul(1 << doublings);
@@ -177,7 +177,7 @@ impl Sentinel {
             self.scripts.queue.remove(at);
         }
         self.event(EventKind::ScriptChildOver, None, format!("{run} {code} {signal}"));
-        if !again && (signal != 0 || code != 0) {
+        if !should_retry && (signal != 0 || code != 0) {
             self.event(EventKind::ScriptError, None, format!("{path} {signal} {code}"));
         }
         Ok(())

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::command::{Answer, Refusal, any_of, ok};
 use super::config::{MasterConfig, Profile};
 use super::events::EventKind;
-use super::groups::{Keep, NotMade};
+use super::groups::{AddError, Keep};
 use super::instance::{FailoverState, Flags, InstanceKind, Role};
 use super::server::{ClientId, Millis, NEVER, Sentinel};
 use super::session::{bulk, text};
@@ -49,8 +49,8 @@ impl Sentinel {
                 self.is_master_down(host, port, epoch, run_id, now)
             }
             ("ckquorum", [name]) => self.check_quorum(name),
-            ("failover", [name]) => self.order_failover(name, None, now),
-            ("failover", [name, option]) => self.order_failover(name, Some(option), now),
+            ("failover", [name]) => self.failover_command(name, None, now),
+            ("failover", [name, option]) => self.failover_command(name, Some(option), now),
             ("reset", [pattern]) => Ok(self.reset(pattern, now)),
             ("monitor", [name, host, port, quorum]) => self.monitor(name, host, port, quorum, now),
             ("remove", [name]) => self.remove(name),
@@ -107,25 +107,25 @@ impl Sentinel {
         config.down_after = self.config.timing.default_down_after;
         config.failover_timeout = self.config.timing.default_failover_timeout;
         let added = match self.is_name(&host) && self.ip_of(&host).is_none() {
-            true => Err(NotMade::BadHost),
+            true => Err(AddError::BadHost),
             false => self.add_master(config, now),
         };
         let group = added.map_err(|error| match error {
-            NotMade::Exists => Refusal::new("ERR Duplicate master name."),
-            NotMade::BadHost => Refusal::new("ERR Invalid IP address or hostname specified"),
-            NotMade::BadPort => Refusal::new("ERR Invalid port number"),
-            NotMade::TooMany => Refusal::new("ERR Too many instances"),
+            AddError::Exists => Refusal::new("ERR Duplicate master name."),
+            AddError::BadHost => Refusal::new("ERR Invalid IP address or hostname specified"),
+            AddError::BadPort => Refusal::new("ERR Invalid port number"),
+            AddError::TooMany => Refusal::new("ERR Too many instances"),
         })?;
         self.flush();
-        self.tell_monitor(group);
+        self.emit_monitor(group);
         Ok(ok())
     }
 
     fn remove(&mut self, name: &[u8]) -> Answer {
         let group = self.known_master(name)?;
         let master = self.groups[group].master;
-        let about = self.describe(master);
-        self.event(EventKind::Unmonitor, Some(master), about);
+        let description = self.describe(master);
+        self.event(EventKind::Unmonitor, Some(master), description);
         let name = self.groups[group].config.name.clone();
         self.remove_master(&name);
         self.flush();
@@ -151,7 +151,7 @@ impl Sentinel {
 
     /// Runs `SENTINEL FAILOVER`. It needs an eligible replica, but no ODOWN and no delay. Only a coordinated failover
     /// needs an election.
-    fn order_failover(&mut self, name: &[u8], option: Option<&[u8]>, now: Millis) -> Answer {
+    fn failover_command(&mut self, name: &[u8], option: Option<&[u8]>, now: Millis) -> Answer {
         let group = self.known_master(name)?;
         let master = self.groups[group].master;
         let kind = match option {
@@ -159,7 +159,7 @@ impl Sentinel {
             Some(word) if !word.eq_ignore_ascii_case(b"coordinated") => {
                 return Err(Refusal::new("ERR Unknown failover option specified"));
             }
-            Some(_) if self.can_hand_over(master) => Flags::COORDINATED_FAILOVER,
+            Some(_) if self.supports_handover(master) => Flags::COORDINATED_FAILOVER,
             Some(_) => return Err(Refusal::new("NOGOODPRIMARY Primary does not support FAILOVER command")),
         };
         if self.instances[master].is(Flags::FAILOVER_IN_PROGRESS) {
@@ -171,7 +171,7 @@ impl Sentinel {
         self.start_failover(group, now);
         self.instances[master].flags |= kind;
         if self.is_coordinated(group) {
-            self.ask_others(group, true, now);
+            self.ask_other_sentinels(group, true, now);
         }
         Ok(ok())
     }
@@ -302,8 +302,8 @@ impl Sentinel {
 
     // ---- instances as clients see them
 
-    fn instances_value(&self, client: ClientId, places: impl Iterator<Item = usize>, now: Millis) -> Value {
-        let values: Vec<Value> = places.map(|index| self.instance_value(client, index, now)).collect();
+    fn instances_value(&self, client: ClientId, indexes: impl Iterator<Item = usize>, now: Millis) -> Value {
+        let values: Vec<Value> = indexes.map(|index| self.instance_value(client, index, now)).collect();
         Value::Array(values.into())
     }
 
@@ -398,7 +398,7 @@ impl Sentinel {
 }
 
 /// Maps a Valkey `primary` alias to the `master` name that both Redis and Valkey accept.
-pub(super) fn in_old_words(name: &str) -> &str {
+pub(super) fn canonical_name(name: &str) -> &str {
     match name {
         "primaries" => "masters",
         "primary" => "master",

@@ -11,7 +11,7 @@ use super::config::Config;
 use super::disk::Disk;
 use super::error::Error;
 use super::events::Event;
-use super::heard::Heard;
+use super::hello_cache::HelloCache;
 use super::instance::{Group, Instance, InstanceKind};
 use super::link::{Link, LinkKind};
 use super::names::Lookups;
@@ -185,7 +185,7 @@ pub struct Sentinel {
     /// The hostnames that have been looked up, with their IP addresses if resolved.
     pub(super) names: BTreeMap<String, Option<String>>,
     #[cfg_attr(feature = "serde", serde(skip))]
-    pub(super) heard: Heard,
+    pub(super) hello_cache: HelloCache,
     pub(super) outputs: VecDeque<Item>,
     /// The number of changes to durable state so far.
     changes: u64,
@@ -287,7 +287,7 @@ impl Sentinel {
             missing_scripts: Added::default(),
             cpu_us: Added::default(),
             names: BTreeMap::new(),
-            heard: Heard::default(),
+            hello_cache: HelloCache::default(),
             outputs: VecDeque::new(),
             changes: 0,
             durable: 0,
@@ -511,14 +511,14 @@ impl Sentinel {
     }
 
     /// Removes the queued `Connect` and `Send` outputs of a connection. Returns whether its `Connect` was still queued.
-    pub(super) fn retract(&mut self, gone: LinkId) -> bool {
+    pub(super) fn retract(&mut self, closed: LinkId) -> bool {
         let mut unopened = false;
         self.outputs.retain(|item| match item {
-            Item::Output(Output::Connect { link, .. }) if *link == gone => {
+            Item::Output(Output::Connect { link, .. }) if *link == closed => {
                 unopened = true;
                 false
             }
-            Item::Output(Output::Send { link, .. }) => *link != gone,
+            Item::Output(Output::Send { link, .. }) => *link != closed,
             _ => true,
         });
         unopened
@@ -531,8 +531,8 @@ impl Sentinel {
         }
     }
 
-    pub(super) fn event(&mut self, kind: super::events::EventKind, about: Option<usize>, message: String) {
-        let master = about.map(|index| self.groups[self.instances[index].group].config.name.clone());
+    pub(super) fn event(&mut self, kind: super::events::EventKind, subject: Option<usize>, message: String) {
+        let master = subject.map(|index| self.groups[self.instances[index].group].config.name.clone());
         self.publish(Event {
             kind,
             message,

@@ -9,7 +9,7 @@ use super::command::{Answer, Refusal, any_of, ok};
 use super::config::Config;
 use super::config_file::HIDDEN;
 use super::events::EventKind;
-use super::sentinel_command::{in_old_words, integer};
+use super::sentinel_command::{canonical_name, integer};
 use super::server::{ClientId, Millis, NEVER, Sentinel};
 use super::session::bulk;
 use crate::resp::Value;
@@ -80,7 +80,7 @@ impl Sentinel {
             )))
         };
         let config = &mut self.groups[group].config;
-        match in_old_words(&option.to_ascii_lowercase()) {
+        match canonical_name(&option.to_ascii_lowercase()) {
             "down-after-milliseconds" => {
                 config.down_after = positive()?;
                 self.propagate_down_after(group);
@@ -123,11 +123,11 @@ impl Sentinel {
     /// Closes the links to the master and its replicas, so that they reconnect with new credentials.
     fn drop_data_links(&mut self, group: usize) {
         let state = &self.groups[group];
-        let places: Vec<usize> = [state.master]
+        let indexes: Vec<usize> = [state.master]
             .into_iter()
             .chain(state.replicas.iter().copied())
             .collect();
-        for index in places {
+        for index in indexes {
             self.close_link(self.instances[index].link);
         }
     }

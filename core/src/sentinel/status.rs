@@ -152,12 +152,12 @@ impl Sentinel {
 
     fn master_status(&self, group: usize) -> MasterStatus {
         let state = &self.groups[group];
-        let instances = |places: &[usize]| places.iter().map(|&index| &self.instances[index]).collect::<Vec<_>>();
+        let instances = |indexes: &[usize]| indexes.iter().map(|&index| &self.instances[index]).collect::<Vec<_>>();
         let (replicas, sentinels) = (instances(&state.replicas), instances(&state.sentinels));
         let master = &self.instances[state.master];
         let count = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
         let agree = sentinels.iter().filter(|peer| peer.reports_master_down()).count();
-        let again = state
+        let retry_at = state
             .failover_start
             .saturating_add(state.config.failover_timeout.saturating_mul(2));
         MasterStatus {
@@ -172,9 +172,9 @@ impl Sentinel {
             leader_epoch: state.leader_epoch,
             failover_state: state.failover_state,
             failover_epoch: state.failover_epoch,
-            failover_start: ever(state.failover_start),
-            next_failover: ever(state.failover_start).map(|_| again),
-            failover_state_change: ever(state.failover_state_change),
+            failover_start: unless_never(state.failover_start),
+            next_failover: unless_never(state.failover_start).map(|_| retry_at),
+            failover_state_change: unless_never(state.failover_state_change),
             promoted: state.promoted.map(|index| self.instances[index].name.clone()),
             down_after: state.config.down_after,
             failover_timeout: state.config.failover_timeout,
@@ -198,10 +198,10 @@ impl Sentinel {
             flags: flags.map(|(_, word)| (*word).into()).collect(),
             disconnected: link.disconnected,
             ping_pending_since: link.act_ping,
-            last_avail: ever(link.last_avail),
-            s_down_since: ever(instance.s_down_since),
-            o_down_since: ever(instance.o_down_since),
-            info_refresh: ever(instance.info_refresh),
+            last_avail: unless_never(link.last_avail),
+            s_down_since: unless_never(instance.s_down_since),
+            o_down_since: unless_never(instance.o_down_since),
+            info_refresh: unless_never(instance.info_refresh),
             role_reported: instance.role_reported,
             role_reported_since: instance.role_reported_time,
         }
@@ -233,6 +233,6 @@ impl Sentinel {
     }
 }
 
-fn ever(time: Millis) -> Option<Millis> {
+fn unless_never(time: Millis) -> Option<Millis> {
     (time != NEVER).then_some(time)
 }

@@ -6,7 +6,7 @@ use alloc::string::String;
 
 use super::acl::is_category;
 use super::command::Refusal;
-use super::sentinel_command::in_old_words;
+use super::sentinel_command::canonical_name;
 use super::session::{array, text};
 use crate::resp::Value;
 
@@ -159,15 +159,15 @@ impl Command {
     }
 
     /// Returns whether the command is allowed before authentication.
-    pub(super) fn logs_in(self) -> bool {
+    pub(super) fn is_no_auth(self) -> bool {
         matches!(self.name, "auth" | "hello")
     }
 
     /// Returns the number of words including the name, negated if that is a minimum.
     pub(super) fn arity(self) -> i64 {
-        let (_, least, most, ..) = *self.syntax;
-        let words = i64::from(least) + if self.subcommand.is_some() { 2 } else { 1 };
-        if least == most { words } else { -words }
+        let (_, min, max, ..) = *self.syntax;
+        let words = i64::from(min) + if self.subcommand.is_some() { 2 } else { 1 };
+        if min == max { words } else { -words }
     }
 
     pub(super) fn usage(self) -> String {
@@ -191,13 +191,13 @@ impl Command {
 
     fn subcommand_named(self, name: &[u8]) -> Option<Self> {
         let name = text(name).to_ascii_lowercase();
-        let name = in_old_words(&name);
+        let name = canonical_name(&name);
         self.subcommands().find(|command| command.subcommand == Some(name))
     }
 
     fn accepting(self, args: &[&[u8]]) -> Result<Self, Refusal> {
-        let (_, least, most, ..) = *self.syntax;
-        match (least..=most).contains(&u8::try_from(args.len()).unwrap_or(MANY)) {
+        let (_, min, max, ..) = *self.syntax;
+        match (min..=max).contains(&u8::try_from(args.len()).unwrap_or(MANY)) {
             true => Ok(self),
             false => Err(wrong_arity(&self.full_name())),
         }

@@ -21,17 +21,17 @@ impl Sentinel {
     /// Asks the other sentinels whether the master is down, and for their votes during a failover
     /// (`sentinelAskMasterStateToOtherSentinels`). Returns whether the next tick must call this again, to repeat a
     /// request or to expire a reply.
-    pub(super) fn ask_others(&mut self, group: usize, forced: bool, now: Millis) -> bool {
-        let mut more = false;
+    pub(super) fn ask_other_sentinels(&mut self, group: usize, forced: bool, now: Millis) -> bool {
+        let mut has_replies = false;
         let master = self.groups[group].master;
         // A coordinated failover needs votes even though the master is up.
-        let stands = self.is_coordinated(group) && self.groups[group].failover_state == FailoverState::WaitStart;
-        let down = stands || self.instances[master].is(Flags::S_DOWN);
-        if !down && !self.groups[group].answered {
+        let needs_votes = self.is_coordinated(group) && self.groups[group].failover_state == FailoverState::WaitStart;
+        let down = needs_votes || self.instances[master].is(Flags::S_DOWN);
+        if !down && !self.groups[group].has_peer_replies {
             return false;
         }
         let ask_period = self.config.timing.ask;
-        let mut question: Option<Vec<Bytes>> = None;
+        let mut down_query: Option<Vec<Bytes>> = None;
         for at in 0..self.groups[group].sentinels.len() {
             let index = self.groups[group].sentinels[at];
             let peer = &mut self.instances[index];
@@ -41,21 +41,21 @@ impl Sentinel {
                 peer.flags.clear(Flags::MASTER_DOWN | Flags::STALE_REPORT);
                 peer.peer.leader = None;
             }
-            more |= peer.is(Flags::MASTER_DOWN) || peer.peer.leader.is_some();
+            has_replies |= peer.is(Flags::MASTER_DOWN) || peer.peer.leader.is_some();
             if !down || self.links[peer.link].disconnected || (!forced && elapsed < ask_period) {
                 continue;
             }
-            let argv = match &question {
+            let argv = match &down_query {
                 Some(argv) => argv.clone(),
-                None => question.insert(self.question(group, index)).clone(),
+                None => down_query.insert(self.down_query(group, index)).clone(),
             };
             self.send(index, PendingKind::Ask, argv);
         }
-        self.groups[group].answered = more;
-        more || down
+        self.groups[group].has_peer_replies = has_replies;
+        has_replies || down
     }
 
-    fn question(&self, group: usize, index: usize) -> Vec<Bytes> {
+    fn down_query(&self, group: usize, index: usize) -> Vec<Bytes> {
         let state = &self.groups[group];
         let address = &self.instances[state.master].address;
         let candidate = state.failover_state > FailoverState::None;
@@ -78,10 +78,10 @@ impl Sentinel {
     /// Records a peer's down report and vote (`sentinelReceiveIsMasterDownReply`).
     pub(super) fn ask_reply(&mut self, index: usize, reply: &Value, now: Millis) {
         let Value::Array(items) = reply else {
-            return self.ignored(index, "SENTINEL is-master-down-by-addr");
+            return self.trace_ignored_reply(index, "SENTINEL is-master-down-by-addr");
         };
         let [Value::Integer(down), Value::BulkString(leader), Value::Integer(epoch)] = &items[..] else {
-            return self.ignored(index, "SENTINEL is-master-down-by-addr");
+            return self.trace_ignored_reply(index, "SENTINEL is-master-down-by-addr");
         };
         // If this master was never down, the request was about the previous master.
         let was_down = self.instances[self.groups[self.instances[index].group].master].s_down_since != NEVER;
@@ -100,7 +100,7 @@ impl Sentinel {
             peer.peer.leader_epoch = epoch.cast_unsigned();
         }
         let group = peer.group;
-        self.groups[group].answered = true;
+        self.groups[group].has_peer_replies = true;
         self.due[self.groups[group].master] = NEVER;
     }
 
@@ -116,16 +116,16 @@ impl Sentinel {
         // In `strict`, a vote belongs to the requested epoch, even if another master has raised the current epoch.
         let current = strict || self.current_epoch <= epoch;
         if self.groups[group].leader_epoch < epoch && current {
-            let stamp = if strict { epoch } else { self.current_epoch };
+            let vote_epoch = if strict { epoch } else { self.current_epoch };
             let state = &mut self.groups[group];
             state.leader = Some(run_id.to_owned());
-            state.leader_epoch = stamp;
+            state.leader_epoch = vote_epoch;
             self.flush();
-            self.event(EventKind::VoteForLeader, Some(master), format!("{run_id} {stamp}"));
+            self.event(EventKind::VoteForLeader, Some(master), format!("{run_id} {vote_epoch}"));
             self.trace(|sentinel| Trace::VoteGiven {
                 master: sentinel.groups[group].config.name.clone(),
                 to: run_id.to_owned(),
-                epoch: stamp,
+                epoch: vote_epoch,
             });
             if !own {
                 // Give the candidate time to finish before starting a failover here.
@@ -148,10 +148,10 @@ impl Sentinel {
     }
 
     /// Raises the current epoch.
-    pub(super) fn adopt_epoch(&mut self, about: usize, epoch: u64) {
+    pub(super) fn adopt_epoch(&mut self, subject: usize, epoch: u64) {
         self.current_epoch = epoch;
         self.flush();
-        self.event(EventKind::NewEpoch, Some(about), epoch.to_string());
+        self.event(EventKind::NewEpoch, Some(subject), epoch.to_string());
     }
 
     pub(super) fn desync(&mut self) -> Millis {
@@ -160,7 +160,7 @@ impl Sentinel {
 
     /// Returns the leader of `epoch`, if one is known (`sentinelGetLeader`). Also casts this sentinel's own vote.
     pub(super) fn leader(&mut self, group: usize, epoch: u64, now: Millis) -> Option<String> {
-        let counted = match self.config.profile {
+        let counted_epoch = match self.config.profile {
             Profile::Compat => self.current_epoch,
             Profile::Strict => epoch,
         };
@@ -171,7 +171,7 @@ impl Sentinel {
         for &index in &state.sentinels {
             let peer = &self.instances[index].peer;
             if let Some(leader) = &peer.leader
-                && peer.leader_epoch == counted
+                && peer.leader_epoch == counted_epoch
             {
                 *votes.entry(leader.clone()).or_default() += 1;
             }
@@ -205,7 +205,7 @@ impl Sentinel {
         let elected = winner.filter(|(_, count)| *count >= majority && *count >= quorum);
         self.trace(|sentinel| Trace::VotesCounted {
             master: sentinel.groups[group].config.name.clone(),
-            epoch: counted,
+            epoch: counted_epoch,
             votes: votes.into_iter().collect(),
             voters,
             majority,

@@ -121,7 +121,7 @@ impl Config {
         }
     }
 
-    pub(super) fn reach(&self, address: &Address) -> Address {
+    pub(super) fn map_address(&self, address: &Address) -> Address {
         let entry = self.nat.iter().find(|(announced, _)| announced.same(address));
         entry.map_or(address, |(_, real)| real).clone()
     }

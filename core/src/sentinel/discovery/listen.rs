@@ -3,9 +3,9 @@
 use alloc::vec::Vec;
 
 use super::super::{Address, LinkId, Millis};
-use super::answers;
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Trace};
+use super::replies;
 use crate::hash::pinned;
 
 /// The Pub/Sub channels that a discovery subscribes to, named exactly as sentinels publish them.
@@ -57,7 +57,7 @@ impl Discovery {
                 return;
             };
             let sentinel = sentinel.clone();
-            let address = self.config.reach(&sentinel);
+            let address = self.config.map_address(&sentinel);
             let link = self.open(Link::Listen, address, Purpose::Listen);
             self.listening.listeners.push(Listener {
                 link,
@@ -102,11 +102,11 @@ impl Discovery {
 
     /// Handles a published message. A switch only triggers a check, because a sentinel that was partitioned may publish
     /// outdated changes.
-    pub(super) fn heard(&mut self, link: LinkId, channel: &str, payload: &[u8]) {
+    pub(super) fn handle_message(&mut self, link: LinkId, channel: &str, payload: &[u8]) {
         if channel != CHANNELS[0] {
             return;
         }
-        let Some(switch) = answers::switch(payload) else {
+        let Some(switch) = replies::switch(payload) else {
             return;
         };
         if switch.name != self.config.name {

@@ -4,13 +4,13 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::super::{Address, LinkId, Millis};
-use super::answers::{self, Instance, Role};
-use super::choice::{self, Candidate, ReadPreference, Turns};
 use super::config::{Config, Stale};
 use super::error::{Error, Failure};
 use super::listen::Listening;
 use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Trace};
+use super::replies::{self, Instance, Role};
 use super::round::{Round, Rounds};
+use super::selection::{self, Candidate, ReadPreference, RoundRobin};
 use crate::added::Added;
 use crate::cluster::Redirect;
 use crate::hash::{self, pinned};
@@ -39,12 +39,12 @@ pub struct Discovery {
     /// The time of the last lookup of the primary.
     checked_at: Millis,
     /// The round-robin state for requests that prefer replicas, and for `ReadPreference::Any`.
-    replica_turns: Turns,
-    any_turns: Turns,
-    out: VecDeque<Output>,
+    replica_balancer: RoundRobin,
+    any_balancer: RoundRobin,
+    outputs: VecDeque<Output>,
     /// The offset at which the round-robin starts.
     #[cfg_attr(feature = "serde", serde(default))]
-    first_turn: Added<u32, 4>,
+    start_offset: Added<u32, 4>,
 }
 
 /// The current use of a connection.
@@ -59,7 +59,7 @@ pub(super) enum Link {
     /// A role check of a candidate server for this request.
     Probe(RequestId),
     /// A verified connection that the caller owns.
-    Handed {
+    HandedOut {
         address: Address,
         role: NodeRole,
         preference: ReadPreference,
@@ -95,7 +95,7 @@ struct Probe {
     link: LinkId,
     candidate: Candidate,
     give_up_at: Millis,
-    asked: Asked,
+    sent: Sent,
     /// The remaining candidates, in order.
     rest: VecDeque<Candidate>,
 }
@@ -103,7 +103,7 @@ struct Probe {
 #[pinned("Nothing, Role, Info")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-enum Asked {
+enum Sent {
     Nothing,
     Role,
     Info,
@@ -127,22 +127,22 @@ impl Discovery {
             listening: Listening::default(),
             primary: None,
             checked_at: 0,
-            replica_turns: Turns::default(),
-            any_turns: Turns::default(),
-            first_turn: Added(0),
-            out: VecDeque::new(),
+            replica_balancer: RoundRobin::default(),
+            any_balancer: RoundRobin::default(),
+            start_offset: Added(0),
+            outputs: VecDeque::new(),
             config,
         })
     }
 
     /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
-        self.out.pop_front()
+        self.outputs.pop_front()
     }
 
     /// Appends all available outputs to `into`, like calling [`poll`](Self::poll) in a loop.
     pub fn drain(&mut self, into: &mut Vec<Output>) {
-        into.extend(self.out.drain(..));
+        into.extend(self.outputs.drain(..));
     }
 
     // ---- inputs
@@ -165,7 +165,7 @@ impl Discovery {
     /// Sets the offset at which the round-robin starts, so that clients do not all pick the same replica first.
     #[cfg(feature = "client")]
     pub(crate) fn set_first_turn(&mut self, turn: u32) {
-        *self.first_turn = turn;
+        *self.start_offset = turn;
     }
 
     /// Selects the legacy rules, on which the simulator's saved runs depend: sentinels are never moved to the back or
@@ -201,7 +201,7 @@ impl Discovery {
             Link::Ask => self.round_connected(link),
             Link::Listen => self.listen_connected(link),
             Link::Probe(request) => self.ask_role(request),
-            Link::Handed { .. } => {}
+            Link::HandedOut { .. } => {}
         }
         self.advance();
         Ok(())
@@ -215,10 +215,10 @@ impl Discovery {
         let kind = self.links.remove(&link).ok_or(Error::UnknownLink(link))?;
         self.now = now;
         match kind {
-            Link::Ask => self.round_silent(),
+            Link::Ask => self.sentinel_unreachable(),
             Link::Listen => self.listen_lost(link),
-            Link::Probe(request) => self.probe_silent(request),
-            Link::Handed { .. } => {}
+            Link::Probe(request) => self.probe_unreachable(request),
+            Link::HandedOut { .. } => {}
         }
         self.advance();
         Ok(())
@@ -234,12 +234,12 @@ impl Discovery {
             Link::Ask => self.round_reply(link, reply, now)?,
             Link::Listen => {
                 self.now = now;
-                if let Some((channel, payload)) = answers::published(reply) {
-                    self.heard(link, channel, payload);
+                if let Some((channel, payload)) = replies::published(reply) {
+                    self.handle_message(link, channel, payload);
                 }
             }
             Link::Probe(request) => self.probe_reply(request, link, reply, now)?,
-            Link::Handed { .. } => return Err(Error::UnexpectedReply(link)),
+            Link::HandedOut { .. } => return Err(Error::UnexpectedReply(link)),
         }
         self.advance();
         Ok(())
@@ -249,7 +249,7 @@ impl Discovery {
     pub(crate) fn reads_from(&self, link: LinkId) -> bool {
         self.links
             .get(&link)
-            .is_some_and(|kind| !matches!(kind, Link::Handed { .. }))
+            .is_some_and(|kind| !matches!(kind, Link::HandedOut { .. }))
     }
 
     /// Processes a Pub/Sub message, for drivers that decode such messages themselves.
@@ -261,7 +261,7 @@ impl Discovery {
             return Err(Error::UnknownLink(link));
         }
         self.now = now;
-        self.heard(link, channel, payload);
+        self.handle_message(link, channel, payload);
         self.advance();
         Ok(())
     }
@@ -273,22 +273,22 @@ impl Discovery {
     /// # Errors
     /// [`Error::UnknownLink`] if the link is not an open connection that was handed to the caller.
     pub fn refused(&mut self, link: LinkId, error: &[u8], now: Millis) -> Result<bool, Error> {
-        let Some(Link::Handed { address, role, .. }) = self.links.get(&link).cloned() else {
+        let Some(Link::HandedOut { address, role, .. }) = self.links.get(&link).cloned() else {
             return Err(Error::UnknownLink(link));
         };
         self.now = now;
-        let is_over = Redirect::parse(error).is_some_and(|error| match role {
+        let is_invalid = Redirect::parse(error).is_some_and(|error| match role {
             NodeRole::Primary => error.is_of_a_replica(),
             NodeRole::Replica => error.is_of_no_reader(),
         });
-        if is_over {
+        if is_invalid {
             self.invalidate(InvalidReason::Refused, |other, as_role, _| {
                 other.same(&address) && as_role == role
             });
             self.check_primary();
         }
         self.advance();
-        Ok(is_over)
+        Ok(is_invalid)
     }
 
     /// Runs the timers. Call this at [`next_tick_ms`](Self::next_tick_ms) with the current time in milliseconds.
@@ -314,7 +314,7 @@ impl Discovery {
     /// Returns the ID, address and role of each open connection that was handed to the caller.
     pub fn handed_out(&self) -> impl Iterator<Item = (LinkId, &Address, NodeRole)> {
         self.links.iter().filter_map(|(&link, kind)| match kind {
-            Link::Handed { address, role, .. } => Some((link, address, *role)),
+            Link::HandedOut { address, role, .. } => Some((link, address, *role)),
             _ => None,
         })
     }
@@ -322,7 +322,7 @@ impl Discovery {
     /// Returns the time at which to call [`tick`](Self::tick) next, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<Millis> {
         let requests = self.requests.iter().filter(|request| !request.is_check);
-        let requests = requests.filter(|request| !self.is_last_chance(request));
+        let requests = requests.filter(|request| !self.has_round_left(request));
         let give_up = requests.filter_map(|request| request.give_up_at);
         let probes = self.requests.iter().filter_map(|request| request.probe.as_ref());
         let probes = probes.map(|probe| probe.give_up_at);
@@ -371,15 +371,15 @@ impl Discovery {
             if let Some(at) = self.request_at(id) {
                 let link = self.requests[at].probe.as_ref().map(|probe| probe.link);
                 self.close(link);
-                self.probe_silent(id);
+                self.probe_unreachable(id);
             }
         }
-        let over = |request: &Request| request.give_up_at.is_some_and(|at| now >= at);
+        let is_expired = |request: &Request| request.give_up_at.is_some_and(|at| now >= at);
         // A request with a timeout of 0 does not expire until it has had its one round.
         while let Some(at) = self
             .requests
             .iter()
-            .position(|request| over(request) && !self.is_last_chance(request))
+            .position(|request| is_expired(request) && !self.has_round_left(request))
         {
             self.fail_request(at);
         }
@@ -387,9 +387,9 @@ impl Discovery {
 
     /// Returns whether a request with a timeout of 0 is still entitled to its one round and to the servers reported in
     /// it. If another request's round has just failed, its own round has yet to start.
-    fn is_last_chance(&self, request: &Request) -> bool {
-        let under_way = self.rounds.current.is_some() || !request.is_waiting();
-        self.config.give_up_after_ms == Some(0) && (under_way || request.failure.is_none())
+    fn has_round_left(&self, request: &Request) -> bool {
+        let in_progress = self.rounds.current.is_some() || !request.is_waiting();
+        self.config.give_up_after_ms == Some(0) && (in_progress || request.failure.is_none())
     }
 
     // ---- requests
@@ -440,14 +440,14 @@ impl Discovery {
         for request in self.requests.iter_mut().filter(|request| request.is_waiting()) {
             request.failure = Some(failure.clone());
         }
-        self.fail_hopeless();
+        self.fail_single_round_requests();
     }
 
     /// Fails the single-round requests that would need a retry.
-    fn fail_hopeless(&mut self) {
+    fn fail_single_round_requests(&mut self) {
         while self.config.give_up_after_ms == Some(0) && self.rounds.current.is_none() {
-            let hopeless = |request: &Request| request.is_waiting() && request.failure.is_some();
-            let Some(at) = self.requests.iter().position(hopeless) else {
+            let needs_retry = |request: &Request| request.is_waiting() && request.failure.is_some();
+            let Some(at) = self.requests.iter().position(needs_retry) else {
                 return;
             };
             self.fail_request(at);
@@ -481,17 +481,24 @@ impl Discovery {
                 continue;
             }
             let replicas = replicas.unwrap_or_default();
-            let turns = match preference {
-                ReadPreference::Any => &mut self.any_turns,
-                _ => &mut self.replica_turns,
+            let balancer = match preference {
+                ReadPreference::Any => &mut self.any_balancer,
+                _ => &mut self.replica_balancer,
             };
-            let order = choice::candidates(&self.config, turns, *self.first_turn, preference, primary, replicas);
+            let order = selection::candidates(
+                &self.config,
+                balancer,
+                *self.start_offset,
+                preference,
+                primary,
+                replicas,
+            );
             if order.is_empty() {
                 self.requests[at].failure = Some(Failure::NoReplica { known: replicas.len() });
             }
             self.probe_next(id, order.into());
         }
-        self.fail_hopeless();
+        self.fail_single_round_requests();
     }
 
     // ---- probes
@@ -511,16 +518,16 @@ impl Discovery {
                 preference,
                 again_in_ms,
             });
-            self.fail_hopeless();
+            self.fail_single_round_requests();
             return;
         };
-        let address = self.config.reach(&candidate.address);
+        let address = self.config.map_address(&candidate.address);
         let link = self.open(Link::Probe(id), address, Purpose::Node);
         self.requests[at].probe = Some(Probe {
             link,
             candidate,
             give_up_at: self.now.saturating_add(self.config.node_timeout_ms),
-            asked: Asked::Nothing,
+            sent: Sent::Nothing,
             rest,
         });
     }
@@ -528,9 +535,9 @@ impl Discovery {
     fn ask_role(&mut self, request: RequestId) {
         let at = self.request_at(request);
         if let Some(probe) = at.and_then(|at| self.requests[at].probe.as_mut())
-            && probe.asked == Asked::Nothing
+            && probe.sent == Sent::Nothing
         {
-            probe.asked = Asked::Role;
+            probe.sent = Sent::Role;
             let link = probe.link;
             self.send(link, &["ROLE"]);
         }
@@ -541,15 +548,15 @@ impl Discovery {
         let Some(probe) = at.and_then(|at| self.requests[at].probe.as_mut()) else {
             return Err(Error::UnknownLink(link));
         };
-        let role = match probe.asked {
-            Asked::Nothing => return Err(Error::UnexpectedReply(link)),
-            Asked::Role => answers::role(reply),
-            Asked::Info => Some(answers::role_of_info(reply)),
+        let role = match probe.sent {
+            Sent::Nothing => return Err(Error::UnexpectedReply(link)),
+            Sent::Role => replies::role(reply),
+            Sent::Info => Some(replies::role_of_info(reply)),
         };
         self.now = now;
         match role {
             None => {
-                probe.asked = Asked::Info;
+                probe.sent = Sent::Info;
                 self.send(link, &["INFO", "replication"]);
             }
             Some(role) => self.probe_answered(request, role),
@@ -563,13 +570,13 @@ impl Discovery {
             return;
         };
         let Probe { candidate, .. } = &probe;
-        let lost_primary = role == Role::Replica { follows: false } && candidate.role == NodeRole::Replica;
-        let fits = match &role {
+        let lost_primary = role == Role::Replica { link_up: false } && candidate.role == NodeRole::Replica;
+        let is_match = match &role {
             Role::Primary => candidate.role == NodeRole::Primary,
-            Role::Replica { follows } => candidate.role == NodeRole::Replica && (*follows || candidate.stale),
+            Role::Replica { link_up } => candidate.role == NodeRole::Replica && (*link_up || candidate.stale),
             Role::Other(_) => false,
         };
-        if fits {
+        if is_match {
             self.resolved(at, &probe);
             return;
         }
@@ -578,26 +585,26 @@ impl Discovery {
             expected: candidate.role.as_str().into(),
             found: match role {
                 Role::Primary => "primary".into(),
-                Role::Replica { follows: true } => "replica".into(),
-                Role::Replica { follows: false } => "replica without its primary".into(),
+                Role::Replica { link_up: true } => "replica".into(),
+                Role::Replica { link_up: false } => "replica without its primary".into(),
                 Role::Other(other) => other,
             },
         };
         self.close(Some(probe.link));
         let mut rest = probe.rest.clone();
         if lost_primary && self.config.stale == Stale::LastResort {
-            self.put_back(at, &mut rest, candidate);
+            self.requeue_as_stale(at, &mut rest, candidate);
         }
         self.skip_node(request, candidate, failure, rest);
     }
 
     /// Requeues a replica that lost its primary after the sentinel last checked it, after the other replicas.
-    fn put_back(&self, at: usize, rest: &mut VecDeque<Candidate>, candidate: &Candidate) {
-        let before_the_primary = self.requests[at].preference == ReadPreference::ReplicaOrPrimary && !rest.is_empty();
-        let place = rest.len() - usize::from(before_the_primary);
+    fn requeue_as_stale(&self, at: usize, rest: &mut VecDeque<Candidate>, candidate: &Candidate) {
+        let before_primary = self.requests[at].preference == ReadPreference::ReplicaOrPrimary && !rest.is_empty();
+        let index = rest.len() - usize::from(before_primary);
         let stale = true;
         rest.insert(
-            place,
+            index,
             Candidate {
                 stale,
                 ..candidate.clone()
@@ -617,7 +624,7 @@ impl Discovery {
         self.probe_next(request, rest);
     }
 
-    fn probe_silent(&mut self, request: RequestId) {
+    fn probe_unreachable(&mut self, request: RequestId) {
         let Some(at) = self.request_at(request) else { return };
         if let Some(probe) = self.requests[at].probe.take() {
             let address = probe.candidate.address.clone();
@@ -640,7 +647,7 @@ impl Discovery {
         let (link, address, role) = (probe.link, probe.candidate.address.clone(), probe.candidate.role);
         self.rounds.succeeded();
         if role == NodeRole::Primary {
-            self.primary_is(&address);
+            self.set_primary(&address);
         }
         if request.is_check {
             self.close(Some(link));
@@ -649,7 +656,7 @@ impl Discovery {
         let preference = request.preference;
         self.links.insert(
             link,
-            Link::Handed {
+            Link::HandedOut {
                 address: address.clone(),
                 role,
                 preference,
@@ -666,7 +673,7 @@ impl Discovery {
     // ---- primary changes
 
     /// Records a confirmed primary. If it has changed, invalidates the connections whose server now has the wrong role.
-    fn primary_is(&mut self, address: &Address) {
+    fn set_primary(&mut self, address: &Address) {
         if self.primary.as_ref().is_some_and(|known| known.same(address)) {
             return;
         }
@@ -682,17 +689,17 @@ impl Discovery {
         });
     }
 
-    fn invalidate(&mut self, reason: InvalidReason, is_over: impl Fn(&Address, NodeRole, ReadPreference) -> bool) {
-        let over = |(&link, kind): (&LinkId, &Link)| match kind {
-            Link::Handed {
+    fn invalidate(&mut self, reason: InvalidReason, is_invalid: impl Fn(&Address, NodeRole, ReadPreference) -> bool) {
+        let affected = |(&link, kind): (&LinkId, &Link)| match kind {
+            Link::HandedOut {
                 address,
                 role,
                 preference,
-            } if is_over(address, *role, *preference) => Some(link),
+            } if is_invalid(address, *role, *preference) => Some(link),
             _ => None,
         };
-        let over: Vec<LinkId> = self.links.iter().filter_map(over).collect();
-        for link in over {
+        let links: Vec<LinkId> = self.links.iter().filter_map(affected).collect();
+        for link in links {
             self.links.remove(&link);
             self.push(Output::Invalidate { link, reason });
         }
@@ -736,12 +743,12 @@ impl Discovery {
     }
 
     pub(super) fn push(&mut self, output: Output) {
-        self.out.push_back(output);
+        self.outputs.push_back(output);
     }
 
     pub(super) fn trace(&mut self, event: impl FnOnce() -> Trace) {
         if self.config.trace {
-            self.out.push_back(Output::Trace(event()));
+            self.outputs.push_back(Output::Trace(event()));
         }
     }
 }

@@ -60,18 +60,18 @@
 //! There is no connection pool. A dead subscription cannot be distinguished from an idle one, so correctness does not
 //! depend on subscriptions.
 
-mod answers;
-mod choice;
 mod config;
 mod error;
 mod listen;
 mod machine;
 mod output;
+mod replies;
 mod round;
+mod selection;
 
-pub use choice::ReadPreference;
 pub use config::{Config, Stale};
 pub use error::{Error, Failure};
 pub use listen::CHANNELS;
 pub use machine::Discovery;
 pub use output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Skipped, Trace};
+pub use selection::ReadPreference;

@@ -4,8 +4,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::super::{Address, LinkId, Millis};
-use super::choice::ReadPreference;
 use super::error::Failure;
+use super::selection::ReadPreference;
 use crate::hash::pinned;
 use crate::resp::Bytes;
 

@@ -4,11 +4,11 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::super::{Address, LinkId, Millis};
-use super::answers::{self, AddressAnswer, Instance};
 use super::config::Config;
 use super::error::{Error, Failure};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Skipped, Trace};
+use super::replies::{self, AddressReply, Instance};
 use crate::added::{Added, Unhashed};
 use crate::hash::{pinned, serde_names};
 use crate::random::Random;
@@ -16,7 +16,7 @@ use crate::resp::Value;
 
 /// The maximum number of learned sentinels to keep although the last answer omitted them or reported them as down. That
 /// answer may come from a partitioned sentinel, so some must be kept, but each dead one costs a timeout.
-const MAX_DOUBTED_SENTINELS: usize = 4;
+const MAX_UNCONFIRMED_SENTINELS: usize = 4;
 
 /// The known sentinels and the schedule of rounds.
 #[pinned("Rounds sentinels current next_at failed trust")]
@@ -42,7 +42,7 @@ pub(super) struct Trust {
     /// Whether the servers reported by the first sentinel are still being probed.
     is_answer_untested: bool,
     /// The number of consecutive answers that led to no usable server.
-    misleading: usize,
+    unusable_answers: usize,
     pub(super) has_legacy_rules: bool,
 }
 
@@ -59,12 +59,12 @@ pub(super) struct Round {
     tried: usize,
     link: LinkId,
     give_up_at: Millis,
-    questions: Vec<Question>,
+    queries: Vec<Query>,
     /// The queries awaiting a reply.
-    open: VecDeque<Question>,
+    pending: VecDeque<Query>,
     primary: Option<Address>,
     others: Option<Vec<Address>>,
-    living_others: usize,
+    live_others: usize,
     replicas: Option<Vec<Instance>>,
     /// The number of sentinels that did not know the master name.
     unknown: usize,
@@ -75,7 +75,7 @@ pub(super) struct Round {
 #[pinned("Address, Sentinels, Replicas, Slaves")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-enum Question {
+enum Query {
     Address,
     Sentinels,
     Replicas,
@@ -83,7 +83,7 @@ enum Question {
     Slaves,
 }
 
-impl Question {
+impl Query {
     fn word(self) -> &'static str {
         match self {
             Self::Address => "GET-MASTER-ADDR-BY-NAME",
@@ -117,9 +117,9 @@ impl Rounds {
         let doubled = config.backoff_ms.saturating_mul(1 << self.failed.min(20));
         let wait = doubled.min(config.max_backoff_ms).max(config.backoff_ms);
         // The value is positive, so the casts are lossless.
-        let chance = random.below((wait / 4 + 1) as u64) as Millis;
+        let jitter = random.below((wait / 4 + 1) as u64) as Millis;
         self.failed = self.failed.saturating_add(1);
-        let wait = wait.saturating_add(chance);
+        let wait = wait.saturating_add(jitter);
         self.next_at = Some(now.saturating_add(wait));
         wait
     }
@@ -127,7 +127,7 @@ impl Rounds {
     pub(super) fn succeeded(&mut self) {
         self.failed = 0;
         self.next_at = None;
-        (self.trust.is_answer_untested, self.trust.misleading) = (false, 0);
+        (self.trust.is_answer_untested, self.trust.unusable_answers) = (false, 0);
     }
 
     /// Moves the last sentinel that answered to the back, since its servers were unusable. Returns whether some
@@ -135,9 +135,9 @@ impl Rounds {
     pub(super) fn distrust_answer(&mut self) -> bool {
         if core::mem::take(&mut self.trust.is_answer_untested) {
             self.sentinels.rotate_left(1);
-            self.trust.misleading = (self.trust.misleading + 1) % self.sentinels.len();
+            self.trust.unusable_answers = (self.trust.unusable_answers + 1) % self.sentinels.len();
         }
-        self.trust.misleading > 0
+        self.trust.unusable_answers > 0
     }
 
     pub(super) fn put_first(&mut self, sentinel: &Address) {
@@ -149,7 +149,7 @@ impl Rounds {
 
 impl Round {
     pub(super) fn asks_replicas(&self) -> bool {
-        self.questions.contains(&Question::Replicas)
+        self.queries.contains(&Query::Replicas)
     }
 
     fn failure(self, config: &Config) -> Failure {
@@ -177,13 +177,13 @@ impl Discovery {
         if self.rounds.current.is_some() || !due || !self.requests.iter().any(|request| request.is_waiting()) {
             return;
         }
-        let mut questions = Vec::from([Question::Address]);
+        let mut queries = Vec::from([Query::Address]);
         if self.config.learn_sentinels || self.config.min_other_sentinels > 0 {
-            questions.push(Question::Sentinels);
+            queries.push(Query::Sentinels);
         }
         let wants = self.requests.iter().filter(|request| request.is_waiting());
         if wants.clone().any(|request| request.preference.wants_replicas()) {
-            questions.push(Question::Replicas);
+            queries.push(Query::Replicas);
         }
         self.rounds.next_at = None;
         self.rounds.current = Some(Round {
@@ -191,11 +191,11 @@ impl Discovery {
             tried: 0,
             link: 0,
             give_up_at: 0,
-            questions,
-            open: VecDeque::new(),
+            queries,
+            pending: VecDeque::new(),
             primary: None,
             others: None,
-            living_others: 0,
+            live_others: 0,
             replicas: None,
             unknown: 0,
             most_others: None,
@@ -215,13 +215,13 @@ impl Discovery {
             self.round_failed(&failure, again_in_ms);
             return;
         };
-        let address = self.config.reach(sentinel);
+        let address = self.config.map_address(sentinel);
         round.link = self.open(Link::Ask, address, Purpose::Ask);
         round.give_up_at = self.now.saturating_add(self.config.sentinel_timeout_ms);
         round.tried += 1;
-        round.open.clear();
+        round.pending.clear();
         (round.primary, round.others, round.replicas) = (None, None, None);
-        round.living_others = 0;
+        round.live_others = 0;
         self.rounds.current = Some(round);
     }
 
@@ -230,19 +230,19 @@ impl Discovery {
             .rounds
             .current
             .as_mut()
-            .filter(|round| round.link == link && round.open.is_empty())
+            .filter(|round| round.link == link && round.pending.is_empty())
         else {
             return;
         };
-        round.open.extend(&round.questions);
-        for question in round.questions.clone() {
-            self.ask(link, question);
+        round.pending.extend(&round.queries);
+        for query in round.queries.clone() {
+            self.ask(link, query);
         }
     }
 
-    fn ask(&mut self, link: LinkId, question: Question) {
+    fn ask(&mut self, link: LinkId, query: Query) {
         let name = self.config.name.clone();
-        self.send(link, &["SENTINEL", question.word(), &name]);
+        self.send(link, &["SENTINEL", query.word(), &name]);
     }
 
     pub(super) fn round_reply(&mut self, link: LinkId, reply: &Value, now: Millis) -> Result<(), Error> {
@@ -250,19 +250,19 @@ impl Discovery {
         let Some(round) = round else {
             return Err(Error::UnknownLink(link));
         };
-        let Some(question) = round.open.pop_front() else {
+        let Some(query) = round.pending.pop_front() else {
             return Err(Error::UnexpectedReply(link));
         };
         self.now = now;
-        match question {
-            Question::Address => match answers::address(reply) {
-                AddressAnswer::At(address) => round.primary = Some(address),
-                AddressAnswer::Unknown => {
+        match query {
+            Query::Address => match replies::address(reply) {
+                AddressReply::At(address) => round.primary = Some(address),
+                AddressReply::Unknown => {
                     round.unknown += 1;
                     self.skip_sentinel(Skipped::UnknownName);
                     return Ok(());
                 }
-                AddressAnswer::Refused(message) => {
+                AddressReply::Refused(message) => {
                     if let Some(sentinel) = round.order.front().cloned() {
                         round.refused = Some((sentinel, message.clone()));
                     }
@@ -270,21 +270,21 @@ impl Discovery {
                     return Ok(());
                 }
             },
-            Question::Sentinels => {
-                let others = answers::instances(reply).unwrap_or_default();
-                round.living_others = others.iter().filter(|other| !other.is_down).count();
+            Query::Sentinels => {
+                let others = replies::instances(reply).unwrap_or_default();
+                round.live_others = others.iter().filter(|other| !other.is_down).count();
                 let keeps_dead = self.rounds.trust.has_legacy_rules;
-                let living = others.into_iter().filter(|other| keeps_dead || !other.is_down);
-                round.others = Some(living.map(|other| other.address).collect());
+                let live = others.into_iter().filter(|other| keeps_dead || !other.is_down);
+                round.others = Some(live.map(|other| other.address).collect());
             }
-            Question::Replicas if reply.is_error() => {
-                round.open.push_back(Question::Slaves);
-                self.ask(link, Question::Slaves);
+            Query::Replicas if reply.is_error() => {
+                round.pending.push_back(Query::Slaves);
+                self.ask(link, Query::Slaves);
                 return Ok(());
             }
-            Question::Replicas | Question::Slaves => round.replicas = answers::instances(reply),
+            Query::Replicas | Query::Slaves => round.replicas = replies::instances(reply),
         }
-        if round.open.is_empty() {
+        if round.pending.is_empty() {
             self.sentinel_answered();
         }
         Ok(())
@@ -294,7 +294,7 @@ impl Discovery {
         let Some(round) = &mut self.rounds.current else {
             return;
         };
-        let others = round.living_others;
+        let others = round.live_others;
         if others < self.config.min_other_sentinels {
             round.most_others = round.most_others.max(Some(others));
             self.skip_sentinel(Skipped::Alone { others });
@@ -308,12 +308,12 @@ impl Discovery {
             return;
         };
         self.rounds.put_first(&sentinel);
-        let living = round.others.as_deref().unwrap_or_default();
+        let live = round.others.as_deref().unwrap_or_default();
         if self.rounds.trust.has_legacy_rules {
-            self.learn_sentinels(living);
+            self.learn_sentinels(live);
         } else {
             self.rounds.trust.is_answer_untested = true;
-            self.update_sentinels(living);
+            self.update_sentinels(live);
         }
         self.trace(|| Trace::SentinelAnswered {
             sentinel,
@@ -323,20 +323,16 @@ impl Discovery {
     }
 
     /// Adds the live sentinels. Other learned sentinels are moved to the back or removed.
-    fn update_sentinels(&mut self, living: &[Address]) {
-        let is_doubted = |known: &Address| {
-            !living
-                .iter()
-                .chain(&self.config.sentinels)
-                .any(|other| other.same(known))
-        };
-        let (doubted, kept): (Vec<_>, Vec<_>) = self.rounds.sentinels.drain(1..).partition(is_doubted);
+    fn update_sentinels(&mut self, live: &[Address]) {
+        let is_unconfirmed =
+            |known: &Address| !live.iter().chain(&self.config.sentinels).any(|other| other.same(known));
+        let (unconfirmed, kept): (Vec<_>, Vec<_>) = self.rounds.sentinels.drain(1..).partition(is_unconfirmed);
         self.rounds.sentinels.extend(kept);
-        self.learn_sentinels(living);
+        self.learn_sentinels(live);
         let room = self.config.max_sentinels.saturating_sub(self.rounds.sentinels.len());
         self.rounds
             .sentinels
-            .extend(doubted.into_iter().take(room.min(MAX_DOUBTED_SENTINELS)));
+            .extend(unconfirmed.into_iter().take(room.min(MAX_UNCONFIRMED_SENTINELS)));
     }
 
     fn learn_sentinels(&mut self, others: &[Address]) {
@@ -363,7 +359,7 @@ impl Discovery {
     }
 
     /// Skips the current sentinel because it is unreachable.
-    pub(super) fn round_silent(&mut self) {
+    pub(super) fn sentinel_unreachable(&mut self) {
         self.skip_sentinel(Skipped::Silent);
     }
 

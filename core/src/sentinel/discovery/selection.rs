@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use super::super::Address;
 use super::NodeRole;
-use super::answers::Instance;
 use super::config::{Config, Stale};
+use super::replies::Instance;
 use crate::hash::pinned;
 
 /// The kind of server that a request asks for.
@@ -45,9 +45,9 @@ pub(super) struct Candidate {
 #[pinned("Turns")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(super) struct Turns(Vec<(Address, i64)>);
+pub(super) struct RoundRobin(Vec<(Address, i64)>);
 
-impl Turns {
+impl RoundRobin {
     /// Sorts the candidates by credit, so that the next pick comes first. Drops those with weight 0.
     fn order(&mut self, config: &Config, mut candidates: Vec<Candidate>) -> Vec<Candidate> {
         candidates.retain(|candidate| config.weight(&candidate.address) > 0);
@@ -78,38 +78,38 @@ impl Turns {
     }
 }
 
-/// Returns the servers to try, in order. `turns` must be the one that belongs to `preference`.
+/// Returns the servers to try, in order. `balancer` must be the one that belongs to `preference`.
 pub(super) fn candidates(
     config: &Config,
-    turns: &mut Turns,
-    first_turn: u32,
+    balancer: &mut RoundRobin,
+    start_offset: u32,
     preference: ReadPreference,
     primary: &Address,
     replicas: &[Instance],
 ) -> Vec<Candidate> {
-    let the_primary = Candidate {
+    let primary_candidate = Candidate {
         address: primary.clone(),
         role: NodeRole::Primary,
         stale: false,
     };
     if preference == ReadPreference::Primary {
-        return Vec::from([the_primary]);
+        return Vec::from([primary_candidate]);
     }
-    let fit = replicas
+    let available = replicas
         .iter()
         .filter(|replica| !replica.is_down && !replica.address.same(primary));
     let as_candidate = |replica: &Instance| Candidate {
         address: replica.address.clone(),
         role: NodeRole::Replica,
-        stale: !replica.follows,
+        stale: !replica.link_up,
     };
-    let (stale, mut fresh): (Vec<_>, Vec<_>) = fit.map(as_candidate).partition(|candidate| candidate.stale);
+    let (stale, mut fresh): (Vec<_>, Vec<_>) = available.map(as_candidate).partition(|candidate| candidate.stale);
     if preference == ReadPreference::Any {
-        fresh.insert(0, the_primary.clone());
+        fresh.insert(0, primary_candidate.clone());
     }
-    let first = (first_turn as usize).checked_rem(fresh.len());
+    let first = (start_offset as usize).checked_rem(fresh.len());
     fresh.rotate_left(first.unwrap_or(0));
-    let mut order = turns.order(config, fresh);
+    let mut order = balancer.order(config, fresh);
     if config.stale == Stale::LastResort {
         order.extend(
             stale
@@ -118,7 +118,7 @@ pub(super) fn candidates(
         );
     }
     if preference == ReadPreference::ReplicaOrPrimary {
-        order.push(the_primary);
+        order.push(primary_candidate);
     }
     order
 }

@@ -9,24 +9,24 @@ use crate::resp::Value;
 
 /// The parsed reply to `SENTINEL GET-MASTER-ADDR-BY-NAME`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum AddressAnswer {
+pub(super) enum AddressReply {
     At(Address),
     /// A null reply: the master name is unknown.
     Unknown,
     Refused(String),
 }
 
-pub(super) fn address(reply: &Value) -> AddressAnswer {
+pub(super) fn address(reply: &Value) -> AddressReply {
     match reply {
-        Value::Null | Value::NullArray => AddressAnswer::Unknown,
+        Value::Null | Value::NullArray => AddressReply::Unknown,
         Value::Array(items) => match &items[..] {
             [host, port] => match endpoint(text(host), text(port)) {
-                Some(address) => AddressAnswer::At(address),
-                None => AddressAnswer::Refused(alloc::format!("{reply}")),
+                Some(address) => AddressReply::At(address),
+                None => AddressReply::Refused(alloc::format!("{reply}")),
             },
-            _ => AddressAnswer::Refused(alloc::format!("{reply}")),
+            _ => AddressReply::Refused(alloc::format!("{reply}")),
         },
-        _ => AddressAnswer::Refused(message(reply)),
+        _ => AddressReply::Refused(message(reply)),
     }
 }
 
@@ -39,7 +39,7 @@ pub(super) struct Instance {
     /// Whether the flags include `s_down`, `o_down` or `disconnected`.
     pub(super) is_down: bool,
     /// Whether `master-link-status` is `ok`. Also true if the field is absent, as it is for sentinels.
-    pub(super) follows: bool,
+    pub(super) link_up: bool,
 }
 
 /// Parses a list of instances. Returns `None` for any other reply, such as the error for an unknown master name.
@@ -71,7 +71,7 @@ fn instance(entry: &Value) -> Option<Instance> {
         is_down: flags
             .split(',')
             .any(|flag| matches!(flag, "s_down" | "o_down" | "disconnected")),
-        follows: field("master-link-status").is_none_or(|status| status == "ok"),
+        link_up: field("master-link-status").is_none_or(|status| status == "ok"),
     })
 }
 
@@ -79,7 +79,7 @@ fn instance(entry: &Value) -> Option<Instance> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Role {
     Primary,
-    Replica { follows: bool },
+    Replica { link_up: bool },
     Other(String),
 }
 
@@ -90,7 +90,7 @@ pub(super) fn role(reply: &Value) -> Option<Role> {
         Value::Array(items) => Some(match (items.first().and_then(text), items.get(3).and_then(text)) {
             (Some("master"), _) => Role::Primary,
             (Some("slave"), state) => Role::Replica {
-                follows: state == Some("connected"),
+                link_up: state == Some("connected"),
             },
             (other, _) => Role::Other(other.unwrap_or("nothing").into()),
         }),
@@ -108,7 +108,7 @@ pub(super) fn role_of_info(reply: &Value) -> Role {
     match field("role") {
         Some("master") => Role::Primary,
         Some("slave") => Role::Replica {
-            follows: field("master_link_status") == Some("up"),
+            link_up: field("master_link_status") == Some("up"),
         },
         other => Role::Other(other.unwrap_or("nothing").into()),
     }

@@ -9,15 +9,15 @@ use super::server::{Millis, Sentinel};
 use crate::hash::{Pinned, Text};
 
 /// The maximum size of a cached hello, in bytes.
-const LONGEST: usize = 256;
+const MAX_PAYLOAD_LEN: usize = 256;
 
 /// The number of slots that a lookup probes.
-const PLACES: usize = 4;
+const PROBED_SLOTS: usize = 4;
 
 /// Hellos that changed nothing, and need not be parsed again until the configuration changes. The cache holds no
 /// information of its own: comparisons ignore it, and clones and saved states omit it.
 #[derive(Default)]
-pub(super) struct Heard {
+pub(super) struct HelloCache {
     /// A hash table whose length is a power of two.
     entries: Vec<Option<Entry>>,
 }
@@ -33,14 +33,14 @@ struct Entry {
 
 impl Sentinel {
     /// Returns whether this hello is cached and still changes nothing. If so, updates its sender's `last_hello`.
-    pub(super) fn heard_before(&mut self, payload: &[u8], now: Millis) -> bool {
-        let entries = &self.heard.entries;
+    pub(super) fn check_hello_cache(&mut self, payload: &[u8], now: Millis) -> bool {
+        let entries = &self.hello_cache.entries;
         if entries.is_empty() {
             return false;
         }
         let hash = hash(payload);
-        let found = places(hash, entries.len()).find_map(|place| {
-            let entry = entries[place].as_ref()?;
+        let found = slots(hash, entries.len()).find_map(|slot| {
+            let entry = entries[slot].as_ref()?;
             (entry.hash == hash && *entry.payload == *payload).then_some(entry)
         });
         let Some(entry) = found.filter(|entry| entry.changes == self.changes()) else {
@@ -57,25 +57,25 @@ impl Sentinel {
     }
 
     /// Caches a hello that changed nothing. `sender` is `None` for this sentinel's own hello.
-    pub(super) fn remember_hello(&mut self, payload: &[u8], sender: Option<usize>) {
+    pub(super) fn cache_hello(&mut self, payload: &[u8], sender: Option<usize>) {
         // With tracing on, every ignored hello must produce its trace.
-        if self.config.trace || payload.len() > LONGEST {
+        if self.config.trace || payload.len() > MAX_PAYLOAD_LEN {
             return;
         }
         let (changes, hash) = (self.changes(), hash(payload));
-        let enough = (2 * self.instances.len()).next_power_of_two().max(PLACES);
-        let entries = &mut self.heard.entries;
-        if entries.len() < enough {
+        let capacity = (2 * self.instances.len()).next_power_of_two().max(PROBED_SLOTS);
+        let entries = &mut self.hello_cache.entries;
+        if entries.len() < capacity {
             entries.clear();
-            entries.resize_with(enough, || None);
+            entries.resize_with(capacity, || None);
         }
-        let is_free = |place: &usize| {
-            let entry = entries[*place].as_ref();
+        let is_free = |slot: &usize| {
+            let entry = entries[*slot].as_ref();
             entry.is_none_or(|entry| entry.changes != changes || entry.hash == hash)
         };
-        let mut all = places(hash, entries.len());
-        let place = all.clone().find(is_free).or(all.next()).unwrap_or(0);
-        entries[place] = Some(Entry {
+        let mut all = slots(hash, entries.len());
+        let slot = all.clone().find(is_free).or(all.next()).unwrap_or(0);
+        entries[slot] = Some(Entry {
             hash,
             payload: payload.into(),
             changes,
@@ -85,10 +85,10 @@ impl Sentinel {
 }
 
 /// Returns the slots to probe for `hash`.
-fn places(hash: u64, len: usize) -> impl Iterator<Item = usize> + Clone {
+fn slots(hash: u64, len: usize) -> impl Iterator<Item = usize> + Clone {
     // The upper bits are better mixed.
     let first = (hash >> 32) as usize;
-    (first..first + PLACES).map(move |place| place & (len - 1))
+    (first..first + PROBED_SLOTS).map(move |slot| slot & (len - 1))
 }
 
 /// Hashes only the start, which identifies the sender, and the end, which identifies the master. Lookups compare the
@@ -102,28 +102,29 @@ fn hash(payload: &[u8]) -> u64 {
     })
 }
 
-impl Clone for Heard {
+impl Clone for HelloCache {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-impl PartialEq for Heard {
+impl PartialEq for HelloCache {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl Eq for Heard {}
+impl Eq for HelloCache {}
 
-impl fmt::Debug for Heard {
+impl fmt::Debug for HelloCache {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Heard")
+        f.write_str("HelloCache")
     }
 }
 
-impl Pinned for Heard {
+impl Pinned for HelloCache {
     fn write(&self, text: &mut Text) {
+        // State hashes depend on this token.
         text.token("Heard");
     }
 }
