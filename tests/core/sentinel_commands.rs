@@ -641,7 +641,7 @@ fn a_configuration_reads_as_editors_and_servers_leave_it() {
     let error = Sentinel::new(Config::new(&run_id(1), 1), &wrong, 0)
         .unwrap_err()
         .to_string();
-    assert!(error.contains("a port behind a space"), "{error}");
+    assert!(error.contains("<host> <port>"), "{error}");
 }
 
 #[test]
