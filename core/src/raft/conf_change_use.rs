@@ -4,7 +4,7 @@ use super::error::Error;
 use super::log::Log;
 use super::saved::{Saved, Sink, Source};
 
-/// What the driver has done with membership changes since the node started.
+/// The driver's use of membership changes since the node started.
 ///
 /// A driver may decline a change by not applying it, so a skipped change is an error only for one that proposes changes and has never
 /// applied any.

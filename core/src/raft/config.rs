@@ -1,75 +1,83 @@
-//! What a node is made with.
+//! A node's settings and its stored state at startup.
 
 use super::message::{
     APPEND_THREAD, APPLY_THREAD, ConfState, Entry, HardState, NONE, NodeId, Snapshot, SnapshotMetadata,
 };
 use super::saved::saved;
 
-/// How a read is made linearizable (§6.4 of the dissertation).
+/// The method that makes reads linearizable (§6.4 of the Raft dissertation).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReadOnly {
-    /// By asking a quorum whether the leader still leads.
+    /// The leader confirms its leadership with a quorum for each read (ReadIndex).
     #[default]
     Safe,
-    /// By the leader's lease; needs [`Config::check_quorum`]. It is linearizable only if all members use it, with the same
-    /// `election_tick`, and tick at nearly the same rate. Without a lease, the leader asks a quorum.
+    /// The leader relies on its lease, and asks a quorum only while it has none. Requires [`Config::check_quorum`].
+    /// Reads are linearizable only if all members use this mode, with the same `election_tick`, and tick at nearly the
+    /// same rate.
     LeaseBased,
 }
 
-/// Settings of a node. [`Config::new`] gives the defaults.
+/// The settings of a Raft node. [`Config::new`] returns the defaults.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Config {
-    /// What the node is called: not 0, and none of the two thread ids.
+    /// The node ID. Must not be 0, or one of the two reserved thread IDs, 2^64 - 1 and 2^64 - 2.
     pub id: NodeId,
-    /// Where its randomness comes from. Nodes of one group should differ.
+    /// The seed for randomized election timeouts. Should differ between the nodes of a group.
     pub seed: u64,
-    /// Ticks without word from a leader after which a follower stands for election: a number drawn from here to twice as many,
-    /// less one. Default 10; more than `heartbeat_tick`.
+    /// The minimum number of ticks without a message from the leader before a follower starts an election. The actual
+    /// timeout is random, from `election_tick` to `2 * election_tick - 1`. Must be greater than `heartbeat_tick`.
+    /// Default 10.
     pub election_tick: u64,
-    /// Ticks between heartbeats. Default 1.
+    /// The number of ticks between heartbeats. Default 1.
     pub heartbeat_tick: u64,
-    /// Ask before standing for election, so that a node which was cut off does not disturb (§9.6). Default off.
+    /// Whether to run a pre-vote before each election, so that a partitioned node does not disrupt the group when it
+    /// rejoins (§9.6 of the Raft dissertation). Default off.
     pub pre_vote: bool,
-    /// Step down when a quorum was not heard of for an election timeout, and ignore candidates while a leader is heard of
-    /// (§6.2). Default off.
+    /// Whether a leader steps down after an election timeout without contact to a quorum, and followers ignore
+    /// candidates while their leader is active (§6.2 of the Raft dissertation). Default off.
     pub check_quorum: bool,
-    /// How reads are made linearizable. Default [`ReadOnly::Safe`].
+    /// The method that makes reads linearizable. Default [`ReadOnly::Safe`].
     pub read_only: ReadOnly,
-    /// Refuse proposals on followers instead of forwarding them. Default off.
+    /// Whether followers reject proposals instead of forwarding them to the leader. Default off.
     pub disable_proposal_forwarding: bool,
-    /// Let changes of membership through unchecked: something above makes sure of them. Default off.
+    /// Whether to skip the checks on proposed membership changes. The application must then validate them. Default off.
     pub disable_conf_change_validation: bool,
-    /// A leader that is removed or becomes a learner follows at once. Default off: it leads until another is elected.
+    /// Whether a leader steps down as soon as it is removed or demoted to learner. Default off: it remains leader until
+    /// another is elected.
     pub step_down_on_removal: bool,
-    /// The most bytes of entries in one message; at least one entry is sent. 0 sends one entry a message. Default 1 MiB.
+    /// The maximum size of the entries in one append message, in bytes. At least one entry is always sent, so 0 means
+    /// one entry per message. Default 1 MiB.
     pub max_size_per_msg: u64,
-    /// The most messages to a member that are not acknowledged. Default 256; at least 1.
+    /// The maximum number of unacknowledged append messages per member. At least 1. Default 256.
     pub max_inflight_msgs: usize,
-    /// The most bytes of entries to a member that are not acknowledged; 0 for no bound, else at least `max_size_per_msg`.
-    /// Default 0.
+    /// The maximum size of the unacknowledged entries per member, in bytes: 0 for no limit, otherwise at least
+    /// `max_size_per_msg`. Default 0.
     pub max_inflight_bytes: u64,
-    /// The most bytes of commands that a leader takes before they are committed; 0 for no bound. Default 0.
+    /// The maximum size of a leader's uncommitted commands, in bytes. Further proposals are dropped. Default 0, for no
+    /// limit.
     pub max_uncommitted_size: u64,
-    /// The most bytes of entries that are handed out to be applied and are not yet; 0 for `max_size_per_msg`. Default 0.
+    /// The maximum size of the entries that were emitted for applying and are not yet reported as applied, in bytes.
+    /// Default 0, which means `max_size_per_msg`.
     pub max_committed_size: u64,
-    /// Let what is appended in one go leave in one message for each member, when outputs are drained. Default on; off, messages
-    /// are those of etcd one by one.
+    /// Whether entries appended between two polls are batched into one message per member. Default on. When off, the
+    /// messages match etcd's one for one.
     pub coalesce_appends: bool,
-    /// How much the node should rather lead than others: a voter refuses a candidate of lower priority, unless its log is
-    /// longer. Of raft-rs. Default 0.
+    /// The election priority. A voter rejects a candidate whose priority is lower than its own, unless the candidate's
+    /// log is longer. A raft-rs extension. Default 0.
     pub priority: i64,
-    /// Let votes carry how far the log is committed, so that a new leader knows sooner. Of raft-rs. Default off.
+    /// Whether vote messages carry the commit index, so that a new leader learns it sooner. A raft-rs extension.
+    /// Default off.
     pub commit_by_vote: bool,
-    /// Commit only what voters of two groups have. Of raft-rs. Default off.
+    /// Whether an entry commits only once voters of two commit groups have it. A raft-rs extension. Default off.
     pub group_commit: bool,
-    /// Emit [`Trace`](super::Trace) events. Default off.
+    /// Whether to emit [`Trace`](super::Trace) events. Default off.
     pub trace: bool,
 }
 
 impl Config {
-    /// The defaults, for a node of that name and randomness.
+    /// Returns the default settings for the given node ID and random seed.
     pub fn new(id: NodeId, seed: u64) -> Self {
         Self {
             id,
@@ -95,7 +103,7 @@ impl Config {
         }
     }
 
-    /// Says what is wrong, if anything is.
+    /// Checks that every setting is within its range.
     ///
     /// # Errors
     /// [`ConfigError`].
@@ -129,13 +137,13 @@ impl Config {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[non_exhaustive]
 pub enum ConfigError {
-    /// `id` is reserved.
+    /// `id` is 0 or one of the reserved thread IDs.
     #[error("id must not be 0, 2^64 - 1 or 2^64 - 2")]
     Id,
     /// `heartbeat_tick` is 0.
     #[error("heartbeat_tick must be at least 1")]
     HeartbeatTick,
-    /// `election_tick` is not above `heartbeat_tick`, or is absurd.
+    /// `election_tick` is not greater than `heartbeat_tick`, or is 2^62 or more.
     #[error("election_tick must be more than heartbeat_tick")]
     ElectionTick,
     /// `max_inflight_msgs` is 0.
@@ -144,47 +152,50 @@ pub enum ConfigError {
     /// `max_inflight_bytes` is below `max_size_per_msg`.
     #[error("max_inflight_bytes must be 0 or at least max_size_per_msg")]
     MaxInflightBytes,
-    /// Lease reads without a lease.
+    /// Lease-based reads are enabled without `check_quorum`.
     #[error("lease based reads need check_quorum")]
     LeaseWithoutCheckQuorum,
-    /// A group id is 0 or above [`MAX_GROUP_ID`](super::MAX_GROUP_ID).
+    /// The group ID is 0 or above [`MAX_GROUP_ID`](super::MAX_GROUP_ID).
     #[error("a group id must be from 1 to 9000000")]
     GroupId,
 }
 
-/// What a node finds when it starts.
+/// The persistent state that a Raft node starts from.
 ///
-/// - [`Stored::group`]: the first members of a new group.
-/// - [`Stored::default`], which is nothing at all: a member that is added to a group later. It waits for a snapshot that names it.
-///   If there is none, the leader asks for one with [`Output::Fetch`](super::Output::Fetch).
-/// - What was persisted: a member that starts again, whichever of the two it began with.
+/// - [`Stored::group`]: for the initial members of a new group.
+/// - [`Stored::default`], which is empty: for a member that is added later. It waits for a snapshot that lists it as a
+///   member. If the leader has none, it requests one with [`Output::Fetch`](super::Output::Fetch).
+/// - The persisted state: for any member that restarts.
 ///
-/// A group may also begin without a snapshot, as etcd's `Bootstrap` has it: `conf_state` names the voters, and everything else is
-/// empty. Then a member that is added later must be given the same `conf_state`. From nothing, it would be sent a log that does
-/// not say who was there first, and would believe itself alone.
+/// A group may also start without a snapshot, as with etcd's `Bootstrap`: `conf_state` lists the voters, and everything
+/// else is empty. A member that is added later must then be given the same `conf_state`. If it started empty, it would
+/// receive a log that does not list the initial voters, and would consider itself the only member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stored {
-    /// The last hard state that was persisted. Its commit index may be behind. Beyond the last entry it is refused, because entries were
-    /// lost then.
+    /// The last persisted hard state. Its commit index may lag. A commit index beyond the last entry is rejected,
+    /// because it means that entries were lost.
     pub hard_state: HardState,
-    /// The members as of `applied`. Leave it empty to take them from the snapshot.
+    /// The membership as of `applied`. Leave it empty to use the snapshot's.
     pub conf_state: ConfState,
     /// The last snapshot; empty if there is none.
     pub snapshot: Snapshot,
     /// The durable entries, in order. Those that the snapshot covers are ignored.
     pub entries: alloc::vec::Vec<Entry>,
-    /// The last entry that a durable state machine has applied. Leave it 0 if the state machine starts from the snapshot.
+    /// The index of the last entry that a durable state machine has applied. Leave it 0 if the state machine starts
+    /// from the snapshot.
     pub applied: u64,
 }
 
 impl Stored {
-    /// A new group of these voters, for each of its first members. It begins with a snapshot of the empty state machine at index
-    /// 1 and term 1, which names the voters and whose `data` is empty. The first leader is elected in term 2, its empty entry has
-    /// index 2, and the first command index 3. The first [`Output::Persist`](super::Output::Persist) carries the snapshot.
+    /// Returns the initial state of a new group with these voters. Pass it to each initial member.
     ///
-    /// Who joins later may start so too, if it knows the first voters. If it does not, it lacks that snapshot, and must be sent one
-    /// before anything else: so it cannot take the group for another.
+    /// It holds a snapshot of the empty state machine at index 1 and term 1, which lists the voters and has empty
+    /// `data`. The first leader is elected in term 2, its empty entry has index 2, and the first command has index 3.
+    /// The first [`Output::Persist`](super::Output::Persist) carries the snapshot.
+    ///
+    /// A member that joins later may start from this state too, if it knows the initial voters. Otherwise it lacks that
+    /// snapshot and must receive one before any entries, so it cannot end up with a wrong membership.
     pub fn group(voters: &[NodeId]) -> Self {
         let conf_state = ConfState {
             voters: voters.to_vec(),
@@ -208,7 +219,7 @@ impl Stored {
         }
     }
 
-    /// A snapshot and nothing behind it.
+    /// Returns a stored state that holds only `snapshot`, with no entries after it.
     pub fn snapshot(snapshot: Snapshot) -> Self {
         Self {
             conf_state: snapshot.metadata.conf_state.clone(),

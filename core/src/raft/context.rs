@@ -1,17 +1,18 @@
-//! The context of an entry, which raft-rs has and etcd has not.
+//! Entry contexts, which raft-rs has and etcd does not.
 //!
-//! An [`Entry`] has four fields, and programs write them out. So one with a context has it in `data`, behind a mark with which no
-//! change of membership begins: then come the entry's own kind, how long the context is, the context, and what the entry holds.
+//! [`Entry`] has four public fields, and programs construct it with all of them, so there is no field for a context. An
+//! entry with a context stores it in `data`: a marker byte that starts no valid membership change, the entry's real
+//! kind, the context's length, the context, and the payload.
 
 use super::message::{Entry, EntryKind};
 
-/// No protocol buffer begins with this byte: a field of number 0 and of wire type 7.
+/// No protocol buffer starts with this byte: it would be field number 0 with wire type 7.
 const MARK: u8 = 0x07;
 
-/// What the kind of an entry with a context is called, whatever it holds.
+/// The `kind` of every entry that has a context, regardless of its payload.
 const MARKED: EntryKind = EntryKind::ConfChange;
 
-/// What an entry holds, each for itself.
+/// The decoded parts of an entry.
 pub(super) struct Parts<'a> {
     pub(super) kind: EntryKind,
     pub(super) context: &'a [u8],
@@ -19,12 +20,13 @@ pub(super) struct Parts<'a> {
 }
 
 impl Entry {
-    /// The same entry with this context in place of the one that it had; none if it is empty.
+    /// Returns the entry with its context replaced by `context`. An empty context removes it.
     ///
-    /// raft-rs has contexts, and hands one out beside each entry that it applies; etcd's members pass over them. Such an entry
-    /// has both in its `data`, and a `kind` that says nothing: ask [`content`](Self::content) and [`context`](Self::context).
-    /// So whatever is stored or sent keeps its context. What is to be applied has none, unless
-    /// [`Node::poll_with_contexts`](super::Node::poll_with_contexts) is asked.
+    /// Contexts are a raft-rs extension: opaque bytes that are delivered with each applied entry. etcd members ignore
+    /// them. An entry with a context packs both context and payload into `data`, and its `kind` is only a marker, so
+    /// read it with [`content`](Self::content) and [`context`](Self::context). Stored and sent entries therefore keep
+    /// their contexts. Entries to apply have theirs removed, unless you use
+    /// [`Node::poll_with_contexts`](super::Node::poll_with_contexts).
     ///
     /// ```
     /// use quorate::raft::{Entry, EntryKind};
@@ -39,18 +41,18 @@ impl Entry {
         Self::of_parts(self.term, self.index, Parts { kind, context, data })
     }
 
-    /// Whatever its proposer gave it beside the command; empty if that is nothing.
+    /// Returns the context that the proposer attached to the entry, or an empty slice.
     pub fn context(&self) -> &[u8] {
         self.parts().context
     }
 
-    /// What it holds beside its context: `kind` and `data`, as those of an entry without one are.
+    /// Returns the entry's real kind and payload, without its context.
     pub fn content(&self) -> (EntryKind, &[u8]) {
         let Parts { kind, data, .. } = self.parts();
         (kind, data)
     }
 
-    /// Whether it holds a change of membership.
+    /// Returns whether the entry is a membership change.
     pub(super) fn is_conf_change(&self) -> bool {
         self.parts().kind != EntryKind::Normal
     }
@@ -98,7 +100,7 @@ impl Entry {
     }
 }
 
-/// Takes the contexts off, for those who do not ask for them.
+/// Removes the entries' contexts, for applications that do not use them.
 pub(super) fn without_contexts(entries: &mut [Entry]) {
     for entry in entries.iter_mut().filter(|entry| !entry.context().is_empty()) {
         *entry = entry.clone().with_context(&[]);

@@ -1,4 +1,4 @@
-//! Elections: standing, voting and counting (§5.2 and §5.4.1 of the paper; §9.6 of the dissertation for pre-votes).
+//! Elections: campaigning, voting and counting (§5.2 and §5.4.1 of the paper; §9.6 of the dissertation for pre-votes).
 
 use super::error::Error;
 use super::log::EntryId;
@@ -9,25 +9,25 @@ use super::saved::saved;
 use super::state::{Raft, Role};
 use super::trace::{Trace, VoteRefusal};
 
-/// Why a node stands for election.
+/// The type of an election campaign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Campaign {
-    /// To learn whether it could win.
+    /// A pre-vote, to learn whether the node could win.
     PreElection,
-    /// Because it heard from no leader.
+    /// A regular election, usually after the election timeout.
     Election,
-    /// Because the leader told it to.
+    /// An election that the leader requested, for a leadership transfer.
     Transfer,
 }
 
 saved!(enum Campaign { 0 => PreElection, 1 => Election, 2 => Transfer });
 
-/// What a request for a vote says when the leader wants it: the lease does not stand in its way (§4.2.3).
+/// The context of a vote request during a leadership transfer. It overrides the leader lease (§4.2.3).
 const CAMPAIGN_TRANSFER: &[u8] = b"CampaignTransfer";
 
 impl Raft {
-    /// Stands for election, if anything can come of it.
+    /// Starts an election, if the node is eligible.
     pub(super) fn hup(&mut self) -> Result<(), Error> {
         let campaign = if self.config.pre_vote {
             Campaign::PreElection
@@ -47,12 +47,12 @@ impl Raft {
             self.tracer.emit(|| Trace::HupUnpromotable);
             return Ok(());
         }
-        // Rule 10: else two configurations could elect a leader each.
+        // Rule 10: otherwise two configurations could each elect a leader.
         if self.log.has_conf_change(self.log.applied, self.log.committed) {
             self.tracer.emit(|| Trace::HupPendingConfChange { term });
             return Ok(());
         }
-        // Rule 40: its own vote is bound by its promise too, so the election starts when that ends.
+        // Rule 40: the lease promise also binds the node's own vote, so delay the election until it expires.
         if campaign != Campaign::Transfer && self.promised_ticks() > 0 {
             self.election_timeout = self.election_elapsed + self.promised_ticks();
             return Ok(());
@@ -81,14 +81,14 @@ impl Raft {
             },
             false => EntryId::default(),
         };
-        // Rule 35: a vote is granted for the log that the request names. If a crash took that log and the term, the node could stand in
-        // the same term again and count the late grant for a shorter log.
+        // Rule 35: a vote is granted for the log that the request describes. If a crash lost that log and the term, the
+        // node could campaign in the same term again and count the late grant for a shorter log.
         let waits_for_disk = kind == MessageKind::Vote
             && (self.log.has_unstable() || self.log.has_incoming_snapshot())
             && !self.rules.broken(BrokenRule::CampaignBeforeDurable);
         for &voter in self.members.config.voters().as_slice() {
             if voter == self.id() {
-                // Its own vote counts once it is durable, as any other (rule 2).
+                // Like any other vote, the node's own counts only once it is durable (rule 2).
                 self.send(Message {
                     term,
                     ..Message::to(response_to(kind), voter)
@@ -122,7 +122,8 @@ impl Raft {
         }
     }
 
-    /// Rule 5: whether a request for a vote is ignored, because a leader was heard of within the least election timeout.
+    /// Rule 5: returns whether to ignore a vote request because the leader was active within the minimum election
+    /// timeout.
     pub(super) fn ignores_in_lease(&mut self, message: &Message) -> bool {
         let in_lease = self.config.check_quorum
             && self.lead != NONE
@@ -144,7 +145,7 @@ impl Raft {
         in_lease
     }
 
-    /// Answers a request for a vote or a pre-vote.
+    /// Handles a vote or pre-vote request.
     pub(super) fn handle_vote(&mut self, message: &Message) -> Result<(), Error> {
         let (kind, to, term, vote, last) = (message.kind, message.from, self.term, self.vote, self.last());
         let candidate = candidate(message);
@@ -159,13 +160,13 @@ impl Raft {
                     last,
                     candidate,
                 });
-                // Rule 4: a grant carries the term asked about, or a pre-candidate would take it for stale.
+                // Rule 4: a grant carries the request's term, or a pre-candidate would discard it as stale.
                 self.send(Message {
                     term: message.term,
                     ..Message::to(response, to)
                 });
                 if kind == MessageKind::Vote {
-                    // Rule 3: only a real vote changes anything here.
+                    // Rule 3: only a real vote changes local state.
                     self.election_elapsed = 0;
                     self.vote = to;
                 }
@@ -202,8 +203,8 @@ impl Raft {
             commit_term: commit.term,
             ..Message::to(response, to)
         };
-        // Rule 39: this node can never lead, and the candidate may need its vote only because it does not know that. The term goes in
-        // `log_term`, which both dialects have.
+        // Rule 39: this node can never become leader, and the candidate may need its vote only because it has not
+        // learned of the removal. The term goes in `log_term`, which both dialects have.
         if self.is_non_voter() {
             (refusal.commit, refusal.log_term) = (committed, self.log.term(committed).unwrap_or(0));
         }
@@ -221,13 +222,13 @@ impl Raft {
         }
     }
 
-    /// Returns whether this node knows the voters, and is none of them.
+    /// Returns whether this node knows the voters and is not one of them.
     pub(super) fn is_non_voter(&self) -> bool {
         let members = &self.members.config;
         !members.incoming.is_empty() && !members.is_voter(self.id()) && !self.rules.broken(BrokenRule::HideRemoval)
     }
 
-    /// Answers a request for a vote or a pre-vote from an earlier term, so that a node which is behind learns of it (rule 6).
+    /// Rejects a vote or pre-vote request from an earlier term, so that the sender learns the current term (rule 6).
     pub(super) fn refuse_stale_request(&mut self, message: &Message) {
         let (kind, to, term, vote, last) = (message.kind, message.from, self.term, self.vote, self.last());
         let reason = VoteRefusal::EarlierTerm;
@@ -244,9 +245,10 @@ impl Raft {
         self.refuse_vote(response_to(kind), to);
     }
 
-    /// Rule 3: who may not have this vote. Rule 9: a learner votes too, for it may be a voter without knowing it.
+    /// Returns the reason to refuse the vote, if any (rule 3). A learner votes too, because it may have been promoted
+    /// without knowing it (rule 9).
     fn vote_refusal(&self, message: &Message) -> Option<VoteRefusal> {
-        // Rule 40: a promise to a leader outlasts a restart and a change of term.
+        // Rule 40: a lease promise outlasts a restart and a change of term.
         let is_promised = self.promised_ticks() > 0 && message.context != CAMPAIGN_TRANSFER;
         let first = self.vote == NONE && self.lead == NONE && !is_promised;
         let about_future = message.kind == MessageKind::PreVote && message.term > self.term;
@@ -267,7 +269,7 @@ impl Raft {
         None
     }
 
-    /// Counts a vote, and acts on how the election stands.
+    /// Records a vote response, and acts on the result if the election is decided.
     pub(super) fn handle_vote_response(&mut self, message: &Message) -> Result<(), Error> {
         let (kind, from, term, granted) = (message.kind, message.from, self.term, !message.reject);
         self.tracer.emit(|| Trace::VoteReceived {
@@ -276,7 +278,7 @@ impl Raft {
             term,
             granted,
         });
-        // Rule 8: the first answer of a voter counts.
+        // Rule 8: only a voter's first response counts.
         if !self.votes.iter().any(|(voter, _)| *voter == from) {
             self.votes.push((from, granted));
         }
@@ -299,21 +301,22 @@ impl Raft {
         };
         match self.members.config.vote_result(vote) {
             VoteResult::Won if self.role == Role::PreCandidate => self.campaign(Campaign::Election),
-            // Rule 35: its own vote arrives when the term is durable. A leader that forgot its term could win it a second time.
+            // Rule 35: the node's own vote arrives once the term is durable. A leader that lost its term in a crash
+            // could win it a second time.
             VoteResult::Won if vote(self.id()).is_none() && !self.rules.broken(BrokenRule::LeadBeforeDurable) => {}
             VoteResult::Won => {
                 self.become_leader();
                 self.broadcast_append();
             }
-            // Rule 8: at the own term; a refusal of a pre-vote carries another.
+            // Rule 8: use the node's own term, because a pre-vote rejection may carry another.
             VoteResult::Lost => self.become_follower(self.term, NONE),
             VoteResult::Pending => {}
         }
         self.commit_by_vote(message)
     }
 
-    /// Learns from a vote how far the log is committed, as raft-rs does: the entry at that index and term is committed wherever
-    /// it is found.
+    /// Learns the commit index from a vote message, as raft-rs does. An entry with that index and term is committed in
+    /// any log that contains it.
     fn commit_by_vote(&mut self, message: &Message) -> Result<(), Error> {
         let said = EntryId {
             index: message.commit,
@@ -330,14 +333,14 @@ impl Raft {
         if !self.log.maybe_commit(committed) {
             return;
         }
-        // A candidate that learns of a change of membership may count votes of those who have none any more (rule 10).
+        // Rule 10: after a newly committed membership change, a candidate might count votes of removed voters.
         let candidate = matches!(self.role, Role::Candidate | Role::PreCandidate);
         if candidate && self.log.has_conf_change(before, self.log.committed) {
             self.become_follower(self.term, NONE);
         }
     }
 
-    /// Rule 11: told by the leader to stand, at once and without a pre-vote.
+    /// Rule 11: starts an election on the leader's request, immediately and without a pre-vote.
     pub(super) fn handle_timeout_now(&mut self, message: &Message) -> Result<(), Error> {
         let (from, term, role) = (message.from, self.term, self.role);
         if role != Role::Follower {

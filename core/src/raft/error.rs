@@ -1,98 +1,100 @@
-//! Why an input was refused.
+//! The errors of the Raft node.
 
 use super::config::ConfigError;
 use super::membership::MembershipError;
 use super::message::{MessageKind, NodeId};
 use super::trace::{ConfChangeRefusal, Dropped};
 
-/// Why an input was refused. The state is as it was before, but for [`Error::Corrupt`].
+/// The reason why a Raft node rejected an input. The node's state is unchanged, except after [`Error::Corrupt`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
     /// A setting is outside its range.
     #[error("{0}")]
     Config(ConfigError),
-    /// What was stored does not fit together.
+    /// The stored state is inconsistent.
     #[error("what was stored does not fit together: {0}")]
     Stored(&'static str),
-    /// A proposal was refused. It may be made again, perhaps elsewhere.
+    /// A proposal was dropped. It may be retried, possibly on another node.
     #[error("proposal dropped: {}", .0.text())]
     ProposalDropped(Dropped),
-    /// The leader cannot take this membership change now. Its code is that of [`ProposalDropped`](Self::ProposalDropped).
+    /// The leader cannot accept this membership change now. Has the same error code as
+    /// [`ProposalDropped`](Self::ProposalDropped).
     #[error("proposal dropped: {}", .0.text())]
     ConfChangeDropped(ConfChangeRefusal),
-    /// The entry at this index is a membership change that did not go to `apply_conf_change`.
+    /// The entry at this index is a membership change that was not passed to `apply_conf_change`.
     #[error(
         "entry {0} changes the membership: pass it to apply_conf_change before you report it as applied; to decline it, pass a change of node 0"
     )]
     ConfChangeSkipped(u64),
-    /// A snapshot's metadata contradicts the log. Its code is that of [`UselessSnapshot`](Self::UselessSnapshot).
+    /// A snapshot's metadata contradicts the log. Has the same error code as
+    /// [`UselessSnapshot`](Self::UselessSnapshot).
     #[error("snapshot at index {index} is of no use: {reason}")]
     InvalidSnapshot {
-        /// The last entry that it covers.
+        /// The index of the last entry that the snapshot covers.
         index: u64,
-        /// What is wrong, and what to do.
+        /// A description of the problem and its fix.
         reason: &'static str,
     },
-    /// A read was refused: nobody leads.
+    /// A read was dropped because no leader is known.
     #[error("read dropped: no leader is known")]
     ReadDropped,
-    /// A message of a kind that no member sends came in as one.
+    /// A message of a local-only kind was passed in as a message from a peer.
     #[error("a message of kind {0} never comes from another member")]
     LocalMessage(MessageKind),
-    /// An answer came from somebody who is no member.
+    /// A response came from a node that is not a member.
     #[error("node {0} is not a member")]
     UnknownPeer(NodeId),
-    /// A message lacks what its kind must have.
+    /// A message is malformed, or does not fit this node's log or group.
     #[error("a message of kind {0} is not well formed: {1}")]
     InvalidMessage(MessageKind, &'static str),
-    /// A change of membership cannot be applied.
+    /// A membership change cannot be applied.
     #[error("{0}")]
     Membership(MembershipError),
-    /// A ticket that was not given out, or was answered already.
+    /// The write ticket was never issued, or was already reported as persisted.
     #[error("ticket {0} is not open")]
     UnknownTicket(u64),
-    /// The index was not handed out to be applied, or its turn is over.
+    /// The index reported as applied was not yet emitted for applying, or is below the applied index.
     #[error("index {index} cannot be applied now; between {from} and {to} can")]
     NotApplying {
-        /// What was said to be applied.
+        /// The index that was reported as applied.
         index: u64,
-        /// The least that can be.
+        /// The lowest valid index.
         from: u64,
-        /// The most that can be.
+        /// The highest valid index.
         to: u64,
     },
-    /// The index cannot be compacted: it is not applied, not durable, or compacted already.
+    /// The index cannot be compacted: it is not applied, not durable, or already compacted.
     #[error("index {0} cannot be compacted")]
     NotCompactable(u64),
-    /// The snapshot is older than the last, or newer than what is applied.
+    /// The snapshot is older than the previous one, or covers entries that were not yet emitted for applying.
     #[error("snapshot at index {0} is of no use")]
     UselessSnapshot(u64),
-    /// Bytes are not the state of such a node, or of this version.
+    /// The bytes are not a valid saved state of this type of node, or have an unsupported version.
     #[error("a saved state: at byte {offset}: expected {expected}")]
     State {
-        /// Where.
+        /// The byte offset of the error.
         offset: usize,
-        /// What should stand there.
+        /// A description of the data expected at that offset.
         expected: &'static str,
     },
-    /// Something came in that contradicts what is committed: a disk was lost, two nodes have one name, or a peer is broken. The
-    /// node takes no further input. It must be rebuilt under another name.
+    /// An input contradicts the committed log: a disk was lost, two nodes share an ID, or a peer is faulty. The node is
+    /// fenced and rejects all further input. It must be rebuilt under a new node ID.
     #[error(
         "index {index} contradicts the log, which is committed to {committed} and ends at {last}: this node is fenced"
     )]
     Corrupt {
-        /// What cannot be.
+        /// The conflicting log index.
         index: u64,
-        /// How far the log is committed.
+        /// The node's commit index.
         committed: u64,
-        /// Where it ends.
+        /// The index of the node's last entry.
         last: u64,
     },
 }
 
 impl Error {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Config(_) => "invalid_config",
@@ -115,7 +117,7 @@ impl Error {
 }
 
 impl Dropped {
-    /// In words.
+    /// Returns the reason as human-readable text.
     pub fn text(self) -> &'static str {
         match self {
             Self::NoLeader => "no leader is known",

@@ -8,7 +8,7 @@ use super::ready::Ready;
 use super::restart::NO_HARD_STATE;
 use super::saved::saved;
 
-/// What the disk holds before the first write. Both fields are false afterwards.
+/// The state of the disk before the first write. Both fields are false afterwards.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct FirstWrite {
     /// Whether the driver has stored the snapshot of a new group itself.
@@ -18,7 +18,7 @@ pub(super) struct FirstWrite {
 }
 
 impl FirstWrite {
-    /// Examines what the driver passed at the start. Call [`started`](Self::started) once the log is built from it.
+    /// Examines the stored state at startup. Call [`started`](Self::started) once the log is built from it.
     pub(super) fn new(stored: &Stored, has_group_id: bool) -> Result<Self, Error> {
         let lacks_hard_state = stored.hard_state.is_empty() && !stored.snapshot.is_empty();
         // No crash leaves this: see `prepare`.
@@ -38,10 +38,11 @@ impl FirstWrite {
         self.has_stored_snapshot &= is_new_group(log, hard_state);
     }
 
-    /// Adds what the disk lacks to the first write. `stored` and `current` are the hard states before and after that write.
+    /// Adds the state that is missing on disk to the first write. `stored` and `current` are the hard states before and
+    /// after that write.
     ///
-    /// Returns a write that must go ahead of it, if any: a hard state precedes the first entries that follow a snapshot. So a restart
-    /// can tell a forgotten hard state from a torn write.
+    /// Returns a write that must precede it, if any: a hard state is written before the first entries that follow a
+    /// snapshot. A restart can then distinguish a forgotten hard state from a torn write.
     #[cold]
     pub(super) fn prepare(
         self,

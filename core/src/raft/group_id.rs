@@ -1,13 +1,14 @@
-//! Group ids. `raftpb` and the stored types have no field for one, so it is kept in the terms, which every disk and message has.
+//! Group IDs. `raftpb` and the stored types have no field for one, so it is encoded in the terms, which every disk and
+//! message has.
 
 use super::config::{ConfigError, Stored};
 use super::error::Error;
 use super::message::{Message, MessageKind};
 
-/// Group `n` uses the terms from `n` times this number on, so that people can read the id in a term.
+/// Group `n` uses the terms from `n` times this number on, so that the ID is readable in a decimal term.
 const TERMS_PER_GROUP: u64 = 1_000_000_000;
 
-/// The greatest group id. Its terms are below 2^53, so JavaScript's numbers hold them.
+/// The highest group ID. Its terms are below 2^53, so JavaScript numbers represent them exactly.
 pub const MAX_GROUP_ID: u64 = 9_000_000;
 
 /// Moves a new group or an empty disk into the group's terms, and refuses a disk of another group.

@@ -1,7 +1,7 @@
-//! The leader's lease, for reads that ask no quorum (§6.4.1 of the dissertation; rule 40).
+//! The leader lease, for reads without a quorum round trip (§6.4.1 of the dissertation; rule 40).
 //!
-//! A member that hears a leader promises to elect no other for `election_tick` ticks. The leader relies on a quorum of promises for a
-//! shorter time, which it counts from when it sent the messages.
+//! A member that receives a message from the leader promises to elect no other for `election_tick` ticks. The leader
+//! relies on a quorum of promises for a shorter time, counted from when it sent the messages.
 
 use super::config::ReadOnly;
 use super::message::NONE;
@@ -9,14 +9,15 @@ use super::saved::saved;
 use super::state::Raft;
 use super::step::LIMIT;
 
-/// The bits of a read round above these count the leader's ticks, so the answer to a heartbeat tells how long ago it was sent.
+/// The bits of a read round above these count the leader's ticks, so a heartbeat response shows when the heartbeat was
+/// sent.
 const TICK_SHIFT: u32 = 20;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Lease {
     /// The read round in which this node became leader. `None` if it may not rely on a lease in this term.
     first_round: Option<u64>,
-    /// For how many more ticks this node helps to elect no leader. A change of term does not end that.
+    /// The remaining ticks during which this node does not help to elect a leader. A change of term does not reset it.
     promised_ticks: u64,
     /// Whether reads are answered as in etcd, for as long as the node leads. The simulator's saved runs depend on it.
     pub(super) is_unchecked: bool,
@@ -39,12 +40,13 @@ impl Raft {
         self.config.read_only == ReadOnly::LeaseBased && !self.lease.is_unchecked
     }
 
-    /// Call this when a leader is heard.
+    /// Call this when a message from the leader arrives.
     #[inline]
     pub(super) fn promise_lease(&mut self) {
         if self.uses_lease() {
             self.lease.promised_ticks = self.config.election_tick;
-            // A stored vote tells a restart from a first start. It changes no election, since the term has its leader.
+            // A stored vote distinguishes a restart from a first start. It affects no election, because the term
+            // already has a leader.
             if self.vote == NONE {
                 self.vote = self.lead;
             }
@@ -59,7 +61,7 @@ impl Raft {
         }
     }
 
-    /// Returns for how many more ticks this node must neither vote nor stand for election.
+    /// Returns the remaining ticks during which this node must neither vote nor campaign.
     pub(super) fn promised_ticks(&self) -> u64 {
         if self.uses_lease() {
             self.lease.promised_ticks
@@ -91,13 +93,13 @@ impl Raft {
         let Some(first_round) = self.lease.first_round else {
             return false;
         };
-        // A member's first tick may come at once, and its clock may be a tenth faster.
+        // A member's first tick may come immediately, and its clock may run 10% faster.
         let promised = self.config.election_tick;
         let duration = promised.saturating_sub(1 + promised.div_ceil(10));
         let now = self.reads.round >> TICK_SHIFT;
         let end = self.members.config.committed(|id| match id == self.id() {
             true => u64::MAX,
-            // Until it has stored something of this term, a restart could make it forget that it has ever run.
+            // Until a member has stored an entry of this term, it could mistake a restart for its first start.
             false if self.members.matched(id) == 0 => 0,
             false => (self.reads.answered(id).max(first_round) >> TICK_SHIFT).saturating_add(duration),
         });

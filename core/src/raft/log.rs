@@ -1,8 +1,8 @@
-//! The log: what is in it, what of it is durable, committed and applied.
+//! The log, with its durable, committed and applied positions.
 //!
-//! The core keeps a window of the log: the entries from the last compaction on. What is before it is a snapshot's. Of the
-//! window, the entries below `stable_end` are durable; those below `persisting_end` are on their way to be. (etcd splits the
-//! same log in two, a storage and an unstable tail whose `offset` is our `stable_end`.)
+//! The core keeps a window of the log in memory: the entries since the last compaction. A snapshot covers those before
+//! it. Entries below `stable_end` are durable, and the remaining ones below `persisting_end` are being written. (etcd
+//! splits the same log into a storage and an unstable tail, whose `offset` is our `stable_end`.)
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -13,18 +13,18 @@ use super::saved::saved;
 use super::step::LIMIT;
 use super::trace::{Trace, Tracer};
 
-/// A place in the log and the term of what stands there.
+/// The term and index that identify a log entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct EntryId {
-    /// The term.
+    /// The entry's term.
     pub term: u64,
-    /// The place.
+    /// The entry's log index.
     pub index: u64,
 }
 
-/// How many bytes an entry takes in a message, as it is written here: the limits of messages count this. (etcd's leaders leave
-/// out the kind of a command from 3.7 on, so they may cut elsewhere. It is all the same to those who are sent it.)
+/// Returns the size of an entry in bytes, as this crate encodes it. Message size limits count this. (From 3.7 on, etcd
+/// omits the kind of a normal entry, so it may split messages elsewhere. That makes no difference to receivers.)
 pub(super) fn encoded_size(entry: &Entry) -> u64 {
     let varint = |value: u64| u64::from((70 - (value | 1).leading_zeros()) / 7);
     let bytes = |bytes: &[u8]| match bytes.len() as u64 {
@@ -32,7 +32,7 @@ pub(super) fn encoded_size(entry: &Entry) -> u64 {
         length => 1 + varint(length) + length,
     };
     let parts = entry.parts();
-    // The kind is one byte behind its tag.
+    // The kind takes two bytes: its tag and its value.
     2 + 1 + varint(entry.term) + 1 + varint(entry.index) + bytes(parts.data) + bytes(parts.context)
 }
 
@@ -40,7 +40,7 @@ pub(super) fn encoded_sizes(entries: &[Entry]) -> u64 {
     entries.iter().map(encoded_size).sum()
 }
 
-/// As many of `entries` as `max_size` bytes hold, but at least one if there is one.
+/// Returns the longest prefix of `entries` that fits in `max_size` bytes, but at least one entry if there is any.
 pub(super) fn within_size<'a>(entries: impl Iterator<Item = &'a Entry> + Clone, max_size: u64) -> Vec<Entry> {
     if max_size == u64::MAX {
         return entries.cloned().collect();
@@ -54,7 +54,7 @@ pub(super) fn within_size<'a>(entries: impl Iterator<Item = &'a Entry> + Clone, 
     entries.take(count).cloned().collect()
 }
 
-/// The bytes of commands alone: the limits of what is outstanding count this.
+/// Returns the total payload size in bytes. The limits on uncommitted and in-flight data count this.
 pub(super) fn payload_sizes(entries: &[Entry]) -> u64 {
     entries.iter().map(payload_size).sum()
 }
@@ -70,26 +70,26 @@ pub(super) struct Log {
     entries: VecDeque<Entry>,
     /// One past the last durable entry.
     stable_end: u64,
-    /// One past the last entry that was handed out to be made durable.
+    /// One past the last entry that was emitted for persisting.
     persisting_end: u64,
     /// A snapshot that was received and is not durable yet.
     incoming: Option<Snapshot>,
-    /// Whether that snapshot was handed out to be made durable.
+    /// Whether that snapshot was emitted for persisting.
     incoming_persisting: bool,
     /// The latest snapshot that the application has taken, for members that are too far behind.
     snapshot: Snapshot,
     pub(super) committed: u64,
     pub(super) applied: u64,
-    /// The last entry that was handed out to be applied.
+    /// The last entry that was emitted for applying.
     pub(super) applying: u64,
-    /// Bytes of entries that were handed out to be applied and are not yet.
+    /// The encoded size in bytes of the entries that were emitted for applying and are not yet applied.
     applying_size: u64,
     max_applying_size: u64,
     applying_paused: bool,
 }
 
 impl Log {
-    /// The log behind `snapshot`, with the durable entries that follow it.
+    /// Creates a log from `snapshot` and the durable entries that follow it.
     pub(super) fn new(snapshot: Snapshot, entries: Vec<Entry>, max_applying_size: u64) -> Self {
         let start = EntryId {
             term: snapshot.metadata.term,
@@ -136,7 +136,7 @@ impl Log {
         self.entries.get(usize::try_from(place).ok()?)
     }
 
-    /// The term of the entry at `index`, if the log goes there and still has it.
+    /// Returns the term of the entry at `index`, unless it is compacted or beyond the end of the log.
     pub(super) fn term(&self, index: u64) -> Option<u64> {
         if index == self.start.index {
             return Some(self.start.term);
@@ -148,13 +148,14 @@ impl Log {
         self.term(id.index) == Some(id.term)
     }
 
-    /// §5.4.1 of the paper: whose log ends in the later term, or in the same term and is at least as long.
+    /// Returns whether a log that ends in `other` is at least as up to date as this one: it ends in a later term, or in
+    /// the same term and is at least as long (§5.4.1 of the paper).
     pub(super) fn is_up_to_date(&self, other: EntryId) -> bool {
         let last = self.last();
         other.term > last.term || (other.term == last.term && other.index >= last.index)
     }
 
-    /// The entries from `low` to before `high`, as many as `max_size` bytes hold, but at least one.
+    /// Returns the entries in `low..high`, limited to `max_size` bytes but to no fewer than one entry.
     pub(super) fn slice(&self, low: u64, high: u64, max_size: u64) -> Vec<Entry> {
         let high = high.min(self.last_index() + 1);
         if low < self.first_index() || low >= high {
@@ -165,12 +166,12 @@ impl Log {
         within_size(self.entries.range(from..to), max_size)
     }
 
-    /// The entries from `low` to the end, as [`slice`](Self::slice).
+    /// Returns the entries from `low` to the end, limited as in [`slice`](Self::slice).
     pub(super) fn entries_from(&self, low: u64, max_size: u64) -> Vec<Entry> {
         self.slice(low, self.last_index() + 1, max_size)
     }
 
-    /// How many bytes the entries from `low` to before `high` take in messages, and how many of them are commands.
+    /// Returns the encoded size and the payload size of the entries in `low..high`, in bytes.
     pub(super) fn sizes(&self, low: u64, high: u64) -> (u64, u64) {
         let high = high.min(self.last_index() + 1);
         if low < self.first_index() || low >= high {
@@ -183,7 +184,7 @@ impl Log {
         })
     }
 
-    /// Whether an entry of `range` changes the membership.
+    /// Returns whether any entry from `after + 1` to `to` is a membership change.
     pub(super) fn has_conf_change(&self, after: u64, to: u64) -> bool {
         (after + 1..=to).any(|index| self.entry(index).is_some_and(Entry::is_conf_change))
     }
@@ -194,10 +195,11 @@ impl Log {
         entries.filter_map(|entry| Some((entry.index, entry.conf_change().ok()??)))
     }
 
-    /// Appends what a leader sent behind `previous`, if the log goes there (§5.3). Answers where the message's entries end, or
-    /// `None` if the log does not match.
+    /// Appends a leader's entries after `previous`, if the log contains that entry (§5.3). Returns the index of the
+    /// message's last entry, or `None` if the log does not match.
     ///
-    /// Rule 13: only a real conflict removes anything. Rule 14: a follower commits no further than the message goes.
+    /// Rule 13: only a real conflict truncates the log. Rule 14: a follower commits no further than the message's last
+    /// entry.
     pub(super) fn maybe_append(
         &mut self,
         previous: EntryId,
@@ -224,7 +226,7 @@ impl Log {
         Ok(Some(last))
     }
 
-    /// The first of `entries` that the log does not have.
+    /// Returns the position in `entries` of the first one that the log does not contain.
     fn find_conflict(&self, entries: &[Entry], tracer: &mut Tracer) -> Option<usize> {
         let place = entries
             .iter()
@@ -240,15 +242,15 @@ impl Log {
         Some(place)
     }
 
-    /// The last place up to `index` whose term is not above `term`, and that term: there the logs may match. A term that is not
-    /// known, because it is compacted, may match too and counts as 0.
+    /// Returns the last index up to `index` whose term is at most `term`, with its term: the logs may match there. The
+    /// term of a compacted entry is unknown, so it may match too and is returned as 0.
     ///
     /// Rule 15.
     pub(super) fn find_conflict_by_term(&self, index: u64, term: u64) -> EntryId {
         let mut index = index;
         loop {
             match self.term(index) {
-                // Nothing is before the first place, also where a forged state gives that a term.
+                // Stop at index 0, even if a forged state gives it a term.
                 Some(ours) if ours > term && index > 0 => index -= 1,
                 ours => {
                     return EntryId {
@@ -260,7 +262,8 @@ impl Log {
         }
     }
 
-    /// Appends entries whose places follow what is committed; what stood there goes.
+    /// Appends entries, and replaces any existing ones from the first one's index on. That index must be above the
+    /// commit index.
     pub(super) fn append(&mut self, entries: Vec<Entry>, tracer: &mut Tracer) {
         let Some(from) = entries.first().map(|entry| entry.index) else {
             return;
@@ -283,7 +286,8 @@ impl Log {
         self.entries.push_back(entry);
     }
 
-    /// Drops what a leader must never drop (see [`BrokenRule::LeaderRewrites`](super::rules::BrokenRule)).
+    /// Drops the uncommitted entries, which a correct leader never does (see
+    /// [`BrokenRule::LeaderRewrites`](super::rules::BrokenRule)).
     pub(super) fn drop_uncommitted(&mut self) {
         let end = self.committed.max(self.start.index) + 1;
         self.entries.truncate((end - self.first_index()) as usize);
@@ -291,7 +295,7 @@ impl Log {
         self.persisting_end = self.persisting_end.min(end);
     }
 
-    /// Everything up to `index` is committed.
+    /// Advances the commit index to `index`. It never moves back.
     pub(super) fn commit_to(&mut self, index: u64) -> Result<(), Conflict> {
         if index > self.last_index() {
             return Err(Conflict {
@@ -303,7 +307,7 @@ impl Log {
         Ok(())
     }
 
-    /// Rule 1: only an entry of the current term is committed by counting (§5.4.2).
+    /// Rule 1: only an entry of the current term is committed by counting replicas (§5.4.2).
     pub(super) fn maybe_commit(&mut self, id: EntryId) -> bool {
         if id.term == 0 || id.index <= self.committed || !self.matches(id) {
             return false;
@@ -314,7 +318,7 @@ impl Log {
 
     // ---- durability
 
-    /// The entries that were not handed out to be made durable.
+    /// Returns the entries that were not yet emitted for persisting.
     pub(super) fn next_unstable(&self) -> Vec<Entry> {
         self.entries_from(self.persisting_end, u64::MAX)
     }
@@ -323,7 +327,7 @@ impl Log {
         self.persisting_end <= self.last_index()
     }
 
-    /// Whether an entry is not durable, handed out or not.
+    /// Returns whether any entry is not yet durable, including those being written.
     pub(super) fn has_unstable(&self) -> bool {
         self.stable_end <= self.last_index()
     }
@@ -336,13 +340,14 @@ impl Log {
         self.incoming.is_some()
     }
 
-    /// What is not durable was handed out.
+    /// Marks all unstable entries and the incoming snapshot as being written.
     pub(super) fn accept_unstable(&mut self) {
         self.persisting_end = self.last_index() + 1;
         self.incoming_persisting = self.incoming.is_some();
     }
 
-    /// The storage holds `id` and what is before it. It may tell of an entry that was since replaced: the term says so.
+    /// Marks the entries up to `id` as durable. The report may be for an entry that was since replaced, which its term
+    /// reveals.
     pub(super) fn stable_to(&mut self, id: EntryId, tracer: &mut Tracer) {
         let unstable = id.index >= self.stable_end && id.index <= self.last_index();
         if !unstable {
@@ -380,7 +385,7 @@ impl Log {
         }
     }
 
-    /// Replaces everything by a snapshot that a leader sent.
+    /// Replaces the whole log with a snapshot from the leader.
     pub(super) fn restore(&mut self, snapshot: Snapshot, tracer: &mut Tracer) {
         tracer.emit(|| Trace::SnapshotRestoring {
             log: self.summary(),
@@ -403,7 +408,7 @@ impl Log {
 
     // ---- applying
 
-    /// The last entry that may be applied: committed and, unless `unstable`, durable.
+    /// Returns the last index that may be applied: committed and, unless `unstable` is set, durable.
     ///
     /// Rule 21: with asynchronous storage an entry is applied only once it is durable here.
     fn max_appliable(&self, unstable: bool) -> u64 {
@@ -427,15 +432,15 @@ impl Log {
         !self.applying_paused && self.incoming.is_none() && self.applying < self.max_appliable(unstable)
     }
 
-    /// Entries up to `index`, of `size` bytes, were handed out to be applied.
+    /// Records that the entries up to `index`, of `size` bytes, were emitted for applying.
     pub(super) fn accept_applying(&mut self, index: u64, size: u64, unstable: bool) {
         self.applying = index;
         self.applying_size = self.applying_size.saturating_add(size);
-        // Less than could be was handed out, so the cap was met.
+        // If fewer entries were emitted than are available, the size limit was reached.
         self.applying_paused = self.applying_size >= self.max_applying_size || index < self.max_appliable(unstable);
     }
 
-    /// Entries up to `index`, of `size` bytes, are applied.
+    /// Records that the entries up to `index`, of `size` bytes, are applied.
     pub(super) fn applied_to(&mut self, index: u64, size: u64) -> Result<(), Conflict> {
         if index > self.committed || index < self.applied {
             return Err(Conflict {
@@ -450,8 +455,8 @@ impl Log {
         Ok(())
     }
 
-    /// Rule 36: once everything that was handed out is applied, nothing counts against the limit, even if a snapshot took the entries
-    /// and their sizes away.
+    /// Rule 36: once all emitted entries are applied, nothing counts against the limit, even if a snapshot discarded
+    /// the entries and their sizes.
     pub(super) fn settle_applying_size(&mut self) {
         if self.applied == self.applying {
             (self.applying_size, self.applying_paused) = (0, false);
@@ -460,20 +465,20 @@ impl Log {
 
     // ---- compaction
 
-    /// Returns the snapshot of a new group, unless anything after it was handed out to be persisted.
+    /// Returns the snapshot of a new group, unless any entry after it was emitted for persisting.
     pub(super) fn first_snapshot(&self) -> Option<&Snapshot> {
         (self.snapshot.metadata.index == 1 && self.start.index == 1 && self.persisting_end == 2)
             .then_some(&self.snapshot)
     }
 
-    /// The latest snapshot that can be sent, unless it is older than the window.
+    /// Returns the latest snapshot, unless there is a gap between it and the window.
     pub(super) fn sendable_snapshot(&self) -> Option<&Snapshot> {
         let index = self.snapshot.metadata.index;
         (index > 0 && index + 1 >= self.first_index()).then_some(&self.snapshot)
     }
 
-    /// Returns whether the application's snapshot at `index` is of use. It may go as far as entries were handed out, because the
-    /// application may report them as applied later.
+    /// Returns whether the application's snapshot at `index` is usable. It may cover every entry that was emitted for
+    /// applying, because the application may report them as applied later.
     pub(super) fn wants_snapshot(&self, index: u64) -> bool {
         index >= self.snapshot.metadata.index && index <= self.applying
     }
@@ -495,8 +500,8 @@ impl Log {
         true
     }
 
-    /// What everything here counts on: the entries follow one another, and the marks on them are in order. (A snapshot that
-    /// came in is committed, and is applied only once it is durable.)
+    /// Checks the invariants: the entries are consecutive, and the positions are in order. (An incoming snapshot is
+    /// committed, but is applied only once it is durable.)
     pub(super) fn is_sound(&self) -> bool {
         if self.start.index >= LIMIT {
             return false;
@@ -528,21 +533,21 @@ impl Log {
     }
 }
 
-/// How far a log is durable, committed and applied.
+/// The durable, committed and applied positions of a Raft log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct LogSummary {
-    /// The last committed entry.
+    /// The index of the last committed entry.
     pub committed: u64,
-    /// The last applied entry.
+    /// The index of the last applied entry.
     pub applied: u64,
-    /// The last entry that was handed out to be applied.
+    /// The index of the last entry that was emitted for applying.
     pub applying: u64,
-    /// One past the last durable entry.
+    /// The index after the last durable entry.
     pub stable_end: u64,
-    /// One past the last entry that was handed out to be made durable.
+    /// The index after the last entry that was emitted for persisting.
     pub persisting_end: u64,
-    /// How many entries are not durable.
+    /// The number of entries that are not yet durable.
     pub unstable: u64,
 }
 
@@ -557,7 +562,7 @@ impl fmt::Display for LogSummary {
     }
 }
 
-/// Something that cannot be: a committed entry would be replaced, or one that was never seen is committed or applied.
+/// A safety violation: a committed entry would be replaced, or an unknown entry is reported as committed or applied.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Conflict {
     pub(super) index: u64,

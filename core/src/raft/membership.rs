@@ -1,4 +1,4 @@
-//! Who is a member, and the steps by which that changes (§4 of the dissertation; etcd's `confchange`).
+//! Group membership and membership changes (§4 of the dissertation; etcd's `confchange`).
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -9,7 +9,7 @@ use super::quorum::{self, Acked, VoteResult};
 use super::saved::{Saved, Sink, Source, saved};
 use crate::hash::serde_names;
 
-/// A sorted set of members. Groups are small, so a sorted array is quicker than any tree.
+/// A sorted set of node IDs. Groups are small, so a sorted array is faster than a tree.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct IdSet(Vec<NodeId>);
@@ -27,17 +27,17 @@ impl IdSet {
         }
     }
 
-    /// Whether `id` is in it.
+    /// Returns whether the set contains `id`.
     pub fn contains(&self, id: NodeId) -> bool {
         self.0.binary_search(&id).is_ok()
     }
 
-    /// The members in order.
+    /// Returns the IDs in ascending order.
     pub fn as_slice(&self) -> &[NodeId] {
         &self.0
     }
 
-    /// Whether nobody is in it.
+    /// Returns whether the set is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -62,60 +62,64 @@ impl fmt::Display for IdSet {
     }
 }
 
-/// Who is a member and how. `Display` prints it as etcd does.
+/// The voters and learners of a Raft group.
+///
+/// `Display` uses etcd's format.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Membership {
-    /// The voters; in a joint configuration those of the incoming half.
+    /// The voters; in a joint configuration, those of the incoming half.
     pub incoming: IdSet,
     /// The voters of the outgoing half; empty if the configuration is not joint.
     pub outgoing: IdSet,
-    /// Members that receive the log and have no vote.
+    /// The learners: members that receive the log but do not vote.
     pub learners: IdSet,
-    /// Voters of the outgoing half that become learners when it is left: a member is never both at once.
+    /// The voters of the outgoing half that become learners when the joint configuration is left. No member is a voter
+    /// and a learner at once.
     pub learners_next: IdSet,
-    /// Whether the leader leaves the joint configuration by itself.
+    /// Whether the leader leaves the joint configuration automatically.
     pub auto_leave: bool,
 }
 
 impl Membership {
-    /// Whether both halves must agree.
+    /// Returns whether the configuration is joint, so that decisions need a majority of both halves.
     pub fn is_joint(&self) -> bool {
         !self.outgoing.is_empty()
     }
 
-    /// Whether `id` votes in either half.
+    /// Returns whether `id` is a voter in either half.
     pub fn is_voter(&self, id: NodeId) -> bool {
         self.incoming.contains(id) || self.outgoing.contains(id)
     }
 
-    /// Everyone who votes in either half, in order.
+    /// Returns the voters of both halves, in ascending order.
     pub fn voters(&self) -> IdSet {
         let halves = self.incoming.as_slice().iter().chain(self.outgoing.as_slice());
         halves.copied().collect()
     }
 
-    /// Whether there is one voter and no other half.
+    /// Returns whether there is exactly one voter and the configuration is not joint.
     pub fn is_singleton(&self) -> bool {
         self.incoming.as_slice().len() == 1 && !self.is_joint()
     }
 
-    /// How a vote stands.
+    /// Returns the result of a vote. `vote` returns whether a voter granted it, or `None` if it has not responded.
     pub fn vote_result(&self, vote: impl Fn(NodeId) -> Option<bool>) -> VoteResult {
         quorum::joint_vote(self.incoming.as_slice(), self.outgoing.as_slice(), vote)
     }
 
-    /// The largest index that a quorum has.
+    /// Returns the highest index that a quorum has acknowledged. `acked` returns a voter's match index.
     pub fn committed(&self, acked: impl Fn(NodeId) -> u64) -> u64 {
         quorum::joint_committed(self.incoming.as_slice(), self.outgoing.as_slice(), acked)
     }
 
-    /// The largest index that a quorum of two groups has.
+    /// Returns the commit index under group commit, and whether group commit could be used. See
+    /// [`quorum::majority_group_committed`].
     pub fn group_committed(&self, acked: impl Fn(NodeId) -> Acked) -> (u64, bool) {
         quorum::joint_group_committed(self.incoming.as_slice(), self.outgoing.as_slice(), acked)
     }
 
-    /// The same, as it is kept in snapshots.
+    /// Returns the membership in the form that snapshots store.
     pub fn conf_state(&self) -> ConfState {
         ConfState {
             voters: self.incoming.0.clone(),
@@ -146,14 +150,14 @@ impl fmt::Display for Membership {
     }
 }
 
-/// Why a change of membership cannot be applied. The membership is as it was.
+/// The reason why a membership change cannot be applied. The membership is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[non_exhaustive]
 pub enum MembershipError {
-    /// Only leaving is possible in a joint configuration.
+    /// The configuration is already joint, so the only valid change is to leave it.
     #[error("config is already joint")]
     AlreadyJoint,
-    /// Nobody could agree to the first change.
+    /// A configuration without voters cannot become joint.
     #[error("can't make a zero-voter config joint")]
     NoVoters,
     /// There is no joint configuration to leave.
@@ -162,16 +166,16 @@ pub enum MembershipError {
     /// A simple change must wait until the joint configuration is left.
     #[error("can't apply simple config change in joint config")]
     SimpleInJoint,
-    /// Two majorities would be possible that do not meet.
+    /// A simple change alters more than one voter, so the old and new majorities might not overlap.
     #[error("more than one voter changed without entering joint config")]
     TooManyChanged,
-    /// Nobody could agree to anything any more.
+    /// The change would leave the group without voters.
     #[error("removed all voters")]
     RemovedAllVoters,
 }
 
 impl MembershipError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(self) -> &'static str {
         match self {
             Self::AlreadyJoint => "already_joint",
@@ -184,9 +188,9 @@ impl MembershipError {
     }
 }
 
-/// The members and what the leader knows of each. A step to another membership makes a new value, or says why it cannot be.
+/// A membership with the replication progress of each member. Each change returns a new value or an error.
 ///
-/// A [`Node`](super::Node) has its own; this is for those who want to know what would become of a change.
+/// A [`Node`](super::Node) manages its own. Use this type to preview the effect of a change.
 ///
 /// ```
 /// use quorate::raft::{ConfChangeKind, ConfChangeSingle, Members, MembershipError};
@@ -204,15 +208,15 @@ impl MembershipError {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Members {
     pub(super) config: Membership,
-    /// Sorted by member.
+    /// Sorted by node ID.
     progress: Vec<(NodeId, Progress)>,
     window: Window,
 }
 
 impl Members {
-    /// Nobody yet. To each member as many messages and bytes may be on their way as
+    /// Creates an empty membership. The arguments are the per-member limits
     /// [`Config::max_inflight_msgs`](super::Config::max_inflight_msgs) and
-    /// [`Config::max_inflight_bytes`](super::Config::max_inflight_bytes) say.
+    /// [`Config::max_inflight_bytes`](super::Config::max_inflight_bytes).
     pub fn new(max_inflight_msgs: usize, max_inflight_bytes: u64) -> Self {
         Self::with_window(Window {
             messages: max_inflight_msgs,
@@ -220,10 +224,10 @@ impl Members {
         })
     }
 
-    /// The members that `state` names, of whom nothing else is known.
+    /// Creates the membership that `state` describes, with initial progress for each member.
     ///
     /// # Errors
-    /// [`MembershipError`] if there are members of whom none votes.
+    /// [`MembershipError`] if there are members but no voters.
     pub fn of(state: &ConfState) -> Result<Self, MembershipError> {
         Self::restore(Self::new(256, 0).window, state, 0)
     }
@@ -236,7 +240,7 @@ impl Members {
         }
     }
 
-    /// The members that a snapshot or a restart says there are.
+    /// Rebuilds the membership from a snapshot or from stored state.
     pub(super) fn restore(window: Window, state: &ConfState, last_index: u64) -> Result<Self, MembershipError> {
         let single = |kind| move |&node_id: &NodeId| ConfChangeSingle { kind, node_id };
         let mut members = Self::with_window(window);
@@ -245,7 +249,7 @@ impl Members {
         let learners_next = state.learners_next.iter().map(single(ConfChangeKind::AddLearnerNode));
         let all: Vec<_> = incoming.chain(learners).chain(learners_next).collect();
         if state.voters_outgoing.is_empty() {
-            // One by one, for a simple change moves one voter at the most.
+            // Apply them one by one, because a simple change alters at most one voter.
             for change in all {
                 members = members.simple(&[change], last_index)?;
             }
@@ -269,12 +273,12 @@ impl Members {
         Some(&mut self.progress[place].1)
     }
 
-    /// Who is a member.
+    /// Returns the voters and learners.
     pub fn config(&self) -> &Membership {
         &self.config
     }
 
-    /// What the leader knows of each member, in their order.
+    /// Returns each member's ID and replication progress, in ascending order of ID.
     pub fn iter(&self) -> impl Iterator<Item = (NodeId, &Progress)> {
         self.progress.iter().map(|(id, progress)| (*id, progress))
     }
@@ -283,7 +287,7 @@ impl Members {
         self.progress.iter_mut().map(|(id, progress)| (*id, progress))
     }
 
-    /// How many members there are, and which is the one at `place` in their order.
+    /// Returns the ID at `position` in ascending order, or `None` past the end.
     pub(super) fn id_at(&self, place: usize) -> Option<NodeId> {
         self.progress.get(place).map(|(id, _)| *id)
     }
@@ -292,7 +296,7 @@ impl Members {
         self.window
     }
 
-    /// What everything here counts on: who is named is known, and in order.
+    /// Checks the invariants: the progress list is sorted, and has an entry for every member.
     pub(super) fn is_sound(&self) -> bool {
         let config = &self.config;
         let sets = [
@@ -311,7 +315,7 @@ impl Members {
         self.get(id).map_or(0, |progress| progress.matched)
     }
 
-    /// Takes whichever of these steps the change asks for.
+    /// Returns the membership after `change`, which may be a simple change, or enter or leave a joint configuration.
     ///
     /// # Errors
     /// [`MembershipError`].
@@ -325,7 +329,8 @@ impl Members {
         }
     }
 
-    /// One voter more or one less, so that any two majorities meet (§4.1; rule 28). New members are probed from `last_index` on.
+    /// Returns the membership after a simple change. It may add or remove at most one voter, so that the old and new
+    /// majorities overlap (§4.1 of the dissertation; rule 28). New members are probed from `last_index` on.
     ///
     /// # Errors
     /// [`MembershipError`].
@@ -343,8 +348,8 @@ impl Members {
         Ok(next)
     }
 
-    /// Any change, through a configuration in which both majorities must agree (§4.3). The leader leaves it by itself if
-    /// `auto_leave` is set.
+    /// Returns the joint configuration for an arbitrary change, in which both majorities must agree (§4.3 of the
+    /// dissertation). The leader leaves it automatically if `auto_leave` is set.
     ///
     /// # Errors
     /// [`MembershipError`].
@@ -367,7 +372,7 @@ impl Members {
         Ok(next)
     }
 
-    /// Only the incoming half decides from here on.
+    /// Returns the membership after leaving the joint configuration: only the incoming half remains.
     ///
     /// # Errors
     /// [`MembershipError::NotJoint`].
@@ -391,7 +396,8 @@ impl Members {
         Ok(next)
     }
 
-    /// What must not be done: any change at once (see [`BrokenRule::SwitchDirectly`](super::rules::BrokenRule)).
+    /// Applies an arbitrary change without joint consensus, which is unsafe (see
+    /// [`BrokenRule::SwitchDirectly`](super::rules::BrokenRule)).
     pub(super) fn switched(&self, change: &ConfChangeV2, last_index: u64) -> Result<Self, MembershipError> {
         self.clone().apply(&change.changes, last_index)
     }
@@ -399,7 +405,7 @@ impl Members {
     fn apply(mut self, changes: &[ConfChangeSingle], last_index: u64) -> Result<Self, MembershipError> {
         for change in changes {
             let id = change.node_id;
-            // A change that was refused is replaced by one of nobody.
+            // The application declines a change by setting its node ID to 0.
             if id == 0 {
                 continue;
             }
@@ -457,7 +463,7 @@ impl Members {
         }
     }
 
-    /// Rule 26: a new member counts as active, so that a quorum check does not fire before it could speak.
+    /// Rule 26: a new member counts as active, so that a quorum check does not fail before it could respond.
     fn add(&mut self, id: NodeId, last_index: u64, is_learner: bool) {
         let mut progress = Progress::new(0, last_index.max(1), self.window, is_learner);
         progress.recent_active = true;

@@ -1,8 +1,9 @@
-//! A log in memory, as etcd's `MemoryStorage` is: for tests, and as the model of what a disk has to do.
+//! An in-memory log like etcd's `MemoryStorage`: for tests, and as a reference for storage implementations.
 
 use super::{Entry, Error, HardState, Snapshot, Stored};
 
-/// What [`Output::Persist`](super::Output::Persist) has said so far.
+/// In-memory Raft storage that holds the writes of [`Output::Persist`](super::Output::Persist), like etcd's
+/// `MemoryStorage`.
 ///
 /// ```
 /// use quorate::raft::{Config, MemoryLog, Node, Output, Stored};
@@ -24,15 +25,17 @@ use super::{Entry, Error, HardState, Snapshot, Stored};
 pub struct MemoryLog(Stored);
 
 impl MemoryLog {
-    /// A log that begins with what the node begins with.
+    /// Creates a log from the same stored state that the node starts from.
     pub fn new(stored: Stored) -> Self {
         Self(stored)
     }
 
-    /// Does what one `Persist` says: the snapshot replaces the log, and entries replace all from the first one's index on.
+    /// Performs one `Persist` write. A snapshot replaces the log, and entries replace all stored entries from the first
+    /// one's index on.
     ///
     /// # Errors
-    /// [`Error::Stored`] if that would leave a gap, as when one was left out. Nothing has changed then.
+    /// [`Error::Stored`] if the write would leave a gap, for example because an earlier write was skipped. The log is
+    /// then unchanged.
     pub fn persist(
         &mut self,
         hard_state: Option<HardState>,
@@ -61,10 +64,10 @@ impl MemoryLog {
         Ok(())
     }
 
-    /// Keeps a snapshot of the node's own state machine in place of the entries that it covers.
+    /// Stores a snapshot of the node's own state machine, and drops the entries that it covers.
     ///
     /// # Errors
-    /// [`Error::UselessSnapshot`] for one that is not within the log.
+    /// [`Error::UselessSnapshot`] if the snapshot's index is not within the log.
     pub fn compact(&mut self, snapshot: Snapshot) -> Result<(), Error> {
         let index = snapshot.metadata.index;
         if index <= self.0.snapshot.metadata.index || index > self.last_index() {
@@ -75,12 +78,12 @@ impl MemoryLog {
         Ok(())
     }
 
-    /// The entries from an index on, as far as they are kept.
+    /// Returns the stored entries from `index` on, without those that are compacted.
     pub fn entries_from(&self, index: u64) -> &[Entry] {
         &self.0.entries[self.place(index)..]
     }
 
-    /// The index of the last entry, or of the snapshot.
+    /// Returns the index of the last entry, or of the snapshot if there are no entries.
     pub fn last_index(&self) -> u64 {
         self.0
             .entries
@@ -88,7 +91,8 @@ impl MemoryLog {
             .map_or(self.0.snapshot.metadata.index, |last| last.index)
     }
 
-    /// What a node starts again from. Its state machine begins with the snapshot, and is given the committed entries anew.
+    /// Returns the state to restart a node from. Its state machine starts from the snapshot, and receives the committed
+    /// entries again.
     pub fn stored(&self) -> Stored {
         self.0.clone()
     }

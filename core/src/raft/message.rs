@@ -1,6 +1,6 @@
-//! What members say to each other and keep: messages, entries, hard state, snapshots and changes of membership.
+//! The types that members exchange and store: messages, entries, hard state, snapshots and membership changes.
 //!
-//! The names and numbers are those of etcd's `raftpb`; the fields that only raft-rs has say so.
+//! Names and numbers match etcd's `raftpb`. Fields that only raft-rs has are marked as such.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -9,16 +9,16 @@ use core::fmt;
 
 use super::saved::saved;
 
-/// What a member is called. Never 0, and never one of the two threads below.
+/// The ID of a Raft member. Never 0, [`APPEND_THREAD`] or [`APPLY_THREAD`].
 pub type NodeId = u64;
 
-/// No member.
+/// The node ID 0, which means "no node".
 pub const NONE: NodeId = 0;
 
-/// Where messages for the storage go when it works on its own (etcd's `LocalAppendThread`).
+/// The reserved ID of the thread that writes the log with asynchronous storage (etcd's `LocalAppendThread`).
 pub const APPEND_THREAD: NodeId = u64::MAX;
 
-/// Where messages for the state machine go when it works on its own (etcd's `LocalApplyThread`).
+/// The reserved ID of the thread that applies entries with asynchronous storage (etcd's `LocalApplyThread`).
 pub const APPLY_THREAD: NodeId = u64::MAX - 1;
 
 /// The bytes of an entry, shared by the log and every message that carries it.
@@ -35,7 +35,7 @@ macro_rules! numbered {
         }
 
         impl $name {
-            /// The kind of that number, which is the one on the wire.
+            /// Returns the variant with this wire number, or `None` if there is none.
             pub fn from_number(number: u64) -> Option<Self> {
                 match number {
                     $($number => Some(Self::$variant),)+
@@ -43,7 +43,7 @@ macro_rules! numbered {
                 }
             }
 
-            /// The number on the wire.
+            /// Returns the variant's wire number.
             pub fn number(self) -> u8 {
                 self as u8
             }
@@ -52,34 +52,34 @@ macro_rules! numbered {
 }
 
 numbered! {
-    /// What an entry holds.
+    /// The type of a log entry's payload.
     EntryKind {
-        /// A command for the state machine; empty when a leader begins its term.
+        /// A command for the state machine. A leader starts its term with an empty one.
         Normal = 0,
-        /// A [`ConfChange`].
+        /// An encoded [`ConfChange`]: a single-member change in the legacy format.
         ConfChange = 1,
-        /// A [`ConfChangeV2`].
+        /// An encoded [`ConfChangeV2`]: a change of any number of members.
         ConfChangeV2 = 2,
     }
 }
 
-/// One place in the log.
+/// An entry of the Raft log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry {
-    /// The term of the leader that made it.
+    /// The term of the leader that created the entry.
     pub term: u64,
-    /// Its place, from 1 on.
+    /// The log index, starting at 1.
     pub index: u64,
-    /// What it holds.
+    /// The type of the payload.
     pub kind: EntryKind,
-    /// The command or the encoded change. One that is stored or sent may have a context in here too: see
+    /// The command or the encoded membership change. In stored or sent entries it may also contain a context: see
     /// [`with_context`](Self::with_context).
     pub data: Data,
 }
 
 impl Entry {
-    /// A command that is still to be given a place.
+    /// Creates a command entry whose term and index are not assigned yet.
     pub fn normal(data: impl Into<Data>) -> Self {
         Self {
             term: 0,
@@ -91,61 +91,61 @@ impl Entry {
 }
 
 numbered! {
-    /// What a message says. The numbers are those of `raftpb`.
+    /// The type of a Raft message. The numbers match etcd's `raftpb`.
     MessageKind {
-        /// Start an election. Local.
+        /// A trigger to start an election. Local only.
         Hup = 0,
-        /// Send heartbeats. Local.
+        /// A trigger for the leader to send heartbeats. Local only.
         Beat = 1,
-        /// Append these entries to the log.
+        /// A proposal to append entries to the log.
         Prop = 2,
-        /// The leader's entries (§5.3 of the paper: AppendEntries).
+        /// Entries from the leader (AppendEntries, §5.3 of the Raft paper).
         App = 3,
-        /// The answer to it, and to a snapshot.
+        /// The response to entries or to a snapshot.
         AppResp = 4,
-        /// A candidate asks for a vote (§5.2: RequestVote).
+        /// A candidate's request for a vote (RequestVote, §5.2 of the Raft paper).
         Vote = 5,
-        /// The answer to it.
+        /// The response to a vote request.
         VoteResp = 6,
-        /// A snapshot (§7: InstallSnapshot).
+        /// A snapshot from the leader (InstallSnapshot, §7 of the Raft paper).
         Snap = 7,
-        /// The leader is there.
+        /// A heartbeat from the leader.
         Heartbeat = 8,
-        /// The answer to it.
+        /// The response to a heartbeat.
         HeartbeatResp = 9,
-        /// The last message to a member did not arrive. Local.
+        /// A report that the last message to a member could not be delivered. Local only.
         Unreachable = 10,
-        /// How sending a snapshot ended. Local.
+        /// A report that sending a snapshot succeeded or failed. Local only.
         SnapStatus = 11,
-        /// Does a quorum still answer? Local.
+        /// A trigger for the leader to check that a quorum is still active. Local only.
         CheckQuorum = 12,
-        /// Hand leadership over to the sender.
+        /// A request to transfer leadership to the node in `from`.
         TransferLeader = 13,
-        /// Start an election at once.
+        /// The leader's instruction to start an election immediately, for a leadership transfer.
         TimeoutNow = 14,
-        /// Ask for an index from which a read is linearizable.
+        /// A request for the index of a linearizable read.
         ReadIndex = 15,
-        /// That index.
+        /// The leader's response with the index of a linearizable read.
         ReadIndexResp = 16,
-        /// Would you vote for me? (Dissertation §9.6.)
+        /// A pre-vote request: would the recipient grant its vote? (§9.6 of the Raft dissertation.)
         PreVote = 17,
-        /// The answer to it.
+        /// The response to a pre-vote request.
         PreVoteResp = 18,
-        /// Make this durable. Local.
+        /// A write for the append thread to make durable. Local only.
         StorageAppend = 19,
-        /// It is. Local.
+        /// The append thread's report that a write is durable. Local only.
         StorageAppendResp = 20,
-        /// Apply this. Local.
+        /// Committed entries for the apply thread. Local only.
         StorageApply = 21,
-        /// It is applied. Local.
+        /// The apply thread's report that entries are applied. Local only.
         StorageApplyResp = 22,
-        /// Forget who leads.
+        /// An instruction to a follower to forget its leader.
         ForgetLeader = 23,
     }
 }
 
 impl MessageKind {
-    /// Its name in `raftpb`, which is the same in every language.
+    /// Returns the name in `raftpb`, such as `MsgApp`. It is the same in every language.
     pub fn name(self) -> &'static str {
         match self {
             Self::Hup => "MsgHup",
@@ -175,7 +175,7 @@ impl MessageKind {
         }
     }
 
-    /// Whether a message of this kind never comes from another member.
+    /// Returns whether this kind is local only, and never comes from another member.
     pub fn is_local(self) -> bool {
         matches!(
             self,
@@ -191,7 +191,7 @@ impl MessageKind {
         )
     }
 
-    /// Whether a message of this kind says something about a term. Others are made anywhere, and count where they arrive.
+    /// Returns whether this kind must carry a term. Other kinds are valid in whichever term they arrive.
     pub(super) fn needs_term(self) -> bool {
         matches!(
             self,
@@ -209,7 +209,7 @@ impl MessageKind {
         )
     }
 
-    /// Whether a message of this kind answers another.
+    /// Returns whether this kind is a response to another message.
     pub fn is_response(self) -> bool {
         matches!(
             self,
@@ -231,48 +231,48 @@ impl fmt::Display for MessageKind {
     }
 }
 
-/// A message. Fields that a kind does not use are 0, false or empty.
+/// A Raft message. Fields that its kind does not use are 0, false or empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Message {
-    /// What it says.
+    /// The message type.
     pub kind: MessageKind,
-    /// Who it is for.
+    /// The recipient's node ID.
     pub to: NodeId,
-    /// Who it is from.
+    /// The sender's node ID.
     pub from: NodeId,
     /// The sender's term; 0 in local messages and in forwarded proposals and reads.
     pub term: u64,
-    /// The term of the entry at `index`; in a rejection that of the entry at `reject_hint`.
+    /// The term of the entry at `index`; in a rejected append, that of the entry at `reject_hint`.
     pub log_term: u64,
-    /// The entry before `entries`, or the one that is acknowledged, rejected or asked about.
+    /// The index of the entry before `entries`, or the index that is acknowledged, rejected or requested.
     pub index: u64,
     /// The entries that follow `index`.
     pub entries: Vec<Entry>,
-    /// How far the sender knows the log to be committed.
+    /// The sender's commit index.
     pub commit: u64,
-    /// The term of the entry at `commit`. Only raft-rs sends it, with votes.
+    /// The term of the entry at `commit`. Only in vote messages of raft-rs.
     pub commit_term: u64,
-    /// The vote to make durable. Only in [`MessageKind::StorageAppend`].
+    /// The vote to persist. Only in [`MessageKind::StorageAppend`].
     pub vote: NodeId,
-    /// The snapshot.
+    /// The snapshot to install, if the message carries one.
     pub snapshot: Option<Box<Snapshot>>,
-    /// Whether the sender refuses.
+    /// Whether the sender rejects the request.
     pub reject: bool,
-    /// How far the sender's log may match.
+    /// In a rejected append, the highest index at which the sender's log may match the leader's.
     pub reject_hint: u64,
-    /// Whatever the sender wants back: a read's token, or why a vote is asked for.
+    /// Opaque bytes: a read token that the response echoes, or the reason for a vote request.
     pub context: Vec<u8>,
-    /// How much the sender should rather lead than others. Only raft-rs sends it.
+    /// The sender's election priority. Only raft-rs sends it.
     pub priority: i64,
-    /// From where the sender wants a snapshot, 0 if it wants none. Only raft-rs sends it.
+    /// The minimum index of the snapshot that the sender requests, or 0 if it requests none. Only raft-rs sends it.
     pub request_snapshot: u64,
-    /// What to send once this is done. Only in messages to the two threads.
+    /// The messages to deliver once this one is processed. Only in messages to the append and apply threads.
     pub responses: Vec<Message>,
 }
 
 impl Message {
-    /// A message of that kind, all else empty.
+    /// Creates a message of the given kind, with all other fields empty.
     pub fn new(kind: MessageKind) -> Self {
         Self {
             kind,
@@ -295,74 +295,75 @@ impl Message {
         }
     }
 
-    /// A message of that kind for `to`, all else empty.
+    /// Creates a message of the given kind addressed to `to`, with all other fields empty.
     pub fn to(kind: MessageKind, to: NodeId) -> Self {
         Self { to, ..Self::new(kind) }
     }
 }
 
-/// What must be durable before anything that depends on it is sent (§5.1: persistent state).
+/// The state that must be durable before any message that depends on it is sent ("persistent state", §5.1 of the Raft
+/// paper).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct HardState {
-    /// The latest term that was seen.
+    /// The latest term that the node has seen.
     pub term: u64,
-    /// Who was voted for in it.
+    /// The ID of the node that received this node's vote in that term, or 0.
     pub vote: NodeId,
-    /// How far the log is known to be committed.
+    /// The highest log index known to be committed.
     pub commit: u64,
 }
 
 impl HardState {
-    /// Whether nothing was ever kept.
+    /// Returns whether all fields are 0, as on a node that has never persisted anything.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 }
 
-/// Who is a member, and how.
+/// The membership of a Raft group, in the form that snapshots store.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct ConfState {
-    /// The voters; in a joint configuration those of the incoming half.
+    /// The voters; in a joint configuration, those of the incoming half.
     pub voters: Vec<NodeId>,
-    /// Members that receive the log and have no vote.
+    /// The learners: members that receive the log but do not vote.
     pub learners: Vec<NodeId>,
     /// The voters of the outgoing half of a joint configuration.
     pub voters_outgoing: Vec<NodeId>,
-    /// Voters of the outgoing half that become learners when it is left.
+    /// The voters of the outgoing half that become learners when the joint configuration is left.
     pub learners_next: Vec<NodeId>,
-    /// Whether the leader leaves the joint configuration by itself.
+    /// Whether the leader leaves the joint configuration automatically.
     pub auto_leave: bool,
 }
 
 impl ConfState {
-    /// Whether `id` is a member, voter or not.
+    /// Returns whether `id` is a voter or a learner.
     pub(super) fn names(&self, id: NodeId) -> bool {
         let all = [&self.voters, &self.learners, &self.voters_outgoing];
         all.iter().any(|ids| ids.contains(&id))
     }
 }
 
-/// What a snapshot replaces.
+/// The log position and the membership of a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SnapshotMetadata {
-    /// The members at that point.
+    /// The membership as of `index`.
     pub conf_state: ConfState,
-    /// The last entry that it covers.
+    /// The index of the last entry that the snapshot covers.
     pub index: u64,
-    /// The term of that entry.
+    /// The term of the last entry that the snapshot covers.
     pub term: u64,
 }
 
-/// A state machine's state, in place of the entries that led to it.
+/// A copy of the state machine's state, which replaces the log entries that produced it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Snapshot {
-    /// The state, in whatever form the state machine reads.
+    /// The serialized state, in a format that the application defines.
     pub data: Data,
-    /// What it replaces.
+    /// The log position and the membership of the snapshot.
     pub metadata: SnapshotMetadata,
 }
 
@@ -376,59 +377,59 @@ impl Default for Snapshot {
 }
 
 impl Snapshot {
-    /// Whether it covers nothing.
+    /// Returns whether the snapshot covers no entries, so its index is 0.
     pub fn is_empty(&self) -> bool {
         self.metadata.index == 0
     }
 }
 
 numbered! {
-    /// What happens to a member.
+    /// The operation that a membership change performs on one node.
     ConfChangeKind {
-        /// It becomes a voter.
+        /// Addition of a voter, or promotion of a learner.
         AddNode = 0,
-        /// It leaves.
+        /// Removal of a member.
         RemoveNode = 1,
-        /// Something that only the application knows of changes.
+        /// An update of application data about a member. The membership does not change.
         UpdateNode = 2,
-        /// It becomes a learner.
+        /// Addition of a learner, or demotion of a voter.
         AddLearnerNode = 3,
     }
 }
 
 numbered! {
-    /// How a change of several members takes place.
+    /// The way in which a membership change uses joint consensus.
     ConfChangeTransition {
-        /// By a joint configuration if more than one voter changes; it is left by itself.
+        /// Joint consensus only if there is more than one change. The joint configuration is left automatically.
         Auto = 0,
-        /// By a joint configuration that is left by itself.
+        /// Joint consensus always. The joint configuration is left automatically.
         JointImplicit = 1,
-        /// By a joint configuration that is left when an empty change is proposed.
+        /// Joint consensus always. The application leaves the joint configuration by proposing an empty change.
         JointExplicit = 2,
     }
 }
 
-/// One member's part in a change.
+/// The operation on one node within a membership change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ConfChangeSingle {
-    /// What happens.
+    /// The operation to perform.
     pub kind: ConfChangeKind,
-    /// To whom.
+    /// The ID of the affected node.
     pub node_id: NodeId,
 }
 
-/// A change of one member, as older members write it.
+/// A change of a single member, in the legacy format.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ConfChange {
-    /// What happens.
+    /// The operation to perform.
     pub kind: ConfChangeKind,
-    /// To whom.
+    /// The ID of the affected node.
     pub node_id: NodeId,
-    /// Whatever the application wants to be told when it is applied.
+    /// Opaque application data, delivered with the change when it is applied.
     pub context: Vec<u8>,
-    /// Whatever the application calls it.
+    /// An ID for the change, chosen by the application.
     pub id: u64,
 }
 
@@ -436,11 +437,11 @@ pub struct ConfChange {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ConfChangeV2 {
-    /// How it takes place.
+    /// The way in which the change uses joint consensus.
     pub transition: ConfChangeTransition,
-    /// What happens to whom.
+    /// The operations on individual nodes.
     pub changes: Vec<ConfChangeSingle>,
-    /// Whatever the application wants to be told when it is applied.
+    /// Opaque application data, delivered with the change when it is applied.
     pub context: Vec<u8>,
 }
 
@@ -455,17 +456,17 @@ impl Default for ConfChangeV2 {
 }
 
 impl ConfChangeV2 {
-    /// The change that leaves a joint configuration.
+    /// Returns the empty change, which leaves a joint configuration.
     pub fn leave_joint() -> Self {
         Self::default()
     }
 
-    /// Whether it leaves a joint configuration.
+    /// Returns whether this change leaves a joint configuration.
     pub fn is_leave_joint(&self) -> bool {
         self.transition == ConfChangeTransition::Auto && self.changes.is_empty()
     }
 
-    /// Whether it goes through a joint configuration, and if so whether that is left by itself.
+    /// Returns `None` unless this change enters a joint configuration; otherwise, whether that is left automatically.
     pub fn enters_joint(&self) -> Option<bool> {
         match self.transition {
             ConfChangeTransition::Auto => (self.changes.len() > 1).then_some(true),

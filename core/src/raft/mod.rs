@@ -1,30 +1,31 @@
-//! Raft: a member of a group that keeps one log, whoever of it fails.
+//! Raft consensus: one member of a group that replicates a log and tolerates the failure of a minority.
 //!
-//! The node follows etcd-io/raft message for message, so that it can take a seat in a group of etcd's or raft-rs' members, and
-//! adds what raft-rs has beyond it. The rules come from the paper (Ongaro and Ousterhout, 2014: "§"), the dissertation (Ongaro,
-//! 2014) and etcd-io/raft; where a rule is easily got wrong, the code names its number in `docs/raft-rules.md`.
+//! The node follows etcd-io/raft message for message, so it can join a group of etcd or raft-rs members. It also has
+//! the extensions of raft-rs. The rules come from the paper (Ongaro and Ousterhout, 2014: "§"), the dissertation
+//! (Ongaro, 2014) and etcd-io/raft. Where a rule is easy to get wrong, the code cites its number in
+//! `docs/raft-rules.md`.
 //!
 //! # Contract
 //!
-//! A [`Node`] is a plain value. Time comes in as ticks, randomness as a seed, and storage as "persist this" followed by "it is
-//! persisted". Tell it what happened with its input methods; after each, drain [`Node::poll`] until it returns `None`, and do what
-//! the outputs say, in order. What must not leave before a write is durable is held back until [`Node::persisted`], so it cannot
-//! be sent too early. The same config, stored state and inputs give the same outputs everywhere.
+//! A [`Node`] is a plain value. Time is passed in as ticks and randomness as a seed. For storage, the node requests a
+//! write and the driver reports its completion. After each input, call [`Node::poll`] until it returns `None`, and
+//! carry out the outputs in order. Messages that depend on a write are held back until [`Node::persisted`], so they
+//! cannot be sent too early. The same config, stored state and inputs give the same outputs on every platform.
 //!
 //! ```
 //! use quorate::raft::{Config, Node, Output, Stored};
 //!
-//! let mut node = Node::new(Config::new(1, 42), Stored::group(&[1]))?;      // 1. make it, of what is stored
-//! node.campaign()?;                                                        // 2. tell it what happened
+//! let mut node = Node::new(Config::new(1, 42), Stored::group(&[1]))?;      // 1. create it from stored state
+//! node.campaign()?;                                                        // 2. pass inputs
 //! let mut applied = Vec::new();
 //! for command in [None, Some("x = 1")] {
 //!     if let Some(command) = command {
 //!         node.propose(command.as_bytes())?;
 //!     }
-//!     while let Some(output) = node.poll() {                               // 3. do what it says
+//!     while let Some(output) = node.poll() {                               // 3. carry out the outputs
 //!         match output {
-//!             Output::Send(message) => unreachable!("there is nobody else: {message:?}"),
-//!             Output::Persist { ticket, .. } => node.persisted(ticket)?,   // once it is on the disk
+//!             Output::Send(message) => unreachable!("there are no peers: {message:?}"),
+//!             Output::Persist { ticket, .. } => node.persisted(ticket)?,   // once it is on disk
 //!             Output::Apply(entries) => {
 //!                 node.applied(entries[entries.len() - 1].index)?;
 //!                 applied.extend(entries);
@@ -33,19 +34,20 @@
 //!         }
 //!     }
 //! }
-//! assert_eq!(&*applied[1].data, b"x = 1");                                 // behind the empty entry of the new term
+//! assert_eq!(&*applied[1].data, b"x = 1");                                 // after the new term's empty entry
 //! # Ok::<(), quorate::raft::Error>(())
 //! ```
 //!
 //! # Two ways to drive it
 //!
-//! [`Node`] is one model for storage that waits and storage that does not: whoever writes at once answers at once. [`ReadyNode`]
-//! is the same node for those who know etcd's `RawNode`: take a [`Ready`], do what it says, advance.
+//! [`Node`] serves both synchronous and asynchronous storage: a synchronous driver calls [`Node::persisted`] right
+//! after the write. [`ReadyNode`] is the same node with the interface of etcd's `RawNode`: take a [`Ready`], process
+//! it, advance.
 //!
-//! # What it never does
+//! # Invalid input
 //!
-//! It does not panic. A message that contradicts what is committed fences the node ([`Error::Corrupt`]); anything else that is
-//! wrong is refused and changes nothing.
+//! The node does not panic. A message that contradicts the committed log fences it ([`Error::Corrupt`]). Any other
+//! invalid input is rejected and changes nothing.
 
 mod conf_change_use;
 mod config;

@@ -1,4 +1,4 @@
-//! The node, as one value: inputs are methods, outputs are drained with [`Node::poll`].
+//! The [`Node`] interface: inputs are methods, and outputs are drained with [`Node::poll`].
 
 use alloc::collections::VecDeque;
 use alloc::string::String;
@@ -24,77 +24,79 @@ use super::saved::{Machine, Source, saved};
 use super::state::{Raft, Role, SoftState};
 use super::trace::{Dropped, Trace};
 
-/// Names one write. Tickets are answered in the order in which they were given.
+/// The ID of one storage write. Writes must be reported as persisted in ticket order.
 pub type Ticket = u64;
 
-/// What the caller must do, or may want to know.
+/// An action for the driver to carry out, or an event from the Raft node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
-    /// Send this message to the member [`Message::to`]. It may be lost, late, repeated or out of order.
+    /// A message to send to the member [`Message::to`]. It may be lost, delayed, duplicated or reordered.
     Send(Message),
-    /// Make this durable, then call [`Node::persisted`]: in the order of the tickets, a snapshot first (it replaces the whole
-    /// log), then entries (they replace what is stored from the first one's index on), then the hard state.
+    /// A write to make durable, in ticket order; then call [`Node::persisted`]. Write the snapshot first (it replaces
+    /// the whole log), then the entries (they replace all stored entries from the first one's index on), then the hard
+    /// state.
     Persist {
-        /// What to answer with.
+        /// The ticket to pass to `persisted` when the write is durable.
         ticket: Ticket,
         /// The hard state, if it changed.
         hard_state: Option<HardState>,
         /// A snapshot from the leader, or the empty one of [`Stored::group`]. Load it into the state machine before
         /// [`Node::persisted`].
         snapshot: Option<Snapshot>,
-        /// Entries, without a gap.
+        /// The entries to write, with consecutive indexes.
         entries: Vec<Entry>,
-        /// Whether it must reach the disk: false where only the commit index changed, which may be lost.
+        /// Whether the write must be synced to disk. False if only the commit index changed, which is safe to lose.
         must_sync: bool,
     },
-    /// Apply these committed entries to the state machine, then call [`Node::applied`]. A change of membership
-    /// ([`Entry::conf_change`]) goes to [`Node::apply_conf_change`] before that.
+    /// Committed entries to apply to the state machine; then call [`Node::applied`]. Before that call, pass each
+    /// membership change ([`Entry::conf_change`]) to [`Node::apply_conf_change`].
     Apply(Vec<Entry>),
-    /// Serve the read of that context now, or later. It is linearizable; with a [lease](super::ReadOnly), that relies on clocks.
+    /// A read that may be served now or at any later time. It is linearizable; with a [lease](super::ReadOnly), that
+    /// guarantee depends on clock rates.
     ReadReady {
-        /// The entry that the read had to wait for. It is applied.
+        /// The read index: the entry that the read had to wait for. It is already applied.
         index: u64,
-        /// What the read was asked for with.
+        /// The context that was passed to `read_index`.
         context: Data,
     },
-    /// The read of that context will not be answered: the leader changed, or did not answer in time. Ask again.
+    /// A read that failed because the leader changed or did not respond in time. Retry it.
     ReadLost {
-        /// What the read was asked for with.
+        /// The context that was passed to `read_index`.
         context: Data,
     },
-    /// The node's role, its leader or its term changed.
+    /// A change of the node's role or of its leader.
     RoleChanged {
-        /// What the node is now.
+        /// The node's new role.
         role: Role,
-        /// Who leads, or [`NONE`].
+        /// The leader's ID, or [`NONE`] (0) if no leader is known.
         lead: NodeId,
-        /// The term.
+        /// The current term.
         term: u64,
     },
-    /// A member needs entries that are no longer in the window, and no snapshot is known that would do. Call
-    /// [`Node::entries_fetched`] with them, or take a snapshot and call [`Node::snapshot_taken`].
+    /// A request for compacted entries: a member needs entries that are no longer in memory, and no suitable snapshot
+    /// is known. Pass them to [`Node::entries_fetched`], or take a snapshot and call [`Node::snapshot_taken`].
     Fetch {
-        /// Who needs them.
+        /// The ID of the member that needs the entries.
         to: NodeId,
-        /// The entry before the first that it needs, whose term is needed too.
+        /// The index of the entry before the first missing one. Fetch it too, because its term is needed.
         previous: u64,
-        /// One past the last entry that is not in the window.
+        /// The end of the range to fetch, exclusive: the first index that is still in memory.
         end: u64,
     },
-    /// Why something happened, or did not. Only with [`Config::trace`].
+    /// A diagnostic event that explains a decision of the node. Emitted only with [`Config::trace`].
     Trace(Trace),
 }
 
-/// What became of a proposal.
+/// The immediate result of a proposal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Proposed {
-    /// It stands in the log of this leader. It is committed if the entry applied at that index has that term, and lost if it
-    /// has another.
+    /// The proposal was appended to this leader's log at this term and index. It is committed if the entry later
+    /// applied at that index has that term, and lost otherwise.
     At(EntryId),
-    /// It was sent on to the leader. Nobody says what becomes of it.
+    /// The proposal was forwarded to the leader with this ID. The leader does not report the outcome.
     Forwarded(NodeId),
 }
 
@@ -105,20 +107,20 @@ pub struct Node {
     before: Before,
     outputs: VecDeque<Output>,
     next_ticket: Ticket,
-    /// The open tickets, and what leaves when each is answered (rule 2).
+    /// The outstanding tickets, each with the messages that are held until its write is durable (rule 2).
     tickets: VecDeque<(Ticket, Vec<Message>)>,
     reads: PendingReads,
-    /// Whether a leader's answer counts for a read that has ended.
+    /// Whether a leader's response is still reported for a read that has already completed or was lost.
     repeats_reads: bool,
-    /// 0 for none.
+    /// The group ID, or 0 for none.
     group_id: u64,
     first_write: FirstWrite,
     conf_changes: ConfChangeUse,
 }
 
 impl Node {
-    /// Creates a node from what is stored: [`Stored::group`] for the first members of a new group, [`Stored::default`] for one that
-    /// joins later, and what was persisted for one that restarts.
+    /// Creates a node from its stored state: [`Stored::group`] for the initial members of a new group,
+    /// [`Stored::default`] for one that joins later, and the persisted state for one that restarts.
     ///
     /// # Errors
     /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
@@ -126,10 +128,10 @@ impl Node {
         Self::start(config, stored, None, Rules::default())
     }
 
-    /// As [`new`](Self::new), for a group with an id from 1 to [`MAX_GROUP_ID`](super::MAX_GROUP_ID). Give it to every member at every
-    /// start. The disks and messages of other groups are then refused.
+    /// Creates a node like [`new`](Self::new), in a group with an ID from 1 to [`MAX_GROUP_ID`](super::MAX_GROUP_ID).
+    /// Pass the ID to every member at every start. Stored state and messages of other groups are then rejected.
     ///
-    /// The id is kept in the terms, so it needs no storage of its own.
+    /// The ID is encoded in the term numbers, so it needs no storage of its own.
     ///
     /// ```
     /// use quorate::raft::{Config, Node, Stored};
@@ -140,15 +142,16 @@ impl Node {
     /// ```
     ///
     /// # Errors
-    /// As [`new`](Self::new). [`Error::Stored`] if `stored` was written with another group id, or with none.
+    /// Those of [`new`](Self::new). [`Error::Stored`] if `stored` was written with another group ID, or without one.
     pub fn with_group_id(config: Config, stored: Stored, group_id: u64) -> Result<Self, Error> {
         Self::start(config, stored, Some(group_id), Rules::default())
     }
 
-    /// As [`new`](Self::new), with rules that are broken from the start: for tests and lessons.
+    /// Creates a node like [`new`](Self::new) that violates the given safety rules from the start. For tests and
+    /// teaching.
     ///
     /// # Errors
-    /// As [`new`](Self::new).
+    /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
     #[cfg(feature = "broken-rules")]
     pub fn with_broken_rules(config: Config, stored: Stored, broken: &[BrokenRule]) -> Result<Self, Error> {
         let mut rules = Rules::default();
@@ -181,7 +184,7 @@ impl Node {
         })
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.fill_outputs();
         // Edited in the queue, because an output is large and each move of it is a `memcpy`.
@@ -191,8 +194,8 @@ impl Node {
         self.outputs.pop_front()
     }
 
-    /// As [`poll`](Self::poll), for applications that want to know the contexts of the entries that they apply: ask each entry
-    /// for its [`content`](Entry::content) and its [`context`](Entry::context).
+    /// Returns the next output like [`poll`](Self::poll), but keeps the contexts of the entries to apply. Read each
+    /// such entry with [`content`](Entry::content) and [`context`](Entry::context).
     pub fn poll_with_contexts(&mut self) -> Option<Output> {
         self.fill_outputs();
         self.outputs.pop_front()
@@ -200,18 +203,18 @@ impl Node {
 
     #[inline]
     fn fill_outputs(&mut self) {
-        // What is released at once may lead on to more.
+        // Messages that are released immediately may produce further outputs.
         while self.outputs.is_empty() && self.collect() {}
     }
 
-    /// Appends all outputs to `into`: one call for a loop of them.
+    /// Appends all pending outputs to `into`. Equivalent to calling [`poll`](Self::poll) until it returns `None`.
     pub fn drain(&mut self, into: &mut Vec<Output>) {
         while let Some(output) = self.poll() {
             into.push(output);
         }
     }
 
-    /// Turns what the node has to say into outputs. Says whether it had anything to say.
+    /// Converts the node's pending work into outputs. Returns whether a [`Ready`] was processed.
     #[inline(never)]
     fn collect(&mut self) -> bool {
         // Setting up a drain costs more than these checks, and most calls find nothing.
@@ -254,7 +257,7 @@ impl Node {
         }
     }
 
-    /// Returns the ticket of a write that `held` waits for.
+    /// Issues a ticket for a write, and holds the messages in `held` until that write is durable.
     #[inline]
     fn open_ticket(&mut self, held: Vec<Message>) -> Ticket {
         self.tickets.push_back((self.next_ticket, held));
@@ -271,7 +274,7 @@ impl Node {
                 self.reads.hold(read);
             }
         }
-        // The room for reads is used again.
+        // Reuse the allocation.
         self.raft.read_states = core::mem::take(reads);
     }
 
@@ -300,7 +303,7 @@ impl Node {
         if !ready.messages.is_empty() {
             self.outputs.extend(ready.messages.drain(..).map(Output::Send));
         }
-        // The room for messages is used again.
+        // Reuse the allocation.
         self.raft.messages = ready.messages;
         if let Some((hard_state, snapshot)) = earlier_write {
             let ticket = self.open_ticket(Vec::new());
@@ -322,7 +325,7 @@ impl Node {
                 must_sync: ready.must_sync,
             });
         } else if let Some((_, waiting)) = self.tickets.back_mut() {
-            // They promise nothing new, but may rest on what is still being written.
+            // These messages need no write of their own, but may depend on one that is still in flight.
             waiting.extend(held);
         } else {
             self.release(held);
@@ -332,11 +335,11 @@ impl Node {
         }
     }
 
-    /// What was promised is durable.
+    /// Delivers messages whose write has become durable.
     fn release(&mut self, mut messages: Vec<Message>) {
         for message in messages.drain(..) {
             if message.to == self.raft.id() {
-                // A node that is fenced says so at its next input.
+                // A fenced node reports the error on its next input.
                 let _ = self.raft.step(message);
             } else {
                 self.outputs.push_back(Output::Send(message));
@@ -349,7 +352,7 @@ impl Node {
 
     // ---- inputs
 
-    /// One tick of the clock.
+    /// Advances the node's logical clock by one tick.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -359,17 +362,17 @@ impl Node {
         self.raft.tick()
     }
 
-    /// A message came from another member.
+    /// Processes a message from another member.
     ///
     /// # Errors
-    /// Only [`Error::Corrupt`] is about this node, which must be stopped then. All others are about the message, which is
-    /// refused; the node goes on, and so should its driver:
+    /// Only [`Error::Corrupt`] is fatal: the node must then be stopped. All other errors reject just the message, and
+    /// the driver should continue:
     ///
-    /// - [`Error::UnknownPeer`]: an answer of somebody who was removed. It happens, and means nothing.
-    /// - [`Error::ProposalDropped`], [`Error::ReadDropped`]: of a proposal or a read that was forwarded here. It happens while
-    ///   leadership changes, and whoever asked asks again.
-    /// - [`Error::LocalMessage`], [`Error::InvalidMessage`], [`Error::Membership`]: no member sends such a message. Something
-    ///   is wrong with the sender or with the way to it, and worth a line in a log.
+    /// - [`Error::UnknownPeer`]: a response from a removed member. This is normal and harmless.
+    /// - [`Error::ProposalDropped`], [`Error::ReadDropped`]: a forwarded proposal or read was dropped. This happens
+    ///   during leader changes, and the originator retries.
+    /// - [`Error::LocalMessage`], [`Error::InvalidMessage`], [`Error::Membership`]: no correct member sends such a
+    ///   message. The sender or the transport is faulty, which is worth logging.
     #[inline]
     pub fn step(&mut self, message: Message) -> Result<(), Error> {
         if self.group_id != 0 {
@@ -382,10 +385,10 @@ impl Node {
         }
     }
 
-    /// Rule 38: a read ends once, however often its messages arrive.
+    /// Rule 38: a read completes once, even if its messages are duplicated.
     #[inline(never)]
     fn step_read(&mut self, message: Message) -> Result<(), Error> {
-        // Its own request has come back. That needs a change of leader, so the read was lost.
+        // This node's own request was forwarded back to it. That takes a leader change, so the read is already lost.
         if message.kind == MessageKind::ReadIndex && message.from == self.id() && !self.repeats_reads {
             return self.raft.check_fence();
         }
@@ -399,10 +402,10 @@ impl Node {
         Ok(())
     }
 
-    /// Messages came from other members. All are taken in; answered is with the first error.
+    /// Processes several messages from other members. An error does not stop the remaining messages.
     ///
     /// # Errors
-    /// As [`step`](Self::step).
+    /// The first error that [`step`](Self::step) returned.
     pub fn step_many(&mut self, messages: impl IntoIterator<Item = Message>) -> Result<(), Error> {
         let mut result = Ok(());
         for message in messages {
@@ -411,7 +414,7 @@ impl Node {
         result
     }
 
-    /// What the ticket stands for is durable, and so is everything before it.
+    /// Call this when the write with this ticket, and every earlier write, is durable.
     ///
     /// # Errors
     /// [`Error::UnknownTicket`], [`Error::Corrupt`].
@@ -433,11 +436,12 @@ impl Node {
         self.raft.check_fence()
     }
 
-    /// The state machine has applied everything up to `index`. Entries that a snapshot has replaced meanwhile may be reported or not.
+    /// Call this when the state machine has applied all entries up to `index`. Reporting entries that a snapshot has
+    /// since replaced is optional.
     ///
     /// # Errors
-    /// [`Error::NotApplying`], [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] if this node has proposed a membership change, and
-    /// passes one without ever having called [`apply_conf_change`](Self::apply_conf_change).
+    /// [`Error::NotApplying`], [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] if this node has proposed a membership
+    /// change, and reports one as applied without ever having called [`apply_conf_change`](Self::apply_conf_change).
     pub fn applied(&mut self, index: u64) -> Result<(), Error> {
         self.raft.check_fence()?;
         let (from, to) = (self.raft.log.applied, self.raft.log.applying);
@@ -464,7 +468,7 @@ impl Node {
         self.propose_entries(Vec::from([Entry::normal(data)]))
     }
 
-    /// Proposes commands that follow one another: all of them or none. The answer names the last.
+    /// Proposes several commands as consecutive entries, either all or none. The result refers to the last entry.
     ///
     /// # Errors
     /// [`Error::ProposalDropped`], [`Error::Corrupt`].
@@ -472,12 +476,12 @@ impl Node {
         self.propose_entries(commands.into_iter().map(Entry::normal).collect())
     }
 
-    /// Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it
-    /// comes in [`Output::Apply`].
+    /// Proposes a membership change. An empty change leaves a joint configuration. A forwarded change has succeeded
+    /// only once it appears in [`Output::Apply`].
     ///
     /// # Errors
-    /// [`Error::ProposalDropped`], [`Error::Corrupt`]. On a leader, [`Error::ConfChangeDropped`] for a change that cannot be made
-    /// now, and [`Error::Membership`] for one that cannot be made at all.
+    /// [`Error::ProposalDropped`], [`Error::Corrupt`]. On a leader, [`Error::ConfChangeDropped`] for a change that
+    /// cannot be made now, and [`Error::Membership`] for an invalid one.
     pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> Result<Proposed, Error> {
         self.propose_entries(Vec::from([Entry {
             kind: EntryKind::ConfChangeV2,
@@ -485,11 +489,12 @@ impl Node {
         }]))
     }
 
-    /// Proposes entries that follow one another, all of them or none: commands and encoded changes of membership, with or
-    /// without a [context](Entry::with_context). Their terms and indices are not read. The answer names the last.
+    /// Proposes consecutive entries, either all or none: commands and encoded membership changes, with or without a
+    /// [context](Entry::with_context). Their terms and indexes are ignored. The result refers to the last entry.
     ///
     /// # Errors
-    /// As [`propose_conf_change`](Self::propose_conf_change); [`Error::InvalidMessage`] for a change that cannot be read.
+    /// Those of [`propose_conf_change`](Self::propose_conf_change). [`Error::InvalidMessage`] for a membership change
+    /// that cannot be decoded.
     pub fn propose_entries(&mut self, entries: Vec<Entry>) -> Result<Proposed, Error> {
         if entries.is_empty() {
             return Err(Error::ProposalDropped(Dropped::Empty));
@@ -508,8 +513,8 @@ impl Node {
         })
     }
 
-    /// Applies a change of membership that was handed out to be applied, and says who is a member then. To decline a change, pass
-    /// one of node 0, on every member alike.
+    /// Applies a committed membership change from [`Output::Apply`], and returns the new membership. To decline a
+    /// change, pass a change of node 0 instead, on every member.
     ///
     /// # Errors
     /// [`Error::Membership`], [`Error::Corrupt`].
@@ -519,12 +524,12 @@ impl Node {
         self.raft.apply_conf_change(change)
     }
 
-    /// Starts a linearizable read. It ends with one [`Output::ReadReady`] or [`Output::ReadLost`] that has `context`. A follower's
-    /// read is lost if the leader changes, or does not answer within twice `election_tick`.
+    /// Starts a linearizable read. It ends with exactly one [`Output::ReadReady`] or [`Output::ReadLost`] that carries
+    /// `context`. A follower's read is lost if the leader changes, or does not respond within twice `election_tick`.
     ///
-    /// No two reads of a node may have the same context, in whichever of its lives: what a leader answers to an earlier read of
-    /// that name, perhaps before a restart, would be taken for the answer to a later one, and that read could be stale. A counter
-    /// behind something that each start draws anew will do.
+    /// `context` must be unique among all reads of this node, including those before a restart. Otherwise the leader's
+    /// response to an earlier read could be mistaken for the response to a later one, which could then be stale. A
+    /// random prefix per start, followed by a counter, is enough.
     ///
     /// # Errors
     /// [`Error::ReadDropped`], [`Error::Corrupt`].
@@ -542,15 +547,15 @@ impl Node {
         Ok(())
     }
 
-    /// Reports a [`Output::ReadReady`] for every answer of a leader, even if the read has ended, and lets a lease last as long as the
-    /// leadership. The simulator's saved runs depend on both.
+    /// Emits an [`Output::ReadReady`] for every response of a leader, even if the read has already ended, and lets a
+    /// lease last as long as the leadership. The simulator's saved runs depend on both.
     #[doc(hidden)]
     pub fn use_legacy_reads(&mut self) {
         self.repeats_reads = true;
         self.raft.lease.is_unchecked = true;
     }
 
-    /// Hands leadership over to `to`. Asked of a follower, it asks the leader.
+    /// Starts a leadership transfer to `to`. A follower forwards the request to the leader.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -558,7 +563,7 @@ impl Node {
         self.raft.local(MessageKind::TransferLeader, to)
     }
 
-    /// Stands for election now. With lease reads, it first waits until a leader's lease has surely ended.
+    /// Starts an election now. With lease-based reads, it is delayed until the leader's lease has certainly expired.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -566,7 +571,8 @@ impl Node {
         self.raft.local(MessageKind::Hup, NONE)
     }
 
-    /// Forgets who leads, so that the node may vote for another at once.
+    /// Makes a follower forget its leader, so that it may vote for another candidate immediately. Has no effect with
+    /// lease-based reads.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -574,7 +580,7 @@ impl Node {
         self.raft.local(MessageKind::ForgetLeader, NONE)
     }
 
-    /// The last message to `peer` did not arrive.
+    /// Call this when the last message to `peer` could not be delivered.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -582,8 +588,9 @@ impl Node {
         self.raft.local(MessageKind::Unreachable, peer)
     }
 
-    /// The snapshot for `peer` was sent, or could not be. Without this report, the leader sends it nothing for ten times
-    /// `election_tick`, then the snapshot again; each further attempt waits twice as long.
+    /// Call this when sending a snapshot to `peer` has succeeded or failed. Without this report, the leader pauses
+    /// replication to `peer` for ten times `election_tick` and then resends the snapshot. The wait doubles with each
+    /// attempt.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -595,17 +602,18 @@ impl Node {
         })
     }
 
-    /// The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
+    /// Call this when the application has taken a snapshot at an applied index. The node sends it to members that are
+    /// too far behind.
     ///
     /// # Errors
-    /// [`Error::UselessSnapshot`], [`Error::Corrupt`]. [`Error::InvalidSnapshot`] unless its term is [`term_at`](Self::term_at) its
-    /// index, and its members are those as of that index.
+    /// [`Error::UselessSnapshot`], [`Error::Corrupt`]. [`Error::InvalidSnapshot`] unless the snapshot's term equals
+    /// [`term_at`](Self::term_at) for its index, and its membership is the one as of that index.
     pub fn snapshot_taken(&mut self, snapshot: Snapshot) -> Result<(), Error> {
         self.raft.check_fence()?;
         self.raft.snapshot_taken(snapshot)
     }
 
-    /// Drops the entries up to `index` from the window. They must be applied and durable.
+    /// Drops the entries up to and including `index` from the in-memory log. They must be applied and durable.
     ///
     /// # Errors
     /// [`Error::NotCompactable`], [`Error::Corrupt`].
@@ -618,102 +626,107 @@ impl Node {
             .ok_or(Error::NotCompactable(index))
     }
 
-    /// The entries that [`Output::Fetch`] asked for: the one at `previous` first, and as many as there are behind it. None at all
-    /// says that they are gone.
+    /// Passes the entries that [`Output::Fetch`] requested: the one at `previous` first, then as many of the following
+    /// ones as are available. Pass an empty list if they no longer exist.
     ///
     /// # Errors
-    /// [`Error::InvalidMessage`] if they do not follow one another, [`Error::Corrupt`].
+    /// [`Error::InvalidMessage`] if the entries are not consecutive, [`Error::Corrupt`].
     pub fn entries_fetched(&mut self, to: NodeId, entries: Vec<Entry>) -> Result<(), Error> {
         self.raft.check_fence()?;
         self.raft.entries_fetched(to, entries)
     }
 
-    /// Asks the leader for a snapshot, because this node's own state is of no use. Of raft-rs.
+    /// Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
     ///
     /// # Errors
-    /// [`Error::ProposalDropped`] while no leader is known, or a snapshot is under way.
+    /// [`Error::ProposalDropped`] on the leader, while no leader is known, or while a snapshot is being installed.
     pub fn request_snapshot(&mut self) -> Result<(), Error> {
         self.raft.check_fence()?;
         self.raft.request_snapshot()
     }
 
-    /// Puts members into groups, for [`Config::group_commit`].
+    /// Assigns members to commit groups for [`Config::group_commit`]. Each pair is a node ID and a group; group 0 means
+    /// none.
     pub fn assign_commit_groups(&mut self, groups: &[(NodeId, u64)]) {
         self.raft.assign_commit_groups(groups);
     }
 
-    /// Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew: for tests and
-    /// lessons in which it matters who is first.
+    /// Overrides the randomized election timeout, in ticks, until the node next draws one. For tests and teaching, to
+    /// control which node starts an election first.
     pub fn set_election_timeout(&mut self, ticks: u64) {
         self.raft.election_timeout = ticks.max(1);
     }
 
-    /// Breaks a rule, or keeps it again: for tests and lessons, to see what comes of it.
+    /// Makes the node violate a safety rule, or follow it again. For tests and teaching, to show the consequences.
     #[cfg(feature = "broken-rules")]
     pub fn break_rule(&mut self, rule: BrokenRule, broken: bool) {
         self.raft.rules.set(rule, broken);
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// What the node is called.
+    /// Returns the node ID.
     pub fn id(&self) -> NodeId {
         self.raft.id()
     }
 
-    /// What the node is, and who leads as far as it knows.
+    /// Returns the node's role and the leader that it knows of.
     pub fn soft_state(&self) -> SoftState {
         self.raft.soft_state()
     }
 
-    /// The latest term that the node has seen.
+    /// Returns the current term: the latest that the node has seen.
     pub fn term(&self) -> u64 {
         self.raft.term
     }
 
-    /// The term, the vote and how far the log is committed, durable or not.
+    /// Returns the current term, vote and commit index, which may not be durable yet.
     pub fn hard_state(&self) -> HardState {
         self.raft.hard_state()
     }
 
-    /// The last entry of the log.
+    /// Returns the term and index of the last log entry.
     pub fn last(&self) -> EntryId {
         self.raft.last()
     }
 
-    /// Who is a member.
+    /// Returns the current membership: voters and learners.
     pub fn membership(&self) -> &Membership {
         &self.raft.members.config
     }
 
-    /// What the node knows and believes.
+    /// Returns a copy of the node's status, for monitoring and tests.
     pub fn status(&self) -> Status {
         Status::of(&self.raft)
     }
 
-    /// The entries from `low` to before `high`, as far as the window has them. They are as they are stored, contexts included.
+    /// Returns the in-memory entries from `low` up to but excluding `high`, in their stored form, with contexts. The
+    /// result is empty if `low` is compacted.
     pub fn entries(&self, low: u64, high: u64) -> Vec<Entry> {
         self.raft.log.slice(low, high, u64::MAX)
     }
 
-    /// The term of the entry at `index`, as far as it is known.
+    /// Returns the term of the entry at `index`, or `None` if it is compacted or beyond the end of the log.
     pub fn term_at(&self, index: u64) -> Option<u64> {
         self.raft.log.term(index)
     }
 
-    // ---- the whole of it
+    // ---- saving and restoring
 
-    /// All that the node knows, as bytes: outputs that wait to be polled and tickets that are open, too. What
-    /// [`from_state`](Self::from_state) makes of them goes on as this node does, in any language and on any platform of this
-    /// version of the library. It is for moving, showing and branching a node that runs; a node that comes back after a crash
-    /// starts from [`Stored`], for what was promised to others is there.
+    /// Serializes the node's complete state, including unpolled outputs and outstanding tickets.
+    /// [`from_state`](Self::from_state) restores a node that behaves identically, in any language and on any platform
+    /// with this version of the library.
+    ///
+    /// Use it to move, inspect or branch a running node. After a crash, restart from [`Stored`] instead: only that is
+    /// sure to hold the votes and acknowledgements that were sent.
     pub fn state(&self) -> Vec<u8> {
         self.to_bytes()
     }
 
-    /// Makes a node that goes on where the one that gave `state` was.
+    /// Restores a node from the bytes that [`state`](Self::state) returned.
     ///
-    /// Any bytes are safe to give, but who can write what has the right hash decides what the node believes.
+    /// Arbitrary bytes are safe to pass, but the checksum does not authenticate them: forged bytes with a valid
+    /// checksum control the node's state.
     ///
     /// # Errors
     /// [`Error::State`].
@@ -721,8 +734,8 @@ impl Node {
         Self::from_bytes(state)
     }
 
-    /// A hash of [`state`](Self::state), the same on every platform and in every language: its last eight bytes, the least
-    /// first.
+    /// Returns a hash of [`state`](Self::state), which is the same on every platform and in every language. It equals
+    /// the state's last eight bytes, read as little-endian.
     pub fn state_hash(&self) -> u64 {
         self.hash()
     }
@@ -778,37 +791,37 @@ impl<'de> serde::Deserialize<'de> for Node {
     }
 }
 
-/// What a node knows and believes, for people and tests.
+/// The status of a Raft node, for monitoring and tests.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Status {
-    /// What the node is called.
+    /// The node ID.
     pub id: NodeId,
-    /// What it is.
+    /// The node's role.
     pub role: Role,
-    /// Who leads, or [`NONE`].
+    /// The leader's ID, or [`NONE`] (0) if no leader is known.
     pub lead: NodeId,
-    /// What it would find after a restart, were all written.
+    /// The current term, vote and commit index, which may not be durable yet.
     pub hard_state: HardState,
-    /// How far the log is durable, committed and applied.
+    /// The log's durable, committed and applied positions.
     pub log: LogSummary,
-    /// The first entry in the window.
+    /// The index of the first entry that is still in memory.
     pub first_index: u64,
-    /// The last entry.
+    /// The term and index of the last log entry.
     pub last: EntryId,
-    /// Who is a member.
+    /// The current membership: voters and learners.
     pub config: Membership,
-    /// What a leader knows of each member; empty for others.
+    /// The replication progress of each member. Empty unless this node is the leader.
     pub progress: Vec<(NodeId, Progress)>,
-    /// The votes of this election, as far as they came.
+    /// The votes received so far in the current election: each voter's ID, and whether it granted the vote.
     pub votes: Vec<(NodeId, bool)>,
-    /// Who is to lead next, or [`NONE`].
+    /// The target of the leadership transfer in progress, or [`NONE`] (0).
     pub transferee: NodeId,
-    /// Ticks since the last word from a leader, and after how many the node stands for election.
+    /// The ticks since the last message from the leader or, on a leader, since the last quorum check.
     pub election_elapsed: u64,
-    /// After how many of them it stands for election.
+    /// The current randomized election timeout, in ticks.
     pub election_timeout: u64,
-    /// Why the node takes no more input, if so.
+    /// The error message if the node is fenced and rejects all input.
     pub fenced: Option<String>,
 }
 

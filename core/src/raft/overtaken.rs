@@ -11,10 +11,10 @@ use super::saved::saved;
 use super::state::Raft;
 use super::step::LIMIT;
 
-/// What is known of the overtaken entries, until the driver reports them or a later one as applied.
+/// The state of the overtaken entries, kept until the driver reports them or a later entry as applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Overtaken {
-    /// The last of them.
+    /// The index of the last overtaken entry.
     pub(super) last_index: u64,
     changes: Vec<ConfChangeV2>,
     /// The members as the state machine has them, until it loads the snapshot.
@@ -61,8 +61,9 @@ impl Raft {
                 overtaken.members.config.conf_state()
             }));
         }
-        // A call names no index. If the next change after the snapshot equals an overtaken one, the first call applies it. That is safe
-        // even if the call meant the old one, because the new one is committed and next in order.
+        // The call carries no index. If the next change after the snapshot equals an overtaken one, the first call
+        // applies it. That is safe even if the call meant the old one, because the new one is committed and next in
+        // order.
         let after = overtaken.last_applied_change.max(self.log.applied);
         let equal = self
             .log

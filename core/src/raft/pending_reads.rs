@@ -11,7 +11,7 @@ use super::saved::saved;
 pub(super) struct PendingReads {
     /// The reads that were sent to the leader, by context.
     forwarded: BTreeMap<Data, Forwarded>,
-    /// The term and the id of that leader.
+    /// The term and the ID of that leader.
     leader: Option<(u64, NodeId)>,
     /// The reads that wait for their index to be applied, sorted by it. Each has a number for the order of arrival.
     confirmed: VecDeque<(u64, ReadState)>,
@@ -20,7 +20,7 @@ pub(super) struct PendingReads {
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Forwarded {
-    /// How many reads have this context.
+    /// The number of reads with this context.
     count: u64,
     ticks_left: u64,
 }

@@ -1,4 +1,4 @@
-//! What a leader knows of one member: how far its log matches, and how much may be sent to it (etcd's `tracker`).
+//! The leader's replication progress and flow control for each member (etcd's `tracker`).
 
 use alloc::collections::VecDeque;
 use core::fmt;
@@ -7,19 +7,19 @@ use super::saved::saved;
 use super::step::LIMIT;
 use crate::hash::serde_names;
 
-/// How a leader sends entries to a member.
+/// The mode in which a leader replicates to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ProgressState {
-    /// One message at a time, until it is known where the logs part.
+    /// One append at a time, until the leader finds the last index at which the logs match.
     Probe,
-    /// As many as fit the window, each optimistically after the one before.
+    /// Pipelined appends, up to the in-flight limits.
     Replicate,
-    /// None, for a snapshot is on its way.
+    /// No appends, because a snapshot is in flight.
     Snapshot,
 }
 
-/// What a leader knows of one member.
+/// The leader's view of replication to one member.
 #[serde_names(
     "Progress matched next sent_commit state pending_snapshot recent_active flow_paused inflights is_learner
      commit_group"
@@ -27,25 +27,25 @@ pub enum ProgressState {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Progress {
-    /// The last entry that the member is known to have (`matchIndex`).
+    /// The highest index that the member is known to have (`matchIndex`).
     pub matched: u64,
-    /// The next entry to send (`nextIndex`).
+    /// The index of the next entry to send (`nextIndex`).
     pub next: u64,
     /// The highest commit index that was sent.
     pub(super) sent_commit: u64,
-    /// How entries are sent.
+    /// The replication mode.
     pub state: ProgressState,
-    /// In [`ProgressState::Snapshot`]: the index of the snapshot on its way.
+    /// The index of the snapshot in flight, in the state [`ProgressState::Snapshot`].
     pub pending_snapshot: u64,
-    /// Whether anything came from the member since the last quorum check.
+    /// Whether the member has responded since the last quorum check.
     pub recent_active: bool,
-    /// Whether nothing is sent before an answer comes, because the window is full or a probe is under way.
+    /// Whether sending is paused until a response arrives, because the window is full or a probe is in flight.
     pub(super) flow_paused: bool,
-    /// What was sent and not acknowledged.
+    /// The unacknowledged appends.
     pub(super) inflights: Inflights,
-    /// Whether it has no vote.
+    /// Whether the member is a learner, which does not vote.
     pub is_learner: bool,
-    /// Which group it belongs to, for group commit; 0 for none.
+    /// The member's group for group commit, or 0 for none.
     pub commit_group: u64,
 }
 
@@ -73,7 +73,7 @@ impl Progress {
     }
 
     pub(super) fn become_probe(&mut self) {
-        // What a snapshot brought need not be probed for again.
+        // Entries that the snapshot covers need no probing.
         let snapshot = match self.state {
             ProgressState::Snapshot => self.pending_snapshot,
             _ => 0,
@@ -90,7 +90,7 @@ impl Progress {
     pub(super) fn become_snapshot(&mut self, index: u64) {
         self.reset(ProgressState::Snapshot);
         self.pending_snapshot = index;
-        // A member that asks for a snapshot may have more of the log than that covers.
+        // A member that requests a snapshot may have entries beyond it.
         self.next = index.max(self.matched) + 1;
         self.sent_commit = index;
     }
@@ -100,9 +100,9 @@ impl Progress {
         self.sent_commit = self.sent_commit.min(next - 1);
     }
 
-    /// Entries were sent: so many, of so many bytes.
+    /// Records that `count` entries with `bytes` of payload were sent.
     ///
-    /// Rule 17: a probe is one message until it is answered; replication stops when the window is full.
+    /// Rule 17: a probe is a single message until it is answered. Replication pauses when the window is full.
     pub(super) fn sent_entries(&mut self, count: usize, bytes: u64) {
         match self.state {
             ProgressState::Replicate => {
@@ -117,12 +117,12 @@ impl Progress {
         }
     }
 
-    /// Whether telling the member of `commit` can move it forward.
+    /// Returns whether sending `commit` could advance the member's commit index.
     pub(super) fn can_bump_commit(&self, commit: u64) -> bool {
         commit > self.sent_commit && self.sent_commit < self.next - 1
     }
 
-    /// The member has everything up to `index`. Says whether that is news.
+    /// Records that the member has all entries up to `index`. Returns whether the match index advanced.
     pub(super) fn maybe_update(&mut self, index: u64) -> bool {
         if index <= self.matched {
             return false;
@@ -133,10 +133,10 @@ impl Progress {
         true
     }
 
-    /// The member refused entries that follow `rejected`, and its log may match up to `hint`. Says whether that is news: a
-    /// refusal can come late.
+    /// Records that the member rejected the append after `rejected`, and that its log may match up to `hint`. Returns
+    /// false if the rejection is stale.
     ///
-    /// Rule 16: never back to what is known to match.
+    /// Rule 16: `next` always stays above the match index.
     pub(super) fn maybe_decrease(&mut self, rejected: u64, hint: u64) -> bool {
         if self.state == ProgressState::Replicate {
             if rejected <= self.matched {
@@ -153,7 +153,7 @@ impl Progress {
         true
     }
 
-    /// Whether nothing may be sent now.
+    /// Returns whether sending entries to the member is paused.
     pub fn is_paused(&self) -> bool {
         match self.state {
             ProgressState::Probe | ProgressState::Replicate => self.flow_paused,
@@ -161,7 +161,7 @@ impl Progress {
         }
     }
 
-    /// What everything here counts on.
+    /// Checks the invariants that the code relies on.
     pub(super) fn is_sound(&self) -> bool {
         let sent = self.inflights.messages.iter();
         let bytes = sent.fold(0u128, |sum, (_, bytes)| sum + u128::from(*bytes));
@@ -172,12 +172,12 @@ impl Progress {
             && bytes == u128::from(self.inflights.bytes)
     }
 
-    /// How many messages were sent and not acknowledged.
+    /// Returns the number of unacknowledged append messages.
     pub fn inflight(&self) -> usize {
         self.inflights.count()
     }
 
-    /// Whether no more messages fit the window.
+    /// Returns whether the limit on in-flight messages or bytes is reached.
     pub fn is_window_full(&self) -> bool {
         self.inflights.is_full()
     }
@@ -213,17 +213,17 @@ impl fmt::Display for Progress {
     }
 }
 
-/// How much may be sent to a member and not acknowledged.
+/// The limits on unacknowledged appends to one member.
 #[serde_names("Window messages bytes")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Window {
     pub(super) messages: usize,
-    /// 0 for no bound.
+    /// 0 for no limit.
     pub(super) bytes: u64,
 }
 
-/// The messages that were sent to a member and not acknowledged, by their last entry.
+/// The unacknowledged appends to one member, each as its last index and its payload size.
 #[serde_names("Inflights window bytes messages")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -242,7 +242,7 @@ impl Inflights {
         }
     }
 
-    /// The bound in bytes is soft: the message that crosses it was let through.
+    /// The byte limit is soft: the message that crosses it is still sent.
     pub(super) fn is_full(&self) -> bool {
         self.messages.len() >= self.window.messages || (self.window.bytes != 0 && self.bytes >= self.window.bytes)
     }
@@ -256,7 +256,7 @@ impl Inflights {
         self.bytes += bytes;
     }
 
-    /// Everything up to `index` arrived.
+    /// Removes the appends that are acknowledged up to `index`.
     pub(super) fn free_to(&mut self, index: u64) {
         while let Some(&(last, bytes)) = self.messages.front() {
             if last > index {

@@ -1,14 +1,14 @@
-//! Majorities, single and joint: how far a log is committed, and how a vote ends (§4.3 of the dissertation; etcd's `quorum`).
+//! Simple and joint majorities: the commit index and the result of a vote (§4.3 of the dissertation; etcd's `quorum`).
 
 use alloc::vec::Vec;
 
 use super::message::NodeId;
 
-/// How a vote stands.
+/// The result of a vote so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum VoteResult {
-    /// Neither won nor lost: it depends on votes that did not come yet.
+    /// Undecided: the result depends on outstanding votes.
     Pending,
     /// A quorum can no longer agree.
     Lost,
@@ -16,24 +16,24 @@ pub enum VoteResult {
     Won,
 }
 
-/// What one voter acknowledged.
+/// The log position that one voter has acknowledged, with its commit group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Acked {
-    /// How far its log is known to match.
+    /// The highest index that the voter is known to have.
     pub index: u64,
-    /// Which group it belongs to, for group commit; 0 for none.
+    /// The voter's group for group commit, or 0 for none.
     pub group: u64,
 }
 
-/// How many are a majority of `count`.
+/// Returns the size of a majority of `count` voters.
 pub fn majority(count: usize) -> usize {
     count / 2 + 1
 }
 
-/// The largest index that a majority of `voters` has acknowledged; without voters, the largest there is, so that an empty half
-/// of a joint configuration decides nothing.
+/// Returns the highest index that a majority of `voters` has acknowledged. Without voters it returns `u64::MAX`, so
+/// that an empty half of a joint configuration has no effect.
 pub fn majority_committed(voters: &[NodeId], acked: impl Fn(NodeId) -> u64) -> u64 {
-    // A vote of the usual size needs no allocation.
+    // Groups of the usual size need no allocation.
     const FEW: usize = 7;
     if voters.is_empty() {
         return u64::MAX;
@@ -53,8 +53,8 @@ pub fn majority_committed(voters: &[NodeId], acked: impl Fn(NodeId) -> u64) -> u
     indices[voters.len() - majority(voters.len())]
 }
 
-/// As [`majority_committed`], but counting an index only when voters of two groups have it (raft-rs' group commit). Says also
-/// whether that was possible. Voters of group 0 belong to none.
+/// Returns the highest index that a majority of `voters` has acknowledged, including voters of two commit groups (group
+/// commit of raft-rs), and whether two groups were found. Voters of group 0 belong to none.
 pub fn majority_group_committed(voters: &[NodeId], acked: impl Fn(NodeId) -> Acked) -> (u64, bool) {
     if voters.is_empty() {
         return (u64::MAX, true);
@@ -80,7 +80,8 @@ pub fn majority_group_committed(voters: &[NodeId], acked: impl Fn(NodeId) -> Ack
     }
 }
 
-/// How a vote of `voters` stands. Without voters it is won, so that an empty half of a joint configuration decides nothing.
+/// Returns the result of a vote among `voters`. Without voters it is won, so that an empty half of a joint
+/// configuration has no effect.
 pub fn majority_vote(voters: &[NodeId], vote: impl Fn(NodeId) -> Option<bool>) -> VoteResult {
     if voters.is_empty() {
         return VoteResult::Won;
@@ -104,19 +105,20 @@ pub fn majority_vote(voters: &[NodeId], vote: impl Fn(NodeId) -> Option<bool>) -
     }
 }
 
-/// The largest index that both halves of a joint configuration have committed.
+/// Returns the highest index that a majority of each half of a joint configuration has acknowledged.
 pub fn joint_committed(incoming: &[NodeId], outgoing: &[NodeId], acked: impl Fn(NodeId) -> u64) -> u64 {
     majority_committed(incoming, &acked).min(majority_committed(outgoing, &acked))
 }
 
-/// As [`joint_committed`], with group commit.
+/// Returns the commit index of a joint configuration under group commit, and whether both halves could use group
+/// commit. See [`majority_group_committed`].
 pub fn joint_group_committed(incoming: &[NodeId], outgoing: &[NodeId], acked: impl Fn(NodeId) -> Acked) -> (u64, bool) {
     let (first, first_grouped) = majority_group_committed(incoming, &acked);
     let (second, second_grouped) = majority_group_committed(outgoing, &acked);
     (first.min(second), first_grouped && second_grouped)
 }
 
-/// How a vote in a joint configuration stands: won when both halves won it, lost when one lost it.
+/// Returns the result of a vote in a joint configuration: won if both halves are won, lost if either is lost.
 pub fn joint_vote(incoming: &[NodeId], outgoing: &[NodeId], vote: impl Fn(NodeId) -> Option<bool>) -> VoteResult {
     match (majority_vote(incoming, &vote), majority_vote(outgoing, &vote)) {
         (VoteResult::Lost, _) | (_, VoteResult::Lost) => VoteResult::Lost,
@@ -136,7 +138,7 @@ mod tests {
     }
 
     proptest! {
-        /// The definition, word for word: the largest index which enough voters have reached.
+        /// Checks against the definition: the highest index that a majority has reached.
         #[test]
         fn an_index_is_committed_when_a_majority_has_it(voters in voters()) {
             let ids: Vec<_> = voters.keys().copied().collect();
@@ -146,7 +148,7 @@ mod tests {
             prop_assert_eq!(committed, expected.unwrap_or(u64::MAX));
         }
 
-        /// A joint vote of the same half twice, or with an empty half, is that half's vote.
+        /// A joint vote with two equal halves, or with an empty half, has the result of the single half.
         #[test]
         fn an_empty_or_equal_half_changes_nothing(votes in prop::collection::btree_map(1u64..20, prop::option::of(any::<bool>()), 0..12)) {
             let ids: Vec<_> = votes.keys().copied().collect();

@@ -1,4 +1,5 @@
-//! Linearizable reads: from which index on a read sees everything that was acknowledged before it (§6.4 of the dissertation).
+//! Linearizable reads with ReadIndex: a read waits for an index that covers every write acknowledged before it (§6.4 of
+//! the dissertation).
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -11,29 +12,29 @@ use super::state::{Raft, Role};
 use super::step::LIMIT;
 use super::trace::Trace;
 
-/// A read that may take place as soon as `index` is applied.
+/// A confirmed read, which may be served as soon as `index` is applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReadState {
-    /// Everything up to it was committed when the read was asked for.
+    /// The leader's commit index when it handled the read.
     pub index: u64,
-    /// Whatever the read was asked for with.
+    /// The context that was passed to `read_index`.
     pub context: Data,
 }
 
-/// The reads that wait for a quorum to say that the leader still leads.
+/// The reads that wait for a quorum to confirm the leadership.
 ///
-/// Rule 30: rounds are numbered by the leader itself. Were a round known by what a client gave, a late answer to an earlier round
-/// of the same name would confirm a later one, and a read could be stale (etcd #20418).
+/// Rule 30: the leader numbers the rounds itself. If a client's context identified a round, a late response to an
+/// earlier round with the same context would confirm a later one, and a read could be stale (etcd #20418).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Reads {
     pub(super) round: u64,
-    /// The latest round that each member answered.
+    /// The latest round that each member has acknowledged.
     answered: Vec<(NodeId, u64)>,
     waiting: VecDeque<Waiting>,
     /// Reads from before the first commit of the term.
     postponed: Vec<Message>,
-    /// Contexts of own reads that ended without an answer, because leadership ended first.
+    /// The contexts of local reads that failed because leadership ended first.
     pub(super) lost: Vec<Data>,
 }
 
@@ -56,7 +57,7 @@ impl Reads {
         }
     }
 
-    /// What everything here counts on.
+    /// Checks the invariants that the code relies on.
     pub(super) fn is_sound(&self) -> bool {
         self.round < LIMIT && self.waiting.iter().all(|read| read.round <= self.round)
     }
@@ -84,7 +85,7 @@ fn context(message: &Message) -> Data {
 }
 
 impl Raft {
-    /// Returns what heartbeats carry: the current round, if a read or the lease needs the answers.
+    /// Returns the context for heartbeats: the current round, if a read or the lease needs the responses.
     pub(super) fn heartbeat_context(&self) -> Vec<u8> {
         match self.uses_lease() || !self.reads.waiting.is_empty() {
             true => self.reads.round.to_le_bytes().to_vec(),
@@ -92,10 +93,10 @@ impl Raft {
         }
     }
 
-    /// Someone asks the leader for an index.
+    /// Handles a read request on the leader.
     pub(super) fn handle_read(&mut self, message: Message) {
-        // Rule 31: also alone, the term's first commit comes first: what was acknowledged before a restart may be in the log
-        // and not known to be committed.
+        // Rule 31: even a single voter waits for the term's first commit. An entry that was acknowledged before a
+        // restart may be in the log without being known as committed.
         if !self.committed_in_term() {
             self.tracer.emit(|| Trace::ReadPostponed);
             self.reads.postponed.push(message);
@@ -121,7 +122,7 @@ impl Raft {
         self.broadcast_heartbeat_with(round.to_le_bytes().to_vec());
     }
 
-    /// The first entry of the term is committed.
+    /// Resumes the postponed reads once an entry of the current term is committed.
     pub(super) fn release_postponed_reads(&mut self) {
         if self.reads.postponed.is_empty() || !self.committed_in_term() {
             return;
@@ -131,7 +132,7 @@ impl Raft {
         }
     }
 
-    /// A member answered a heartbeat, and with it a round of reads and all before it.
+    /// Handles a heartbeat response, which acknowledges its read round and all earlier ones.
     pub(super) fn handle_read_acknowledgement(&mut self, message: &Message) {
         let Ok(round) = <[u8; 8]>::try_from(message.context.as_slice()) else {
             return;
@@ -171,7 +172,7 @@ impl Raft {
         });
     }
 
-    /// The leader's answer to a read that was asked for here.
+    /// Handles the leader's response to a read that this node forwarded.
     pub(super) fn handle_read_response(&mut self, message: &Message) -> Result<(), Error> {
         if message.entries.len() != 1 {
             return Err(Error::InvalidMessage(message.kind, "it answers one read"));
@@ -183,7 +184,7 @@ impl Raft {
         Ok(())
     }
 
-    /// A read on a follower goes to the leader.
+    /// Forwards a read from a follower to the leader.
     pub(super) fn forward_read(&mut self, message: Message) -> Result<(), Error> {
         if self.lead == NONE || self.role == Role::Candidate || self.role == Role::PreCandidate {
             let term = self.term;
@@ -197,7 +198,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Leadership ended, and with it what waited for it. Own reads are told of.
+    /// Drops all waiting reads when leadership ends. Local reads are reported as lost.
     pub(super) fn drop_reads(&mut self) {
         let me = self.id();
         let own = |from| from == NONE || from == me;

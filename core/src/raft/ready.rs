@@ -1,7 +1,7 @@
-//! The node as users of etcd's `RawNode` drive it: take a [`Ready`], do what it says, advance.
+//! The interface of etcd's `RawNode`: take a [`Ready`], process it, advance.
 //!
-//! [`Node`](super::Node) is the safer way: it holds back by itself what must not leave before a write is durable. This one is for
-//! those who port code, and for scripts that compare with etcd message by message.
+//! [`Node`](super::Node) is safer, because it holds back messages until the writes they depend on are durable. This
+//! interface is for porting code, and for scripts that compare with etcd message by message.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -23,38 +23,40 @@ use super::state::{Raft, SoftState};
 use super::trace::Trace;
 use super::wire;
 
-/// What is to be done, in this order: write the snapshot, the entries, then the hard state; send the messages; apply the committed entries.
+/// A batch of work for the driver, like etcd's `Ready`. Process it in this order: write the snapshot, the entries and
+/// then the hard state; send the messages; apply the committed entries.
 ///
-/// With asynchronous storage, only send the messages: those for the two threads carry the writes and the entries to apply.
+/// With asynchronous storage, only send the messages: those for the append and apply threads carry the writes and the
+/// entries to apply.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ready {
-    /// Who leads and what the node is, if that changed.
+    /// The node's role and leader, if either changed.
     pub soft_state: Option<SoftState>,
-    /// What to write before messages are sent, if it changed.
+    /// The hard state to write before the messages are sent, if it changed.
     pub hard_state: Option<HardState>,
-    /// Reads that may take place.
+    /// The confirmed reads. Each may be served once its index is applied.
     pub read_states: Vec<ReadState>,
-    /// Entries to write.
+    /// The entries to write to the log.
     pub entries: Vec<Entry>,
-    /// A snapshot to write, in place of all entries.
+    /// A snapshot to write. It replaces all stored entries.
     pub snapshot: Option<Snapshot>,
-    /// Entries to apply.
+    /// The committed entries to apply to the state machine.
     pub committed_entries: Vec<Entry>,
-    /// Messages to send. With asynchronous storage some are for the two threads.
+    /// The messages to send. With asynchronous storage, some are addressed to the append and apply threads.
     pub messages: Vec<Message>,
-    /// Whether what is written must be durable before messages are sent.
+    /// Whether the write must be synced to disk before the messages are sent.
     pub must_sync: bool,
 }
 
 impl Ready {
-    /// Whether there is nothing to do.
+    /// Returns whether the batch contains no work.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 }
 
-/// What was handed out last, so that only changes are.
+/// The soft and hard state of the previous [`Ready`], so that only changes are emitted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Before {
     pub(super) soft: SoftState,
@@ -62,7 +64,7 @@ pub(super) struct Before {
 }
 
 impl Raft {
-    /// Whether there is anything to do.
+    /// Returns whether there is pending work.
     pub(super) fn has_ready(&self, before: &Before, apply_unstable: bool) -> bool {
         let hard = self.hard_state();
         self.append_pending
@@ -76,7 +78,7 @@ impl Raft {
             || !self.read_states.is_empty()
     }
 
-    /// Takes out all there is to do. What promises something is left in `after_append`.
+    /// Takes all pending work. Messages that must wait for a write stay in `after_append`.
     pub(super) fn cut(&mut self, before: &mut Before, apply_unstable: bool) -> Ready {
         self.flush_appends();
         let (soft, hard) = (self.soft_state(), self.hard_state());
@@ -101,7 +103,7 @@ impl Raft {
         ready
     }
 
-    /// What was taken out is under way.
+    /// Marks the writes and the committed entries of `ready` as in progress.
     pub(super) fn accept(&mut self, ready: &Ready, apply_unstable: bool) {
         self.log.accept_unstable();
         if let Some(last) = ready.committed_entries.last() {
@@ -110,9 +112,10 @@ impl Raft {
         }
     }
 
-    /// What the node wants to hear once a write is durable.
+    /// Returns the message that the node must receive once the write in `ready` is durable.
     ///
-    /// Rule 20: it names the log's end as of the write, and the term, for entries may be replaced meanwhile.
+    /// Rule 20: it carries the log's last entry as of the write, and the term, because entries may be replaced before
+    /// the write completes.
     pub(super) fn append_response(&self, ready: &Ready) -> Option<Message> {
         if !self.log.has_unstable() && ready.snapshot.is_none() {
             return None;
@@ -164,20 +167,21 @@ impl Raft {
     }
 }
 
-/// A node that is driven by [`Ready`]. [`Node`](super::Node) is the safer way.
+/// A Raft node with the interface of etcd's `RawNode`, driven by [`Ready`] batches. [`Node`](super::Node) is safer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadyNode {
     raft: Raft,
     before: Before,
     async_storage: bool,
-    /// What the node says to itself once a [`Ready`] is done with.
+    /// The messages that the node delivers to itself when the driver calls `advance`.
     on_advance: Vec<Message>,
     conf_changes: ConfChangeUse,
 }
 
 impl ReadyNode {
-    /// Makes a node. With `async_storage` its writes and applications are messages to two threads, which answer when they are
-    /// done; without it they are done when [`advance`](Self::advance) is called.
+    /// Creates a node from its stored state. With `async_storage`, writes and entries to apply are messages to the
+    /// append and apply threads, which respond on completion. Without it, [`advance`](Self::advance) reports their
+    /// completion.
     ///
     /// # Errors
     /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
@@ -196,12 +200,12 @@ impl ReadyNode {
         })
     }
 
-    /// All that the node knows, as [`Node::state`](super::Node::state) says.
+    /// Serializes the node's complete state. See [`Node::state`](super::Node::state).
     pub fn state(&self) -> Vec<u8> {
         self.to_bytes()
     }
 
-    /// Makes a node that goes on where the one that gave `state` was.
+    /// Restores a node from the bytes that [`state`](Self::state) returned.
     ///
     /// # Errors
     /// [`Error::State`].
@@ -209,17 +213,17 @@ impl ReadyNode {
         Self::from_bytes(state)
     }
 
-    /// A hash of [`state`](Self::state), the same on every platform and in every language.
+    /// Returns a hash of [`state`](Self::state), which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         self.hash()
     }
 
-    /// Whether [`ready`](Self::ready) would have anything in it.
+    /// Returns whether [`ready`](Self::ready) has work to return.
     pub fn has_ready(&self) -> bool {
         self.raft.has_ready(&self.before, !self.async_storage)
     }
 
-    /// Takes out all there is to do.
+    /// Takes all pending work as one batch.
     pub fn ready(&mut self) -> Ready {
         let mut ready = self.ready_with_contexts();
         without_contexts(&mut ready.committed_entries);
@@ -229,7 +233,7 @@ impl ReadyNode {
         ready
     }
 
-    /// As [`ready`](Self::ready), for applications that want to know the contexts of the entries that they apply: see
+    /// Takes all pending work like [`ready`](Self::ready), but keeps the contexts of the entries to apply. See
     /// [`Node::poll_with_contexts`](super::Node::poll_with_contexts).
     pub fn ready_with_contexts(&mut self) -> Ready {
         let unstable = !self.async_storage;
@@ -284,7 +288,7 @@ impl ReadyNode {
         }
     }
 
-    /// The last [`Ready`] is done with: written, sent and applied. Not for asynchronous storage.
+    /// Call this when the last [`Ready`] has been written, sent and applied. Not used with asynchronous storage.
     ///
     /// # Errors
     /// [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] as for [`Node::applied`](super::Node::applied): apply the change, and call
@@ -308,10 +312,11 @@ impl ReadyNode {
         }
     }
 
-    /// A message from another member, or from one of the two threads.
+    /// Processes a message from another member, or a response from the append or apply thread.
     ///
     /// # Errors
-    /// As [`Node::step`](super::Node::step). For the apply thread's response, as [`advance`](Self::advance).
+    /// Those of [`Node::step`](super::Node::step). For the apply thread's response, those of
+    /// [`advance`](Self::advance).
     pub fn step(&mut self, message: Message) -> Result<(), Error> {
         let from_thread = message.from == APPEND_THREAD || message.from == APPLY_THREAD;
         if self.async_storage && from_thread {
@@ -321,7 +326,7 @@ impl ReadyNode {
         self.raft.step_from_network(message)
     }
 
-    /// One tick of the clock.
+    /// Advances the node's logical clock by one tick.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -330,7 +335,7 @@ impl ReadyNode {
         self.raft.tick()
     }
 
-    /// Stands for election now.
+    /// Starts an election now.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -346,8 +351,9 @@ impl ReadyNode {
         self.raft.propose(Vec::from([Entry::normal(data)]))
     }
 
-    /// Proposes entries that are encoded already: changes of membership of either version, or commands, with or without a
-    /// [context](Entry::with_context). As in etcd, a membership change that cannot be made now leaves an empty entry, without an error.
+    /// Proposes entries that are already encoded: commands or membership changes of either version, with or without a
+    /// [context](Entry::with_context). As in etcd, a membership change that cannot be made now is replaced by an empty
+    /// entry, without an error.
     ///
     /// # Errors
     /// [`Error::ProposalDropped`], [`Error::Corrupt`].
@@ -355,17 +361,17 @@ impl ReadyNode {
         self.raft.propose(entries)
     }
 
-    /// Proposes a change of membership.
+    /// Proposes a membership change. An empty change leaves a joint configuration.
     ///
     /// # Errors
-    /// As [`Node::propose_conf_change`](super::Node::propose_conf_change).
+    /// Those of [`Node::propose_conf_change`](super::Node::propose_conf_change).
     pub fn propose_conf_change(&mut self, change: &ConfChangeV2) -> Result<(), Error> {
         self.raft.propose_change(change)?;
         self.conf_changes.proposed();
         Ok(())
     }
 
-    /// Applies a change of membership that was handed out to be applied.
+    /// Applies a committed membership change from [`Ready::committed_entries`], and returns the new membership.
     ///
     /// # Errors
     /// [`Error::Membership`].
@@ -374,7 +380,7 @@ impl ReadyNode {
         self.raft.apply_conf_change(change)
     }
 
-    /// Hands leadership over to `to`.
+    /// Starts a leadership transfer to `to`.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -382,7 +388,7 @@ impl ReadyNode {
         self.raft.local(MessageKind::TransferLeader, to)
     }
 
-    /// Forgets who leads.
+    /// Makes a follower forget its leader, so that it may vote for another candidate immediately.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -390,7 +396,7 @@ impl ReadyNode {
         self.raft.local(MessageKind::ForgetLeader, 0)
     }
 
-    /// The last message to `peer` did not arrive.
+    /// Call this when the last message to `peer` could not be delivered.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -398,7 +404,7 @@ impl ReadyNode {
         self.raft.local(MessageKind::Unreachable, peer)
     }
 
-    /// The snapshot for `peer` was sent, or could not be.
+    /// Call this when sending a snapshot to `peer` has succeeded or failed.
     ///
     /// # Errors
     /// [`Error::Corrupt`].
@@ -410,8 +416,8 @@ impl ReadyNode {
         })
     }
 
-    /// Asks for an index from which a read is linearizable. The answer comes in [`Ready::read_states`]. No two reads of a node may
-    /// have the same context: see [`Node::read_index`](super::Node::read_index).
+    /// Requests the index for a linearizable read. The result arrives in [`Ready::read_states`]. `context` must be
+    /// unique among all reads of this node: see [`Node::read_index`](super::Node::read_index).
     ///
     /// # Errors
     /// [`Error::ReadDropped`], [`Error::Corrupt`].
@@ -421,7 +427,7 @@ impl ReadyNode {
         self.raft.step(message)
     }
 
-    /// The application took a snapshot, which members that are too far behind may be sent.
+    /// Call this when the application has taken a snapshot. The node sends it to members that are too far behind.
     ///
     /// # Errors
     /// [`Error::UselessSnapshot`], [`Error::InvalidSnapshot`].
@@ -429,7 +435,7 @@ impl ReadyNode {
         self.raft.snapshot_taken(snapshot)
     }
 
-    /// Drops the entries up to `index` from the window.
+    /// Drops the entries up to and including `index` from the in-memory log. They must be applied and durable.
     ///
     /// # Errors
     /// [`Error::NotCompactable`].
@@ -441,22 +447,22 @@ impl ReadyNode {
             .ok_or(Error::NotCompactable(index))
     }
 
-    /// Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew.
+    /// Overrides the randomized election timeout, in ticks, until the node next draws one.
     pub fn set_election_timeout(&mut self, ticks: u64) {
         self.raft.election_timeout = ticks;
     }
 
-    /// What the node knows and believes.
+    /// Returns a copy of the node's status, for monitoring and tests.
     pub fn status(&self) -> Status {
         Status::of(&self.raft)
     }
 
-    /// The traces since the last call, if [`Config::trace`] is on.
+    /// Takes the trace events since the last call. There are none unless [`Config::trace`] is on.
     pub fn traces(&mut self) -> Vec<Trace> {
         core::mem::take(&mut self.raft.tracer.events)
     }
 
-    /// How many bytes of commands the entries hold: what [`Config::max_uncommitted_size`] counts.
+    /// Returns the total payload size of `entries` in bytes, as counted for [`Config::max_uncommitted_size`].
     pub fn payload_size(entries: &[Entry]) -> u64 {
         payload_sizes(entries)
     }

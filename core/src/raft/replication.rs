@@ -1,4 +1,4 @@
-//! Replication: entries from the leader, their acknowledgements, and what is committed by them (§5.3 and §5.4.2 of the paper).
+//! Log replication: appends, acknowledgements and commitment (§5.3 and §5.4.2 of the paper).
 
 use alloc::vec::Vec;
 
@@ -15,7 +15,7 @@ use super::wire;
 impl Raft {
     // ---- the leader
 
-    /// Sends each member what it lacks; an empty message if that is nothing, for the commit index.
+    /// Sends each member its missing entries, or an empty append that carries the commit index.
     pub(super) fn broadcast_append(&mut self) {
         if self.config.coalesce_appends {
             self.append_pending = true;
@@ -30,7 +30,7 @@ impl Raft {
         self.maybe_send_append(to, true);
     }
 
-    /// What was appended and committed since outputs were last drained leaves now, in one message for each member.
+    /// Sends the entries and the commit index that are new since outputs were last drained, batched per member.
     pub(super) fn flush_appends(&mut self) {
         if !core::mem::take(&mut self.append_pending) || self.role != Role::Leader {
             return;
@@ -58,7 +58,7 @@ impl Raft {
         }
     }
 
-    /// Sends a member the entries that it lacks, as far as it may be sent any. Says whether a message was sent.
+    /// Sends a member its missing entries, as far as flow control allows. Returns whether a message was sent.
     pub(super) fn maybe_send_append(&mut self, to: NodeId, if_empty: bool) -> bool {
         let max_size = self.config.max_size_per_msg;
         let committed = self.log.committed;
@@ -72,7 +72,7 @@ impl Raft {
         let Some(previous_term) = self.log.term(previous) else {
             return self.maybe_send_snapshot(to);
         };
-        // A full window lets empty messages through, so that one whose messages were all lost recovers (rule 17).
+        // Rule 17: empty appends pass a full in-flight window, so that a member recovers if all messages were lost.
         let throttled = progress.state == ProgressState::Replicate && progress.is_window_full();
         let entries = if throttled {
             Vec::new()
@@ -97,7 +97,7 @@ impl Raft {
         true
     }
 
-    /// A leader's heartbeat (§5.2). It commits no more than the member is known to have.
+    /// Sends heartbeats (§5.2). Each one's commit index is capped at the member's match index.
     pub(super) fn broadcast_heartbeat(&mut self) {
         let context = self.heartbeat_context();
         self.broadcast_heartbeat_with(context);
@@ -117,7 +117,8 @@ impl Raft {
         });
     }
 
-    /// Rule 1 and §5.4.2: the largest index of this term that a quorum has.
+    /// Commits the highest index that a quorum has, if it is of this term (rule 1; §5.4.2). Returns whether the commit
+    /// index advanced.
     pub(super) fn maybe_commit(&mut self) -> bool {
         let members = &self.members;
         let index = if self.config.group_commit {
@@ -143,7 +144,8 @@ impl Raft {
         self.log.maybe_commit(EntryId { term, index })
     }
 
-    /// The largest index that half of the incoming voters have, rounded down: too few (see [`BrokenRule::CommitOnHalf`]).
+    /// Returns the highest index that half of the incoming voters have, rounded down. That is not a quorum (see
+    /// [`BrokenRule::CommitOnHalf`]).
     fn matched_by_half(&self) -> u64 {
         let voters = self.members.config.incoming.as_slice();
         let mut matched: Vec<u64> = voters.iter().map(|&id| self.members.matched(id)).collect();
@@ -152,7 +154,7 @@ impl Raft {
         matched.get(half - 1).copied().unwrap_or(0)
     }
 
-    /// Puts members into groups, which may be all that a commit waited for (raft-rs).
+    /// Assigns members to commit groups, which may advance the commit index (raft-rs).
     pub(super) fn assign_commit_groups(&mut self, groups: &[(NodeId, u64)]) {
         for &(id, group) in groups {
             if let Some(progress) = self.members.get_mut(id) {
@@ -165,12 +167,12 @@ impl Raft {
         }
     }
 
-    /// Takes proposals into the log.
+    /// Appends proposals to the leader's log.
     pub(super) fn propose_as_leader(&mut self, mut entries: Vec<Entry>) -> Result<(), Error> {
         if entries.is_empty() {
             return Err(Error::ProposalDropped(Dropped::Empty));
         }
-        // Rule 27: a removed leader leads on and takes nothing new.
+        // Rule 27: a removed leader remains leader, but accepts no new proposals.
         if self.members.get(self.id()).is_none() {
             return Err(self.dropped(Dropped::Removed));
         }
@@ -199,7 +201,7 @@ impl Raft {
         Error::ProposalDropped(reason)
     }
 
-    /// Rule 24: one change at a time. One that is refused leaves an empty entry in its place.
+    /// Rule 24: one membership change at a time. A refused change is replaced by an empty entry.
     fn check_conf_change(&mut self, entry: &mut Entry, index: u64) -> Result<(), Error> {
         let Ok(change) = wire::decode_change(entry) else {
             return Err(Error::InvalidMessage(
@@ -238,7 +240,8 @@ impl Raft {
         }
     }
 
-    /// Refuses the leader's own proposal if a membership change in it would not take effect. It would look as if it had.
+    /// Rejects the leader's own proposal if a membership change in it would not take effect. Otherwise the proposal
+    /// would appear to succeed.
     pub(super) fn check_own_conf_changes(&self, entries: &[Entry]) -> Result<(), Error> {
         let takes_proposals = self.members.get(self.id()).is_some() && self.transferee == NONE;
         if self.role != Role::Leader || !takes_proposals || self.config.disable_conf_change_validation {
@@ -247,7 +250,7 @@ impl Raft {
         self.check_fence()?;
         let mut pending = self.pending_conf_index;
         for (entry, index) in entries.iter().zip(self.log.last_index() + 1..) {
-            // One that cannot be read is refused when it is proposed.
+            // A change that cannot be decoded is rejected later, by `check_conf_change`.
             let Ok(Some(change)) = entry.conf_change() else {
                 continue;
             };
@@ -260,8 +263,8 @@ impl Raft {
         Ok(())
     }
 
-    /// Rule 25: the leader leaves a joint configuration that says so, once the entry that made it is applied. It asks again as
-    /// long as it is refused.
+    /// Rule 25: the leader leaves a joint configuration with `auto_leave` once the entry that created it is applied. It
+    /// retries for as long as the proposal is dropped.
     pub(super) fn maybe_leave_joint(&mut self, applied: u64) {
         let leaves = self.members.config.auto_leave && self.role == Role::Leader && applied >= self.pending_conf_index;
         if !leaves {
@@ -279,7 +282,7 @@ impl Raft {
         });
     }
 
-    /// The answer to entries or to a snapshot.
+    /// Handles the response to an append or a snapshot.
     pub(super) fn handle_append_response(&mut self, message: &Message) {
         let from = message.from;
         let Some(progress) = self.members.get_mut(from) else {
@@ -290,7 +293,7 @@ impl Raft {
             self.handle_rejection(message);
             return;
         }
-        // A probe that finds nothing new may still find that the logs agree, and a snapshot that was asked for brings nothing new.
+        // An unchanged match index still ends a probe, or a requested snapshot that covers no new entries.
         let agreed = progress.matched == message.index
             && match progress.state {
                 ProgressState::Probe => true,
@@ -303,7 +306,7 @@ impl Raft {
         match progress.state {
             ProgressState::Probe => progress.become_replicate(),
             ProgressState::Replicate => progress.inflights.free_to(message.index),
-            // Whatever it has by now, entries can follow it: the snapshot need not be waited for.
+            // The member's log now reaches the window, so there is no need to wait for the snapshot.
             ProgressState::Snapshot if progress.matched + 1 >= self.log.first_index() => {
                 self.tracer.emit(|| Trace::SnapshotRecovered {
                     peer: from,
@@ -347,7 +350,7 @@ impl Raft {
         }
     }
 
-    /// Rule 15: leader and member go back together, a term at a time.
+    /// Rule 15: leader and follower search backwards for the matching entry, a term at a time.
     fn handle_rejection(&mut self, message: &Message) {
         let from = message.from;
         let hint = EntryId {
@@ -368,7 +371,7 @@ impl Raft {
             return;
         };
         if message.request_snapshot != 0 {
-            // It says itself that its log is of no use to it (raft-rs).
+            // The follower has requested a snapshot (raft-rs).
             if progress.state != ProgressState::Snapshot {
                 self.maybe_send_snapshot_from(from, message.request_snapshot);
             }
@@ -394,7 +397,7 @@ impl Raft {
         };
         progress.recent_active = true;
         progress.flow_paused = false;
-        // Rule 17: what it lacks goes out again; an empty message if the window is full.
+        // Rule 17: resend the missing entries, or an empty append if the in-flight window is full.
         if progress.matched < last || progress.state == ProgressState::Probe {
             self.send_append(from);
         }
@@ -404,7 +407,7 @@ impl Raft {
     pub(super) fn handle_unreachable(&mut self, message: &Message) {
         let from = message.from;
         if let Some(progress) = self.members.get_mut(from) {
-            // Its entries in flight are probably lost.
+            // The entries in flight are probably lost.
             if progress.state == ProgressState::Replicate {
                 progress.become_probe();
             }
@@ -415,13 +418,15 @@ impl Raft {
         }
     }
 
-    /// Which entries a member needs that are not in the window: the one before them, and one past the last.
+    /// Returns the range of compacted entries that a member needs: the index before the first, and the one after the
+    /// last.
     pub(super) fn missing(&self, to: NodeId) -> Option<(u64, u64)> {
         let previous = self.members.get(to)?.next - 1;
         (self.role == Role::Leader && self.log.term(previous).is_none()).then(|| (previous, self.log.first_index()))
     }
 
-    /// Sends a member entries from outside the window. The one at its `next - 1` comes first, for its term.
+    /// Sends a member entries from before the window. The first must be the one at its `next - 1`, which supplies the
+    /// previous term.
     pub(super) fn entries_fetched(&mut self, to: NodeId, entries: Vec<Entry>) -> Result<(), Error> {
         let follow = entries
             .windows(2)
@@ -439,12 +444,12 @@ impl Raft {
         let (Some(first), Some(progress)) = (entries.first(), self.members.get_mut(to)) else {
             return Ok(());
         };
-        // The member went on, or something else was asked for meanwhile.
+        // The member's progress has changed since the fetch, or replication to it is paused.
         if first.index != previous || progress.is_paused() {
             return Ok(());
         }
         let (log_term, commit) = (first.term, self.log.committed);
-        // From the window on the log itself knows better.
+        // Entries within the window are sent from the log itself, which is authoritative.
         let outside = entries[1..].iter().take_while(|entry| entry.index < end);
         let entries = within_size(outside, max_size);
         progress.sent_entries(entries.len(), payload_sizes(&entries));
@@ -461,14 +466,14 @@ impl Raft {
 
     // ---- the follower
 
-    /// Entries from a leader.
+    /// Handles an append from the leader.
     pub(super) fn handle_append(&mut self, message: Message) -> Result<(), Error> {
         let to = message.from;
         let acknowledge = |index| Message {
             index,
             ..Message::to(MessageKind::AppResp, to)
         };
-        // Rule 13: what is committed stays, whatever comes late.
+        // Rule 13: a delayed append never changes committed entries.
         if message.index < self.log.committed {
             self.send(acknowledge(self.log.committed));
             return Ok(());
@@ -510,7 +515,7 @@ impl Raft {
             term: self.log.term(previous.index).unwrap_or(0),
             index: previous.index,
         };
-        // The leader disagrees with the snapshot. It would answer a rejection with the same message, without end.
+        // The leader's log conflicts with the snapshot. It would respond to a rejection with the same append, forever.
         if previous.index + 1 == self.log.first_index() && previous.index > 0 {
             return Err(Error::InvalidMessage(
                 MessageKind::App,
@@ -535,7 +540,7 @@ impl Raft {
         Ok(())
     }
 
-    /// A heartbeat from the leader. It may only say to be committed what this node has acknowledged (rule 14).
+    /// Handles a heartbeat. Its commit index must not exceed the last index that this node has acknowledged (rule 14).
     pub(super) fn handle_heartbeat(&mut self, message: Message) -> Result<(), Error> {
         if self.rules.broken(BrokenRule::CommitGoesBack) {
             self.log.committed = message.commit.min(self.log.last_index());
@@ -544,7 +549,7 @@ impl Raft {
             .commit_to(message.commit)
             .map_err(|conflict| self.fence(conflict))?;
         if self.request_snapshot != 0 {
-            // The first request may be lost, or have come before there was a snapshot (raft-rs).
+            // The first request may have been lost, or have arrived before the leader had a snapshot (raft-rs).
             self.send_snapshot_request(message.from);
         }
         self.send(Message {

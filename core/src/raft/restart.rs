@@ -1,4 +1,4 @@
-//! Checks what a node finds on its disk, and restores what a crash may have taken from it.
+//! Validates a node's stored state, and recovers the parts that a crash may have lost.
 
 use super::config::Stored;
 use super::error::Error;
@@ -12,7 +12,7 @@ pub(super) const NO_HARD_STATE: &str =
 impl Stored {
     /// Returns the state that the node starts from.
     ///
-    /// `one_change_at_a_time` says that leaders propose a membership change only after applying the one before it.
+    /// `one_change_at_a_time` is true if leaders propose a membership change only after applying the previous one.
     pub(super) fn recovered(mut self, one_change_at_a_time: bool, rules: Rules) -> Result<Self, Error> {
         self.drop_covered_entries();
         self.check_entries()?;
@@ -48,8 +48,9 @@ impl Stored {
         };
         let conflicts = last.index == metadata.index && last.term != metadata.term;
         self.entries.drain(..=place);
-        // A leader's snapshot replaces all of a log that conflicts with it (figure 13 of the paper). Only entries of an earlier term are
-        // surely the old log's: others may have been written since. An old one among those loses every election, and is overwritten.
+        // A leader's snapshot replaces a conflicting log entirely (figure 13 of the paper). Only entries of an earlier
+        // term are certain to be from the old log: others may have been written since. An old one among those loses
+        // every election, and is overwritten.
         let is_old = |entry: &Entry| entry.term < metadata.term && self.hard_state.commit <= metadata.index;
         if conflicts && self.entries.first().is_some_and(is_old) {
             self.entries.clear();
@@ -65,7 +66,7 @@ impl Stored {
         Err(Error::Stored("the entries do not follow the snapshot one by one"))
     }
 
-    /// Terms in a log never fall. As in etcd, a group may start at term 0 from a snapshot of term 1.
+    /// Terms in a log never decrease. As in etcd, a group may start at term 0 from a snapshot of term 1.
     fn recover_term(&mut self) -> Result<(), Error> {
         // A torn write can leave entries without a hard state, but none of them has been applied then.
         if self.hard_state.is_empty() && !self.entries.is_empty() && self.applied > self.snapshot.metadata.index {

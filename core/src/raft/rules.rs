@@ -1,11 +1,12 @@
-//! Rules that tests break on purpose, to see what each of them is good for.
+//! Safety rules that tests violate on purpose, to show why each is needed.
 //!
-//! Only the feature `broken-rules` can break any. Without it [`Rules`] has no size, and every question is answered at compile time.
+//! Violating one requires the feature `broken-rules`. Without it, [`Rules`] is zero-sized and every check is resolved
+//! at compile time.
 
 use super::error::Error;
 use super::saved::{Saved, Sink, Source};
 
-/// What an artifact holds whose rules can be broken, and no artifact that is shipped.
+/// A string that is embedded in every build with the feature `broken-rules`. Released artifacts must not contain it.
 #[cfg(feature = "broken-rules")]
 pub const BROKEN_RULES_MARKER: &str = "quorate was built so that rules of Raft can be broken";
 
@@ -16,34 +17,34 @@ static MARKER: [u8; BROKEN_RULES_MARKER.len()] = {
     bytes
 };
 
-/// A rule that can be broken. Only with the feature `broken-rules`, which is for tests and lessons.
+/// A deliberate violation of a Raft rule. Requires the feature `broken-rules`, which is for tests and teaching.
 #[cfg_attr(
     not(feature = "broken-rules"),
     allow(dead_code, unreachable_pub, reason = "there is nobody to name them")
 )]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BrokenRule {
-    /// A leader commits entries of earlier terms by counting who has them (against §5.4.2 of the paper).
+    /// A leader commits entries of earlier terms by counting replicas (against §5.4.2 of the paper).
     CommitOldTerm = 1,
-    /// A voter does not ask whether the candidate's log is behind its own (against §5.4.1).
+    /// A voter does not check that the candidate's log is up to date (against §5.4.1).
     VoteWithoutLogCheck = 2,
     /// Half of the voters are enough to commit.
     CommitOnHalf = 4,
-    /// A change of many members takes place at once, without a joint configuration (against §6).
+    /// A change of several members takes effect at once, without a joint configuration (against §6).
     SwitchDirectly = 8,
-    /// A leader answers a read without asking whether it still leads (against §6.4 of the dissertation).
+    /// A leader serves a read without confirming its leadership (against §6.4 of the dissertation).
     ReadWithoutAsking = 16,
-    /// A follower takes entries without asking whether they join its log (against §5.3).
+    /// A follower appends entries without checking that the previous entry matches (against §5.3).
     AppendUnmatched = 32,
-    /// A new leader drops what is not committed from its own log (against §5.3: append-only).
+    /// A new leader drops the uncommitted entries from its own log (against §5.3: append-only).
     LeaderRewrites = 64,
-    /// A follower believes a commit index that is behind its own.
+    /// A follower accepts a commit index that is lower than its own.
     CommitGoesBack = 128,
     /// A candidate wins by the votes of others while its own is not durable (against rule 35).
     LeadBeforeDurable = 1 << 8,
     /// A candidate asks for votes with a log that is not durable (against rule 35).
     CampaignBeforeDurable = 1 << 9,
-    /// Entries that a snapshot overtook count against the limit of what may be applied, for ever (against rule 36).
+    /// Entries that a snapshot overtook count against `max_committed_size` forever (against rule 36).
     KeepOvertakenSize = 1 << 10,
     /// A membership change that a snapshot overtook is applied on top of it (against rule 36).
     ApplyOvertakenChange = 1 << 11,
@@ -55,13 +56,13 @@ pub enum BrokenRule {
     ForgetCommittedChanges = 1 << 14,
     /// A read is reported as ready before its index is applied (against rule 38).
     ReadBeforeApplied = 1 << 15,
-    /// A leader waits for ever for the report on a snapshot (against rule 18).
+    /// A leader waits forever for the report on a snapshot (against rule 18).
     NeverResendSnapshot = 1 << 16,
-    /// A removed member refuses a vote without saying that its removal is committed (against rule 39).
+    /// A removed member refuses a vote without reporting that its removal is committed (against rule 39).
     HideRemoval = 1 << 17,
 }
 
-/// Which rules hold: all of them, unless a test has said otherwise.
+/// The set of violated rules. Empty unless a test has broken one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Rules {
     #[cfg(feature = "broken-rules")]
@@ -71,7 +72,7 @@ pub(super) struct Rules {
 impl Rules {
     #[cfg(feature = "broken-rules")]
     pub(super) fn set(&mut self, rule: BrokenRule, broken: bool) {
-        // So that the linker keeps it.
+        // Keeps the linker from discarding the marker.
         core::hint::black_box(&MARKER);
         if broken {
             self.broken |= rule as u32;

@@ -1,7 +1,8 @@
-//! A node as bytes: all that it knows, part by part, in an order that is written down beside each part.
+//! Serialization of a node's complete state. Each type lists its field order in a `saved!` call next to its definition.
 //!
-//! The same walk makes [`Node::state`](super::Node::state) and [`Node::state_hash`](super::Node::state_hash), so that a hash says
-//! exactly what a state says. Numbers are varints, lists and bytes begin with their length, and nothing depends on the platform.
+//! The same traversal produces [`Node::state`](super::Node::state) and [`Node::state_hash`](super::Node::state_hash),
+//! so the hash covers exactly the saved state. Numbers are varints, lists and byte strings are length-prefixed, and
+//! nothing depends on the platform.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, VecDeque};
@@ -18,13 +19,13 @@ const VERSION: u8 = 1;
 /// The version of a state that ends with its [later fields](Machine::save_later).
 const VERSION_WITH_LATER_FIELDS: u8 = 2;
 
-/// How many bytes the hash at the end takes.
+/// The length of the trailing checksum in bytes.
 const HASH: usize = 8;
 
-/// How deep lists may stand in lists. Only messages can hold their like, and a node keeps none that do.
+/// The maximum nesting depth of lists. Only messages are recursive, and a node stores no nested ones.
 const MAX_DEPTH: u32 = 16;
 
-/// Where the parts go: into bytes, or into their hash at once.
+/// The destination of serialized bytes: a buffer or a hasher.
 pub(super) trait Sink {
     fn bytes(&mut self, bytes: &[u8]);
 
@@ -49,7 +50,7 @@ impl Sink for StateHasher {
     }
 }
 
-/// Where they come from again.
+/// A cursor over the bytes of a saved state.
 pub(super) struct Source<'a> {
     bytes: &'a [u8],
     at: usize,
@@ -70,7 +71,7 @@ impl<'a> Source<'a> {
             let Some(&byte) = self.bytes.get(self.at) else {
                 return self.error("a number, before the end");
             };
-            // The tenth byte has one bit, and the last no zeros that could be left out.
+            // The tenth byte holds one bit, and a trailing zero byte would be a non-minimal encoding.
             if shift == 63 && byte > 1 || shift > 0 && byte == 0 {
                 return self.error("a number of 64 bits");
             }
@@ -98,15 +99,15 @@ impl<'a> Source<'a> {
     }
 }
 
-/// A part of a state.
+/// A value that can be serialized as part of a saved state.
 pub(super) trait Saved: Sized {
     fn save(&self, to: &mut impl Sink);
     fn load(from: &mut Source<'_>) -> Result<Self, Error>;
 }
 
-/// Says in which order the fields of a struct stand, or which number each variant of an enum has. What is left out does not
-/// compile. To change either is to change [`VERSION`]. `later` lists the fields that version 1 lacks; their default values must be
-/// saved as zeros.
+/// Declares the order of a struct's fields, or the number of each enum variant. Omitting one is a compile error.
+/// Changing either requires a new [`VERSION`]. `later` lists the fields that version 1 lacks; their default values must
+/// be saved as zeros.
 macro_rules! saved {
     (struct $name:ident { $($field:ident),+ $(,)? } $(later { $($later:ident),+ })?) => {
         impl $crate::raft::saved::Saved for $name {
@@ -174,7 +175,7 @@ macro_rules! saved {
 }
 pub(super) use saved;
 
-// ---- what everything is made of
+// ---- primitives and containers
 
 impl Saved for u8 {
     fn save(&self, to: &mut impl Sink) {
@@ -299,7 +300,7 @@ fn save_list<'a, T: Saved + 'a>(values: impl ExactSizeIterator<Item = &'a T>, to
     }
 }
 
-/// Each value takes a byte at least, so a length that lies ends with the bytes.
+/// Each value takes at least one byte, so a forged length fails at the end of the input.
 fn load_list<T: Saved, L: Default + Extend<T>>(from: &mut Source<'_>) -> Result<L, Error> {
     if from.depth == MAX_DEPTH {
         return from.error("no list so deep");
@@ -347,14 +348,14 @@ impl<K: Saved + Ord, V: Saved> Saved for BTreeMap<K, V> {
     }
 }
 
-// ---- the whole
+// ---- complete states
 
-/// A part of a state that says itself whether it can be.
+/// A top-level state, with a header, a checksum and a check of its invariants.
 pub(super) trait Machine: Saved {
-    /// Tells states of different machines apart.
+    /// The first byte of the state, which identifies the type of machine.
     const KIND: u8;
 
-    /// Whether what it counts on holds.
+    /// Returns whether the machine's invariants hold.
     fn is_sound(&self) -> bool;
 
     /// Saves the fields that version 1 lacks.
@@ -380,7 +381,7 @@ pub(super) trait Machine: Saved {
         hasher.finish()
     }
 
-    /// The hash of what stands before it ends the bytes.
+    /// Returns the serialized state, followed by its checksum.
     fn to_bytes(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         self.save_versioned(&mut bytes);
@@ -426,7 +427,7 @@ fn hash_of(bytes: &[u8]) -> [u8; HASH] {
     hasher.finish().to_le_bytes()
 }
 
-/// Text where people read it, and bytes elsewhere.
+/// Serde support: hexadecimal text in human-readable formats, and bytes in others.
 #[cfg(feature = "serde")]
 pub(super) mod as_serde {
     use alloc::string::String;

@@ -13,10 +13,11 @@ use super::state::{Raft, Role};
 use super::step::{BEYOND, LIMIT};
 use super::trace::{Dropped, Trace};
 
-/// After how many election timeouts a snapshot without a report counts as lost. Each further attempt waits twice as long.
+/// The number of election timeouts after which an unreported snapshot counts as lost. The wait doubles with each
+/// attempt.
 const SNAPSHOT_TIMEOUT: u64 = 10;
 
-/// How long a leader has waited for the report on a snapshot.
+/// The time that a leader has waited for the report on a snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SnapshotTimer {
     peer: NodeId,
@@ -27,12 +28,13 @@ pub(super) struct SnapshotTimer {
 saved!(struct SnapshotTimer { peer, elapsed, timeout });
 
 impl Raft {
-    /// Rule 18: only to a member that was heard of lately, for a snapshot is expensive.
+    /// Sends a snapshot, but only to a recently active member, because snapshots are expensive (rule 18).
     pub(super) fn maybe_send_snapshot(&mut self, to: NodeId) -> bool {
         self.maybe_send_snapshot_from(to, 0)
     }
 
-    /// As [`maybe_send_snapshot`](Self::maybe_send_snapshot), if the snapshot covers at least everything up to `least`.
+    /// Like [`maybe_send_snapshot`](Self::maybe_send_snapshot), but only if the snapshot's index is at least
+    /// `min_index`.
     pub(super) fn maybe_send_snapshot_from(&mut self, to: NodeId, least: u64) -> bool {
         let Some(progress) = self.members.get_mut(to) else {
             return false;
@@ -45,7 +47,7 @@ impl Raft {
             .log
             .sendable_snapshot()
             .filter(|snapshot| snapshot.metadata.index >= least)
-            // A member refuses a snapshot from before it was one, and would be sent it again and again.
+            // A member ignores a snapshot from before it joined, and would be sent it again and again.
             .filter(|snapshot| snapshot.metadata.conf_state.names(to));
         let Some(snapshot) = snapshot else {
             self.tracer.emit(|| Trace::SnapshotUnavailable { to });
@@ -118,7 +120,7 @@ impl Raft {
         timed_out
     }
 
-    /// Takes the application's own snapshot, for members that are too far behind.
+    /// Validates and keeps the application's snapshot, for members that are too far behind.
     pub(super) fn snapshot_taken(&mut self, snapshot: Snapshot) -> Result<(), Error> {
         let metadata = &snapshot.metadata;
         let index = metadata.index;
@@ -143,7 +145,7 @@ impl Raft {
         Ok(())
     }
 
-    /// How sending a snapshot ended.
+    /// Handles the report that sending a snapshot succeeded or failed.
     pub(super) fn handle_snapshot_status(&mut self, message: &Message) {
         let peer = message.from;
         let Some(progress) = self.members.get_mut(peer) else {
@@ -154,7 +156,7 @@ impl Raft {
         }
         let ok = !message.reject;
         if !ok {
-            // Nothing came of it, so the probe starts where it was.
+            // The snapshot was not delivered, so probe from the match index.
             progress.pending_snapshot = 0;
         }
         progress.become_probe();
@@ -163,11 +165,11 @@ impl Raft {
             ok,
             progress: progress.clone(),
         });
-        // Entries wait until the member says that it is there.
+        // Pause appends until the member responds.
         progress.flow_paused = true;
     }
 
-    /// A snapshot from a leader.
+    /// Handles a snapshot from the leader.
     pub(super) fn handle_snapshot(&mut self, message: Message) -> Result<(), Error> {
         let Some(snapshot) = message.snapshot else {
             return Err(Error::InvalidMessage(message.kind, "it has no snapshot"));
@@ -194,13 +196,13 @@ impl Raft {
         Ok(())
     }
 
-    /// Rule 19. Says whether the log starts anew.
+    /// Installs a snapshot if it is needed (rule 19). Returns whether it replaced the log.
     fn restore(&mut self, snapshot: Snapshot) -> Result<bool, Error> {
         let id = EntryId {
             term: snapshot.metadata.term,
             index: snapshot.metadata.index,
         };
-        // One that was asked for replaces the log even where nothing is new, and takes nothing back that was acknowledged.
+        // A requested snapshot replaces the log even if it covers no new entries. It drops no acknowledged entry.
         let asked_for = self.request_snapshot != 0 && id.index >= self.request_snapshot;
         if id.index <= self.log.committed && !asked_for {
             return Ok(false);
@@ -243,7 +245,7 @@ impl Raft {
         Ok(true)
     }
 
-    /// Asks the leader for a snapshot that covers all that this node has (raft-rs).
+    /// Requests a snapshot from the leader that covers this node's whole log (raft-rs).
     pub(super) fn request_snapshot(&mut self) -> Result<(), Error> {
         if self.role == Role::Leader || self.lead == NONE || self.log.has_incoming_snapshot() {
             return Err(self.dropped(Dropped::NoLeader));
@@ -265,7 +267,7 @@ impl Raft {
 
     // ---- membership
 
-    /// Applies a change of membership that is committed.
+    /// Applies a committed membership change.
     pub(super) fn apply_conf_change(&mut self, change: &ConfChangeV2) -> Result<ConfState, Error> {
         if !self.rules.broken(BrokenRule::ApplyOvertakenChange)
             && let Some(members) = self.apply_overtaken_change(change)
@@ -281,7 +283,7 @@ impl Raft {
         Ok(self.members.config.conf_state())
     }
 
-    /// Rule 27: what a new membership changes at once.
+    /// Installs a new membership and handles its immediate effects (rule 27).
     pub(super) fn switch_members(&mut self, members: Members) {
         self.members = members;
         let config = &self.members.config;
@@ -296,7 +298,8 @@ impl Raft {
             if self.config.step_down_on_removal {
                 self.become_follower(self.term, NONE);
             } else if self.maybe_commit() {
-                // It takes nothing new, so no later acknowledgement would commit what the remaining voters already have.
+                // A removed leader accepts no proposals, so no later acknowledgement would commit the entries that the
+                // remaining voters already have.
                 self.broadcast_append();
             }
             return;
@@ -305,14 +308,14 @@ impl Raft {
             return;
         }
         if self.maybe_commit() {
-            // A smaller quorum may have enough already.
+            // A smaller quorum may already have acknowledged more entries.
             self.broadcast_append();
         } else {
             self.for_each_peer(|raft, peer| {
                 raft.maybe_send_append(peer, false);
             });
         }
-        // No other voter is left whose acknowledgement would end the waiting reads.
+        // No other voter is left whose acknowledgement would confirm the waiting reads.
         if self.members.config.is_singleton() {
             self.release_postponed_reads();
             self.answer_confirmed_reads();

@@ -1,4 +1,4 @@
-//! The node's state, and how it changes role (§5.1 of the paper: state; etcd's `raft` and `become*`).
+//! The node's state and its role transitions (§5.1 of the paper; etcd's `raft` and `become*`).
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -19,32 +19,32 @@ use super::snapshot::SnapshotTimer;
 use super::step::LIMIT;
 use super::trace::{Dropped, Trace, Tracer};
 
-/// What a node is at the moment.
+/// The role of a Raft node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Role {
-    /// It takes entries from a leader, or waits for one.
+    /// A node that receives entries from a leader, or waits for one.
     #[default]
     Follower,
-    /// It asks whether it could win an election.
+    /// A node that requests pre-votes to learn whether it could win an election.
     PreCandidate,
-    /// It asks for votes.
+    /// A node that requests votes in an election.
     Candidate,
-    /// It leads.
+    /// The node that accepts proposals and replicates the log.
     Leader,
 }
 
-/// Who leads, as far as the node knows, and what it is itself. It need not be durable.
+/// A node's role and the leader that it knows of. This state is not persisted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SoftState {
-    /// The leader, or [`NONE`].
+    /// The leader's ID, or [`NONE`] (0) if no leader is known.
     pub lead: NodeId,
-    /// What the node is.
+    /// The node's role.
     pub role: Role,
 }
 
-/// Everything that a node knows. The two ways to drive it, [`Node`](super::Node) and [`ReadyNode`](super::ReadyNode), wrap it.
+/// The complete protocol state. [`Node`](super::Node) and [`ReadyNode`](super::ReadyNode) wrap it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Raft {
     pub(super) config: Config,
@@ -54,33 +54,33 @@ pub(super) struct Raft {
     pub(super) role: Role,
     pub(super) log: Log,
     pub(super) members: Members,
-    /// The votes of this election, by voter; the first answer counts.
+    /// The votes of this election, by voter. Only a voter's first response counts.
     pub(super) votes: Vec<(NodeId, bool)>,
     pub(super) is_learner: bool,
-    /// Messages that may leave at once.
+    /// Messages that may be sent immediately.
     pub(super) messages: Vec<Message>,
-    /// Messages that promise something, and leave once what they promise is durable (rule 2).
+    /// Votes and acknowledgements, which are sent only once the state they depend on is durable (rule 2).
     pub(super) after_append: Vec<Message>,
     pub(super) reads: Reads,
     pub(super) read_states: Vec<ReadState>,
-    /// Who is to lead next, while leadership is handed over.
+    /// The target of the leadership transfer in progress, or `NONE`.
     pub(super) transferee: NodeId,
-    /// Only behind this index may the membership change again: there is one change at a time (rule 24).
+    /// The next membership change is accepted only once this index is applied: one change at a time (rule 24).
     pub(super) pending_conf_index: u64,
-    /// Bytes of commands that are proposed and not committed. An estimate: it starts at 0 with each term.
+    /// The payload bytes that are proposed and not committed. An estimate: it is reset to 0 in each term.
     pub(super) uncommitted_size: u64,
-    /// Ticks since the last word from a leader or, as a leader, since the last quorum check.
+    /// The ticks since the last message from the leader or, on a leader, since the last quorum check.
     pub(super) election_elapsed: u64,
     pub(super) heartbeat_elapsed: u64,
     pub(super) election_timeout: u64,
     pub(super) random: Random,
-    /// From where this follower wants a snapshot that it asked for; 0 if it did not.
+    /// The minimum index of the snapshot that this follower has requested, or 0 if it has requested none.
     pub(super) request_snapshot: u64,
-    /// Members may have news coming, which leaves when outputs are drained.
+    /// Whether there may be new entries or a new commit index to send when outputs are next drained.
     pub(super) append_pending: bool,
     /// Members that wait for entries from outside the window.
     pub(super) fetches: VecDeque<NodeId>,
-    /// What the node saw that cannot be, and where its log ended then.
+    /// The safety violation that fenced the node, and its last log index at that time.
     pub(super) fenced: Option<(Conflict, u64)>,
     pub(super) tracer: Tracer,
     pub(super) rules: Rules,
@@ -173,19 +173,19 @@ impl Raft {
         }
     }
 
-    /// Puts a message where it belongs: what promises something waits until that is durable.
+    /// Queues a message. Votes and acknowledgements wait until the state they depend on is durable.
     ///
-    /// Rule 2: votes and acknowledgements, refusals included, and the node's own, which travel the same way.
+    /// Rule 2: this includes rejections, and the node's votes and acknowledgements to itself.
     #[inline]
     pub(super) fn send(&mut self, mut message: Message) {
-        // What is forwarded keeps the name of who asked.
+        // A forwarded message keeps its original sender.
         if message.from == NONE {
             message.from = self.id();
         }
         match message.kind {
-            // They carry the term that they are about.
+            // The caller has set the term, which may differ from the node's.
             MessageKind::Vote | MessageKind::VoteResp | MessageKind::PreVote | MessageKind::PreVoteResp => {}
-            // They are forwarded, and count at the leader as if they were made there.
+            // These are forwarded without a term, and the leader treats them as local.
             MessageKind::Prop | MessageKind::ReadIndex => {}
             _ => message.term = self.term,
         }
@@ -196,7 +196,7 @@ impl Raft {
         queue.push(message);
     }
 
-    /// Rule 12: what belongs to a term or a role ends with it.
+    /// Rule 12: resets all state that belongs to a term or a role.
     fn reset(&mut self, term: u64) {
         if self.term != term {
             self.term = term;
@@ -228,7 +228,7 @@ impl Raft {
         self.drop_reads();
     }
 
-    /// A new number of ticks, so that candidates seldom stand at once (§5.2).
+    /// Draws a new random election timeout, so that split votes are rare (§5.2).
     fn draw_election_timeout(&mut self) {
         let least = self.config.election_tick;
         self.election_timeout = least + self.random.below(least);
@@ -241,7 +241,7 @@ impl Raft {
         self.tracer.emit(|| Trace::BecameFollower { term, lead });
     }
 
-    /// The term and the vote stay: nothing has happened yet (§9.6).
+    /// Keeps the term and the vote: a pre-vote changes no persistent state (§9.6).
     pub(super) fn become_pre_candidate(&mut self) {
         self.votes.clear();
         self.lead = NONE;
@@ -270,16 +270,17 @@ impl Raft {
         if self.rules.broken(BrokenRule::LeaderRewrites) {
             self.log.drop_uncommitted();
         }
-        // There may be a change in the log that is not applied: none is let through before it is (rule 24).
+        // The log may hold an unapplied membership change, so accept none until all of it is applied (rule 24).
         self.pending_conf_index = self.log.last_index();
-        // Rule 1: what earlier terms left is committed with the first entry of this one (§5.4.2).
+        // Rule 1: entries of earlier terms are committed together with the first entry of this term (§5.4.2).
         let empty = Entry::normal(Vec::new());
         let _ = self.append_entries(Vec::from([empty]));
         let term = self.term;
         self.tracer.emit(|| Trace::BecameLeader { term });
     }
 
-    /// Gives the entries their places. Says whether they were taken.
+    /// Assigns terms and indexes to the entries and appends them. Returns false if they exceed the uncommitted size
+    /// limit.
     pub(super) fn append_entries(&mut self, mut entries: Vec<Entry>) -> bool {
         let mut index = self.log.last_index();
         for entry in &mut entries {
@@ -293,8 +294,8 @@ impl Raft {
         for entry in entries {
             self.log.push(entry);
         }
-        // The leader's own acknowledgement counts, once its entries are durable (rules 2 and 22). What is appended in one go is
-        // durable in one go.
+        // The leader's own acknowledgement counts once its entries are durable (rules 2 and 22). Entries of one batch
+        // share one write, and so one acknowledgement.
         let (id, term) = (self.id(), self.term);
         if self.config.coalesce_appends
             && let Some(last) = self.after_append.last_mut()
@@ -310,7 +311,7 @@ impl Raft {
         true
     }
 
-    /// Rule 34: an empty proposal is never refused, and one that is too large is taken when there is no other.
+    /// Rule 34: an empty proposal is never dropped, and an oversized one is accepted if nothing else is uncommitted.
     fn take_uncommitted(&mut self, entries: &[Entry]) -> bool {
         let size = payload_sizes(entries);
         let limit = self.config.max_uncommitted_size;
@@ -326,7 +327,8 @@ impl Raft {
         true
     }
 
-    /// Entries up to `index` are applied: `size` bytes of them, `payload` of which are commands.
+    /// Records that the entries up to `index` are applied. `size` is their encoded size and `payload` their payload
+    /// size.
     pub(super) fn applied_to(&mut self, index: u64, size: u64, payload: u64) -> Result<(), Error> {
         let index = index.max(self.log.applied);
         self.log
@@ -340,13 +342,13 @@ impl Raft {
         Ok(())
     }
 
-    /// The snapshot at `index` is durable.
+    /// Records that the snapshot at `index` is durable and applied.
     pub(super) fn applied_snapshot(&mut self, index: u64) -> Result<(), Error> {
         self.log.stable_snapshot_to(index);
         self.applied_to(index, 0, 0)
     }
 
-    /// Stops the node: what it saw cannot be.
+    /// Stops the node after a safety violation.
     pub(super) fn fence(&mut self, conflict: Conflict) -> Error {
         let last = self.log.last_index();
         self.fenced = Some((conflict, last));
@@ -357,7 +359,7 @@ impl Raft {
         self.fenced.map_or(Ok(()), |fenced| Err(corrupt(fenced)))
     }
 
-    /// What everything here counts on, as far as it would go wrong without it.
+    /// Checks the invariants that the code relies on.
     pub(super) fn is_sound(&self) -> bool {
         let numbers = [
             self.term,
@@ -376,13 +378,13 @@ impl Raft {
             && self.overtaken.as_ref().is_none_or(Overtaken::is_sound)
     }
 
-    /// Whether the node may stand for election: a voter that waits for no snapshot (rule 9).
+    /// Returns whether the node may start an election: it is a voter and is not installing a snapshot (rule 9).
     pub(super) fn is_promotable(&self) -> bool {
         let member = self.members.get(self.id());
         member.is_some_and(|progress| !progress.is_learner) && !self.log.has_incoming_snapshot()
     }
 
-    /// Rule 30: whether an entry of this term is committed.
+    /// Rule 30: returns whether an entry of the current term is committed.
     pub(super) fn committed_in_term(&self) -> bool {
         self.log.term(self.log.committed) == Some(self.term) && self.term != 0
     }
@@ -391,7 +393,7 @@ impl Raft {
         self.log.last()
     }
 
-    /// One tick of the clock.
+    /// Advances the logical clock by one tick.
     pub(super) fn tick(&mut self) -> Result<(), Error> {
         self.election_elapsed += 1;
         self.tick_lease();
@@ -413,7 +415,7 @@ impl Raft {
             if self.config.check_quorum {
                 self.check_quorum();
             }
-            // Rule 32: a transfer that takes longer is given up.
+            // Rule 32: abort a leadership transfer that takes longer than an election timeout.
             if self.role == Role::Leader {
                 self.transferee = NONE;
             }
@@ -425,7 +427,7 @@ impl Raft {
         Ok(())
     }
 
-    /// Rule 33: a leader that heard from no quorum since the last check follows, at the same term.
+    /// Rule 33: a leader steps down, in the same term, if no quorum was active since the last check.
     pub(super) fn check_quorum(&mut self) {
         let id = self.id();
         let active = |member| {

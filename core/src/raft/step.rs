@@ -1,4 +1,4 @@
-//! Takes in one message: what its term means, and what each role does with it.
+//! Message dispatch: the term check, then the handler for the node's role.
 
 use super::config::ReadOnly;
 use super::error::Error;
@@ -7,14 +7,15 @@ use super::message::{Message, MessageKind, NONE};
 use super::state::{Raft, Role};
 use super::trace::{Dropped, Trace};
 
-/// No term and no place in a log is as far as this. What claims to be is broken, and to count on from it would overflow.
+/// An upper bound that no real term or log index reaches. Larger values are invalid, and incrementing them could
+/// overflow.
 pub(super) const LIMIT: u64 = 1 << 63;
 
-/// What is wrong with a message whose numbers are at the limit.
+/// The error text for a message with a term or index of [`LIMIT`] or more.
 pub(super) const BEYOND: &str = "a term or an index is beyond all that can be reached";
 
 impl Raft {
-    /// A message from another member. What only the node says to itself is refused.
+    /// Processes a message from another member. Rejects local-only kinds.
     pub(super) fn step_from_network(&mut self, message: Message) -> Result<(), Error> {
         self.check_fence()?;
         if message.kind.is_local() {
@@ -23,7 +24,7 @@ impl Raft {
         if message.kind.is_response() && self.members.get(message.from).is_none() {
             return Err(Error::UnknownPeer(message.from));
         }
-        // Without a term it would count in whatever term comes: a promise for no term must not become one for any.
+        // Without a term, a vote or acknowledgement would skip the term check and count in any term.
         let refusal = message.kind == MessageKind::PreVoteResp && message.reject;
         if message.term == 0 && message.kind.needs_term() && !refusal {
             return Err(Error::InvalidMessage(message.kind, "it has no term"));
@@ -56,7 +57,7 @@ impl Raft {
         }
     }
 
-    /// What the message's term means (§5.1 of the paper). Says whether the message still counts.
+    /// Applies the term rules (§5.1 of the paper). Returns whether the message should be processed further.
     fn accept_term(&mut self, message: &Message) -> Result<bool, Error> {
         use MessageKind as Kind;
 
@@ -67,7 +68,7 @@ impl Raft {
             if asks && self.ignores_in_lease(message) {
                 return Ok(false);
             }
-            // Rule 7: of a pre-vote nothing has come yet; only a refusal says that the term is over.
+            // Rule 7: a pre-vote and its grant carry a future term. Only a rejection shows that a higher term exists.
             let about_future = kind == Kind::PreVote || (kind == Kind::PreVoteResp && !message.reject);
             if !about_future {
                 self.tracer.emit(|| Trace::HigherTerm {
@@ -86,13 +87,13 @@ impl Raft {
         }
         let unstick = self.config.check_quorum || self.config.pre_vote;
         match kind {
-            // Rule 6: a leader that was cut off learns the term; else neither would ever give way.
+            // Rule 6: a stale leader must learn the higher term, or neither node would ever give way.
             Kind::Heartbeat | Kind::App if unstick => self.send(Message::to(Kind::AppResp, from)),
             Kind::PreVote => self.refuse_stale_request(message),
             // Rule 39: this node sends nothing else from which the candidate could learn the term.
             Kind::Vote if self.is_non_voter() => self.refuse_stale_request(message),
             Kind::StorageAppendResp => {
-                // Rule 20: what was written may have been replaced since.
+                // Rule 20: the written entries may have been replaced since.
                 if message.index != 0 {
                     self.tracer.emit(|| Trace::StaleAppendIgnored { term, message_term });
                 }
@@ -186,7 +187,7 @@ impl Raft {
 
     #[inline(always)]
     fn step_candidate(&mut self, message: Message) -> Result<(), Error> {
-        // Rule 8: a pre-vote is no vote.
+        // Rule 8: pre-votes and votes are counted separately.
         let awaited = match self.role {
             Role::PreCandidate => MessageKind::PreVoteResp,
             _ => MessageKind::VoteResp,
@@ -194,7 +195,7 @@ impl Raft {
         match message.kind {
             MessageKind::Prop => Err(self.dropped(Dropped::NoLeader)),
             MessageKind::ReadIndex => self.forward_read(message),
-            // Another has won this term.
+            // Another node has won this term.
             MessageKind::App | MessageKind::Heartbeat | MessageKind::Snap => {
                 self.become_follower(message.term, message.from);
                 self.step_from_leader(message)
@@ -229,9 +230,9 @@ impl Raft {
         Ok(())
     }
 
-    /// The application knows that the leader is gone: this node may vote for another at once.
+    /// Forgets a leader that the application knows to be down, so that this node may vote for another immediately.
     pub(super) fn forget_leader(&mut self) {
-        // The lease of the old leader may still answer reads.
+        // The old leader may still serve reads under its lease.
         if self.config.read_only == ReadOnly::LeaseBased {
             self.tracer.emit(|| Trace::ForgetLeaderRefused);
         } else if self.lead != NONE && self.role == Role::Follower {

@@ -1,4 +1,4 @@
-//! Why a node did, or did not do, what it did: for logs, visualizers and the comparison with etcd's scripts.
+//! Trace events that explain a node's decisions, for logs, visualizers and the comparison with etcd's test scripts.
 
 use alloc::vec::Vec;
 
@@ -10,7 +10,7 @@ use super::progress::Progress;
 use super::saved::saved;
 use super::state::Role;
 
-/// One thing that happened inside a node.
+/// A diagnostic event from inside a Raft node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
@@ -19,7 +19,7 @@ use super::state::Role;
     reason = "fields are named after what they hold; each variant says what happened"
 )]
 pub enum Trace {
-    /// The node started from what was stored.
+    /// The node started from its stored state.
     Started {
         voters: Vec<NodeId>,
         term: u64,
@@ -27,43 +27,43 @@ pub enum Trace {
         applied: u64,
         last: EntryId,
     },
-    /// The node follows, perhaps nobody yet.
+    /// The node became a follower. `lead` is 0 if no leader is known yet.
     BecameFollower { term: u64, lead: NodeId },
-    /// The node asks whether it could win.
+    /// The node became a pre-candidate and requests pre-votes.
     BecamePreCandidate { term: u64 },
-    /// The node asks for votes.
+    /// The node became a candidate and requests votes.
     BecameCandidate { term: u64 },
-    /// The node leads.
+    /// The node became the leader.
     BecameLeader { term: u64 },
-    /// An election was not started: the node leads already.
+    /// No election was started, because the node is already the leader.
     HupIgnoredAsLeader,
-    /// An election was not started: the node is no voter, or waits for a snapshot.
+    /// No election was started, because the node is not a voter or is installing a snapshot.
     HupUnpromotable,
-    /// An election was not started: a committed change of membership is not applied (rule 10).
+    /// No election was started, because a committed membership change is not applied yet (rule 10).
     HupPendingConfChange { term: u64 },
-    /// An election starts.
+    /// An election started.
     ElectionStarted { term: u64, campaign: Campaign },
-    /// A vote was asked for.
+    /// The node requested a vote or pre-vote from a voter.
     VoteRequested {
         kind: MessageKind,
         to: NodeId,
         term: u64,
         last: EntryId,
     },
-    /// A vote came in.
+    /// A response to a vote or pre-vote request arrived.
     VoteReceived {
         kind: MessageKind,
         from: NodeId,
         term: u64,
         granted: bool,
     },
-    /// How the votes stand after it.
+    /// The tally of votes after a response.
     VotesCounted {
         kind: MessageKind,
         granted: usize,
         rejected: usize,
     },
-    /// A vote was given.
+    /// The node granted a vote or pre-vote.
     VoteCast {
         kind: MessageKind,
         to: NodeId,
@@ -72,7 +72,7 @@ pub enum Trace {
         last: EntryId,
         candidate: EntryId,
     },
-    /// A vote was refused: it went to another, a leader is known, or the candidate's log or priority is behind.
+    /// The node refused a vote or pre-vote, for the given reason.
     VoteRefused {
         kind: MessageKind,
         to: NodeId,
@@ -82,7 +82,7 @@ pub enum Trace {
         candidate: EntryId,
         reason: VoteRefusal,
     },
-    /// A request for a vote was not answered, for the leader was heard of lately (rule 5).
+    /// A vote request was ignored, because the leader was recently active (rule 5).
     VoteIgnoredInLease {
         kind: MessageKind,
         from: NodeId,
@@ -92,35 +92,35 @@ pub enum Trace {
         candidate: EntryId,
         remaining: u64,
     },
-    /// A message of a later term came, and the node goes along.
+    /// A message with a higher term arrived, and the node adopts that term.
     HigherTerm {
         kind: MessageKind,
         from: NodeId,
         term: u64,
         message_term: u64,
     },
-    /// A message of an earlier term came and is of no use.
+    /// A message with a lower term was ignored.
     LowerTermIgnored {
         kind: MessageKind,
         from: NodeId,
         term: u64,
         message_term: u64,
     },
-    /// The storage tells of entries of an earlier term, which may have been replaced (rule 20).
+    /// A write completion from an earlier term was ignored, because its entries may have been replaced (rule 20).
     StaleAppendIgnored { term: u64, message_term: u64 },
-    /// The node refuses entries that do not join its log.
+    /// The node rejected an append whose previous entry does not match its log.
     AppendRejected {
         from: NodeId,
         ours: EntryId,
         theirs: EntryId,
     },
-    /// A follower refused entries and says where its log may match.
+    /// A follower rejected an append, with a hint at where its log may match.
     RejectionReceived { from: NodeId, index: u64, hint: EntryId },
-    /// The leader goes back in a member's log.
+    /// The leader lowered a member's next index.
     ProgressDecreased { peer: NodeId, progress: Progress },
-    /// The leader goes on in a member's log.
+    /// The leader advanced a member's replication progress.
     ProgressAdvanced { peer: NodeId, progress: Progress },
-    /// A snapshot is on its way.
+    /// The leader sent a snapshot to a member.
     SnapshotSent {
         to: NodeId,
         first_index: u64,
@@ -128,117 +128,117 @@ pub enum Trace {
         snapshot: EntryId,
         progress: Progress,
     },
-    /// Entries wait for that snapshot.
+    /// Replication to a member is paused while a snapshot is in flight.
     ReplicationPaused { to: NodeId, progress: Progress },
-    /// A member has what the snapshot was for.
+    /// A member no longer needs the pending snapshot, so replication resumes.
     SnapshotRecovered { peer: NodeId, progress: Progress },
-    /// Sending a snapshot ended, as the application says.
+    /// The application reported that sending a snapshot succeeded or failed.
     SnapshotReported { peer: NodeId, ok: bool, progress: Progress },
-    /// A member needs a snapshot and was not heard of lately (rule 18).
+    /// A member needs a snapshot, but none was sent because it has not been active recently (rule 18).
     SnapshotNotSentInactive { to: NodeId },
-    /// A member needs a snapshot and the application has taken none that would do.
+    /// A member needs a snapshot, but the application has not taken a suitable one.
     SnapshotUnavailable { to: NodeId },
-    /// The last message to a member did not arrive.
+    /// The last message to a member could not be delivered.
     Unreachable { peer: NodeId, progress: Progress },
-    /// A message came from somebody who is no member.
+    /// The leader ignored a message from a node that is not a member.
     NoProgress { peer: NodeId },
-    /// The log starts anew from a snapshot.
+    /// The node is about to replace its log with a snapshot.
     SnapshotRestoring { log: LogSummary, snapshot: EntryId },
-    /// It did.
+    /// The node replaced its log with a snapshot.
     SnapshotRestored {
         committed: u64,
         last: EntryId,
         snapshot: EntryId,
     },
-    /// The log has all that the snapshot has, and only the commit moves.
+    /// The log already contains the snapshot's last entry, so only the commit index advanced.
     SnapshotFastForward {
         committed: u64,
         last: EntryId,
         snapshot: EntryId,
     },
-    /// The message with the snapshot is answered.
+    /// The node processed a snapshot message and responds to it.
     SnapshotHandled {
         committed: u64,
         snapshot: EntryId,
         restored: bool,
     },
-    /// The snapshot's members do not include this node.
+    /// A snapshot was ignored, because its membership does not include this node.
     SnapshotWithoutSelf { state: ConfState },
-    /// A leader got a snapshot, which should never happen.
+    /// A node that is not a follower received a snapshot, which should never happen.
     SnapshotAsLeader,
-    /// An entry that was sent replaces another.
+    /// A received entry conflicts with an existing one and replaces it.
     ConflictFound { index: u64, existing_term: u64, term: u64 },
-    /// All entries that are not durable are replaced.
+    /// All entries that are not yet durable were replaced.
     UnstableReplaced { index: u64 },
-    /// Some entries that are not durable are replaced.
+    /// Some of the entries that are not yet durable were replaced.
     UnstableTruncated { index: u64 },
-    /// The storage tells of an entry that is gone or known to be durable.
+    /// A write completion was ignored, because its entry no longer exists or is already durable.
     StableMissing { index: u64 },
-    /// The storage tells of an entry that a snapshot covers.
+    /// A write completion was ignored, because a snapshot covers its entry.
     StableInSnapshot { index: u64 },
-    /// The storage tells of an entry that was replaced.
+    /// A write completion was ignored, because its entry was replaced by one of another term.
     StableMismatch { index: u64, term: u64, ours: u64 },
     /// The membership changed.
     ConfigSwitched { config: Membership },
-    /// A change of membership was refused, and an empty entry takes its place (rule 24).
+    /// A membership change was refused and replaced by an empty entry (rule 24).
     ConfChangeIgnored {
         kind: EntryKind,
         change: ConfChangeV2,
         config: Membership,
         reason: ConfChangeRefusal,
     },
-    /// The leader proposes to leave the joint configuration.
+    /// The leader proposed to leave the joint configuration.
     AutoLeaveProposed { config: Membership },
-    /// It would, and cannot now (rule 25).
+    /// The leader's proposal to leave the joint configuration was dropped, and will be retried (rule 25).
     AutoLeaveDropped { config: Membership },
-    /// A proposal was refused.
+    /// A proposal was dropped.
     ProposalDropped { term: u64, reason: Dropped },
-    /// A read was refused.
+    /// A read was dropped, because no leader is known.
     ReadDropped { term: u64 },
-    /// A read waits for the leader's first commit of its term.
+    /// A read was postponed until the leader commits an entry of its term.
     ReadPostponed,
-    /// The leader heard from too few members (rule 33).
+    /// The leader steps down, because no quorum was recently active (rule 33).
     QuorumLost,
-    /// A transfer of leadership starts.
+    /// A leadership transfer started.
     TransferStarted { to: NodeId, term: u64 },
-    /// Another one did, and this one ends.
+    /// The leadership transfer to `from` was aborted by a new request.
     TransferReplaced { from: NodeId, term: u64 },
-    /// It was asked for again.
+    /// A request was ignored, because a leadership transfer to the same node is in progress.
     TransferAlreadyRunning { to: NodeId, term: u64 },
-    /// It cannot be: a learner, or the leader itself.
+    /// A leadership transfer was ignored, because the target is a learner or the leader itself.
     TransferIgnored { to: NodeId, learner: bool },
-    /// It cannot be forwarded: nobody leads.
+    /// A leadership transfer could not be forwarded, because no leader is known.
     TransferDropped { term: u64 },
-    /// The next leader is told to start an election.
+    /// The leader sent `MsgTimeoutNow`, so that the transfer target starts an election.
     TimeoutNowSent { to: NodeId, at_once: bool },
-    /// The node is told to.
+    /// The node received `MsgTimeoutNow` and tries to start an election.
     TimeoutNowReceived { from: NodeId, term: u64 },
-    /// The node is told to, and is no follower (rule 11).
+    /// The node ignored `MsgTimeoutNow`, because it is not a follower (rule 11).
     TimeoutNowIgnored { from: NodeId, term: u64, role: Role },
-    /// The node forgets its leader.
+    /// The node forgot its leader.
     LeaderForgotten { lead: NodeId, term: u64 },
-    /// It does not, for reads rely on the lease.
+    /// The node refused to forget its leader, because reads rely on the lease.
     ForgetLeaderRefused,
 }
 
-/// Why a vote was refused.
+/// The reason why a vote was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum VoteRefusal {
-    /// The vote of this term went to another.
+    /// The node already voted for another candidate in this term.
     VotedForAnother,
     /// A leader is known in this term.
     LeaderKnown,
-    /// The candidate's log ends before ours.
+    /// The candidate's log is less up to date than the voter's.
     LogBehind,
     /// The candidate's priority is lower, and its log is not longer.
     LowerPriority,
-    /// The request is of an earlier term.
+    /// The request is from an earlier term.
     EarlierTerm,
 }
 
 impl VoteRefusal {
-    /// A stable name, the same in every binding.
+    /// Returns a stable code, which is the same in every binding.
     pub fn code(self) -> &'static str {
         match self {
             Self::VotedForAnother => "voted_for_another",
@@ -250,21 +250,21 @@ impl VoteRefusal {
     }
 }
 
-/// Why a change of membership was refused.
+/// The reason why a membership change was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(missing_docs, reason = "fields are named after what they hold")]
 pub enum ConfChangeRefusal {
-    /// One before it may not be applied yet.
+    /// An earlier membership change may not be applied yet.
     Pending { index: u64, applied: u64 },
-    /// In a joint configuration only leaving is possible.
+    /// The configuration is joint, so the only valid change is to leave it.
     Joint,
     /// There is no joint configuration to leave.
     NotJoint,
 }
 
 impl ConfChangeRefusal {
-    /// Returns a stable name, the same in every binding.
+    /// Returns a stable code, which is the same in every binding.
     pub fn code(self) -> &'static str {
         match self {
             Self::Pending { .. } => "conf_change_pending",
@@ -273,7 +273,7 @@ impl ConfChangeRefusal {
         }
     }
 
-    /// Returns the reason in words.
+    /// Returns the reason as human-readable text.
     pub fn text(self) -> &'static str {
         match self {
             Self::Pending { .. } => "an earlier membership change may not be applied yet; try again later",
@@ -283,31 +283,31 @@ impl ConfChangeRefusal {
     }
 }
 
-/// Why a proposal was refused. It may be made again.
+/// The reason why a proposal was dropped. It may be retried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Dropped {
-    /// Nobody leads.
+    /// No leader is known.
     NoLeader,
-    /// Another leads, and proposals are not forwarded.
+    /// This node is not the leader, and proposal forwarding is disabled.
     NotForwarded {
-        /// Who does.
+        /// The leader's ID.
         lead: NodeId,
     },
-    /// This node leads, and is no member any more.
+    /// This node is the leader, but was removed from the group.
     Removed,
-    /// Leadership is being handed over.
+    /// A leadership transfer is in progress.
     Transferring {
-        /// To whom.
+        /// The ID of the transfer target.
         to: NodeId,
     },
-    /// Too much is proposed and not committed.
+    /// The uncommitted proposals would exceed `max_uncommitted_size`.
     UncommittedLimit,
-    /// There is nothing in it.
+    /// The proposal has no entries.
     Empty,
 }
 
-/// Collects traces while it is on; costs a branch while it is off.
+/// Collects trace events when enabled. Costs one branch when disabled.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Tracer {
     pub(super) on: bool,

@@ -1,4 +1,4 @@
-//! Handing leadership over (§3.10 of the dissertation).
+//! Leadership transfer (§3.10 of the dissertation).
 
 use super::error::Error;
 use super::message::{Message, MessageKind, NONE, NodeId};
@@ -6,7 +6,7 @@ use super::state::Raft;
 use super::trace::Trace;
 
 impl Raft {
-    /// Rule 32: the sender is to lead.
+    /// Starts a leadership transfer to `message.from` (rule 32).
     pub(super) fn handle_transfer(&mut self, message: &Message) {
         let (to, term) = (message.from, self.term);
         let Some(progress) = self.members.get(to) else {
@@ -30,7 +30,7 @@ impl Raft {
             return;
         }
         self.tracer.emit(|| Trace::TransferStarted { to, term });
-        // It has one election timeout from now.
+        // The transfer must complete within one election timeout from now.
         self.election_elapsed = 0;
         self.transferee = to;
         if up_to_date {
@@ -47,7 +47,7 @@ impl Raft {
         self.send(Message::to(MessageKind::TimeoutNow, to));
     }
 
-    /// A request that reached a follower goes to the leader, in the name of who is to lead.
+    /// Forwards a transfer request from a follower to the leader. `from` remains the transfer target.
     pub(super) fn forward_transfer(&mut self, message: Message) -> Result<(), Error> {
         let term = self.term;
         if self.lead == NONE {

@@ -1,7 +1,7 @@
-//! Messages, entries and changes as bytes: the protocol buffers of etcd's `raftpb` and of raft-rs' `eraftpb`, by hand.
+//! The wire format: a hand-written codec for the protocol buffers of etcd's `raftpb` and raft-rs' `eraftpb`.
 //!
-//! Where the two differ, a [`Dialect`] says which is meant. Like etcd before 3.7, fields that are no pointer there are always
-//! written, zeros too; reading takes them in any order, absent or repeated, and passes over others.
+//! A [`Dialect`] selects between the two where they differ. As in etcd before 3.7, non-pointer fields are always
+//! written, even if zero. The decoder accepts fields in any order, absent or repeated, and skips unknown ones.
 
 use alloc::borrow::Cow;
 use alloc::boxed::Box;
@@ -13,40 +13,40 @@ use super::message::{
     HardState, Message, MessageKind, Snapshot, SnapshotMetadata,
 };
 
-/// Whose messages are read and written.
+/// The variant of the Raft wire format: that of etcd or that of raft-rs.
 ///
-/// They differ in the last fields of a message, and in what an entry holds that changes the membership. In memory, and in what
-/// is stored without a dialect, such an entry always has etcd's numbers: a message is translated where it is read and written,
-/// and nobody else needs to know whose it was.
+/// They differ in the last fields of a message, and in the encoding of membership changes. In memory, and when stored
+/// without a dialect, a membership change always uses etcd's numbers. Messages are translated when they are encoded and
+/// decoded, so no other code depends on the dialect.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Dialect {
     /// etcd-io/raft: `vote` is field 13, [`AddLearnerNode`](ConfChangeKind::AddLearnerNode) is 3.
     #[default]
     Etcd,
-    /// raft-rs: `request_snapshot` is field 13, `commit_term` 15 and `priority` 16. `AddLearnerNode` is 2, and there is no
-    /// `UpdateNode`: its members take one for a change of nobody.
+    /// raft-rs: `request_snapshot` is field 13, `commit_term` 15 and `priority` 16. `AddLearnerNode` is 2. There is no
+    /// `UpdateNode`: it is sent as a change that raft-rs members ignore.
     RaftRs,
 }
 
-/// Bytes that are not what they should be.
+/// An error in decoding the Raft wire format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[error("at byte {offset}: {expected}")]
 pub struct WireError {
-    /// Where, counted from the start of the message or of the part of it that is wrong.
+    /// The byte offset of the error, from the start of the message or of the nested message that contains it.
     pub offset: usize,
-    /// What should stand there.
+    /// A description of the data expected at that offset.
     pub expected: &'static str,
 }
 
 impl WireError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "invalid_wire"
     }
 }
 
-// ---- writing
+// ---- encoding
 
 struct Writer(Vec<u8>);
 
@@ -97,7 +97,7 @@ impl Writer {
                 Dialect::RaftRs => self.bytes(4, &renumbered(kind, data, dialect)),
             }
         }
-        // etcd's members pass over it.
+        // etcd skips this field.
         if !context.is_empty() {
             self.bytes(6, context);
         }
@@ -124,7 +124,7 @@ impl Writer {
     }
 }
 
-/// Writes a message. [`Message::responses`], which never leaves a process, is not written.
+/// Encodes a message. [`Message::responses`] is local to a process and is not encoded.
 pub fn encode_message(message: &Message, dialect: Dialect) -> Vec<u8> {
     let mut out = Writer::new();
     out.number(1, u64::from(message.kind.number()));
@@ -156,19 +156,19 @@ pub fn encode_message(message: &Message, dialect: Dialect) -> Vec<u8> {
     out.0
 }
 
-/// Writes an entry, as it may be stored.
+/// Encodes an entry for storage, in etcd's dialect.
 pub fn encode_entry(entry: &Entry) -> Vec<u8> {
     encode_entry_as(entry, Dialect::Etcd)
 }
 
-/// Writes an entry as members of that dialect store it.
+/// Encodes an entry for storage, in the given dialect.
 pub fn encode_entry_as(entry: &Entry, dialect: Dialect) -> Vec<u8> {
     let mut out = Writer::new();
     out.entry(entry, dialect);
     out.0
 }
 
-/// Writes a hard state, as it may be stored.
+/// Encodes a hard state for storage.
 pub fn encode_hard_state(state: &HardState) -> Vec<u8> {
     let mut out = Writer::new();
     out.number(1, state.term);
@@ -177,14 +177,14 @@ pub fn encode_hard_state(state: &HardState) -> Vec<u8> {
     out.0
 }
 
-/// Writes a snapshot, as it may be stored.
+/// Encodes a snapshot for storage.
 pub fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
     let mut out = Writer::new();
     out.snapshot(snapshot);
     out.0
 }
 
-/// Writes a change of one member, as older members do.
+/// Encodes a single-member change in the legacy format.
 pub fn encode_change_v1(change: &ConfChange) -> Vec<u8> {
     let mut out = Writer::new();
     out.number(1, change.id);
@@ -196,7 +196,7 @@ pub fn encode_change_v1(change: &ConfChange) -> Vec<u8> {
     out.0
 }
 
-/// Writes a change of membership. The one that leaves a joint configuration is empty.
+/// Encodes a membership change. The change that leaves a joint configuration encodes to no bytes.
 pub fn encode_change_v2(change: &ConfChangeV2) -> Vec<u8> {
     let mut out = Writer::new();
     if change.is_leave_joint() && change.context.is_empty() {
@@ -215,9 +215,9 @@ pub fn encode_change_v2(change: &ConfChangeV2) -> Vec<u8> {
     out.0
 }
 
-// ---- reading
+// ---- decoding
 
-/// One field: its number, and a number or bytes.
+/// A decoded field: its field number, and a varint or length-delimited value.
 enum Field<'a> {
     Number(u64, u64),
     Bytes(u64, &'a [u8]),
@@ -226,7 +226,7 @@ enum Field<'a> {
 struct Reader<'a> {
     bytes: &'a [u8],
     at: usize,
-    /// Where the last field begins, and where what it holds does.
+    /// The offsets of the last field's tag and of its value.
     field_at: usize,
     value_at: usize,
 }
@@ -273,7 +273,7 @@ impl<'a> Reader<'a> {
         Ok(bytes)
     }
 
-    /// The next field; those of fixed width, which nothing here has, are passed over.
+    /// Returns the next field. Skips fixed-width fields, which these messages do not use.
     fn field(&mut self) -> Result<Option<Field<'a>>, WireError> {
         while self.at < self.bytes.len() {
             self.field_at = self.at;
@@ -308,7 +308,7 @@ macro_rules! fields {
     };
 }
 
-/// Numbers of a list: one a field, or many packed into bytes.
+/// Decodes a packed repeated field of varints.
 fn packed(into: &mut Vec<u64>, bytes: &[u8]) -> Result<(), WireError> {
     let mut reader = Reader::new(bytes);
     while reader.at < bytes.len() {
@@ -317,7 +317,7 @@ fn packed(into: &mut Vec<u64>, bytes: &[u8]) -> Result<(), WireError> {
     Ok(())
 }
 
-/// Reads a message.
+/// Decodes a message.
 ///
 /// # Errors
 /// [`WireError`].
@@ -338,7 +338,7 @@ pub fn decode_message(bytes: &[u8], dialect: Dialect) -> Result<Message, WireErr
         Bytes(7, entry) => message.entries.push(decode_entry_as(entry, dialect)?),
         Number(8, commit) => message.commit = commit,
         Bytes(9, snapshot) => {
-            // An empty one is written by members that have none.
+            // Some members encode an empty snapshot when there is none.
             let snapshot = decode_snapshot(snapshot)?;
             message.snapshot = (!snapshot.is_empty() || !snapshot.data.is_empty()).then(|| Box::new(snapshot));
         },
@@ -353,7 +353,7 @@ pub fn decode_message(bytes: &[u8], dialect: Dialect) -> Result<Message, WireErr
     Ok(message)
 }
 
-/// Reads an entry, as [`encode_entry`] wrote it.
+/// Decodes an entry in etcd's dialect, as written by [`encode_entry`].
 ///
 /// # Errors
 /// [`WireError`].
@@ -361,7 +361,7 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, WireError> {
     decode_entry_as(bytes, Dialect::Etcd)
 }
 
-/// Reads an entry that a member of that dialect stored.
+/// Decodes a stored entry in the given dialect.
 ///
 /// # Errors
 /// [`WireError`].
@@ -389,7 +389,7 @@ pub fn decode_entry_as(bytes: &[u8], dialect: Dialect) -> Result<Entry, WireErro
     Ok(Entry::of_parts(term, index, parts))
 }
 
-/// Reads a hard state.
+/// Decodes a hard state.
 ///
 /// # Errors
 /// [`WireError`].
@@ -403,7 +403,7 @@ pub fn decode_hard_state(bytes: &[u8]) -> Result<HardState, WireError> {
     Ok(state)
 }
 
-/// Reads a snapshot.
+/// Decodes a snapshot.
 ///
 /// # Errors
 /// [`WireError`].
@@ -445,7 +445,7 @@ fn decode_conf_state(bytes: &[u8]) -> Result<ConfState, WireError> {
 }
 
 impl Entry {
-    /// The change of membership that the entry holds; `None` if it is a command.
+    /// Decodes the entry's membership change. Returns `None` if the entry is a command.
     ///
     /// # Errors
     /// [`WireError`].
@@ -458,12 +458,12 @@ impl Entry {
     }
 }
 
-/// The change that an entry holds, which is no command.
+/// Decodes the membership change in an entry that is known not to be a command.
 pub(super) fn decode_change(entry: &Entry) -> Result<ConfChangeV2, WireError> {
     entry.conf_change().map(Option::unwrap_or_default)
 }
 
-/// Reads a change of one member.
+/// Decodes a single-member change in the legacy format.
 ///
 /// # Errors
 /// [`WireError`].
@@ -483,7 +483,7 @@ pub fn decode_change_v1(bytes: &[u8]) -> Result<ConfChange, WireError> {
     Ok(change)
 }
 
-/// Reads a change of membership.
+/// Decodes a membership change.
 ///
 /// # Errors
 /// [`WireError`].
@@ -512,19 +512,19 @@ fn decode_single(bytes: &[u8]) -> Result<ConfChangeSingle, WireError> {
     Ok(single)
 }
 
-// ---- the numbers of changes of membership
+// ---- translating membership changes between dialects
 
-/// raft-rs has this number for a new learner, where etcd has [`ADD_LEARNER_NODE`].
+/// raft-rs uses this number for adding a learner, where etcd uses [`ADD_LEARNER_NODE`].
 const UPDATE_NODE: u64 = ConfChangeKind::UpdateNode as u64;
 const ADD_LEARNER_NODE: u64 = ConfChangeKind::AddLearnerNode as u64;
 
-/// A field that no change has. For raft-rs an update is a new learner without an id, which changes nobody there
-/// (`Changer::apply`), and here stands whom it is about. It has no number for it, and what it does not know it cannot read, or
-/// takes for `AddNode`.
+/// An unused field number that carries the node ID of an `UpdateNode` for raft-rs. raft-rs has no number for that kind,
+/// and either fails on an unknown one or reads it as `AddNode`. So an update is sent as a new learner without an ID,
+/// which raft-rs ignores (`Changer::apply`).
 const UPDATED: u64 = 15;
 
-/// What an entry holds, in the numbers of that dialect instead of the other's. No other byte changes, so that members are sent
-/// what they have sent.
+/// Translates an entry's payload from the other dialect to `to`. No other byte changes, so members get back exactly the
+/// bytes that they sent.
 fn renumbered(kind: EntryKind, data: &[u8], to: Dialect) -> Cow<'_, [u8]> {
     if kind == EntryKind::Normal {
         return Cow::Borrowed(data);
@@ -543,7 +543,8 @@ fn renumbered(kind: EntryKind, data: &[u8], to: Dialect) -> Cow<'_, [u8]> {
     Cow::Owned(out)
 }
 
-/// Renumbers one member's part in a change, of which `out` is a copy. The fields are those of what happens and to whom.
+/// Translates the change of one member, of which `out` is a copy. The array holds the field numbers of the kind and the
+/// node ID.
 fn renumber(part: &[u8], out: &mut [u8], [kind_field, id_field]: [u64; 2], to: Dialect) {
     let mut kind = None;
     let mut ids = Vec::new();
@@ -560,8 +561,8 @@ fn renumber(part: &[u8], out: &mut [u8], [kind_field, id_field]: [u64; 2], to: D
         Some((ADD_LEARNER_NODE, at)) => (ADD_LEARNER_NODE, at, UPDATE_NODE),
         _ => return,
     };
-    // An update keeps its number, and its id changes places. What looks like one on the wrong side does too, so that there is a
-    // way back for whatever came.
+    // An update keeps its number, and its ID moves to the other field. A change that already looks like a translated
+    // update is swapped too, so that every translation is reversible.
     let is_etcds = (kind == UPDATE_NODE) == (to == Dialect::RaftRs);
     let (here, there) = if is_etcds {
         (id_field, UPDATED)
@@ -577,7 +578,7 @@ fn renumber(part: &[u8], out: &mut [u8], [kind_field, id_field]: [u64; 2], to: D
     }
 }
 
-/// Writes a number below 128 over another, in as many bytes.
+/// Overwrites a varint with a number below 128, and keeps its encoded length.
 fn overwrite(bytes: &mut [u8], number: u64) {
     let mut rest = number as u8;
     for byte in bytes {

@@ -1,12 +1,12 @@
-//! What may stand in a command: text, bytes and numbers alike.
+//! Conversion of text, bytes and numbers to command arguments.
 
 use alloc::borrow::Cow;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-/// Something that has a form in a command.
+/// A type that can be used as a command argument: text, bytes or a number.
 pub trait Argument {
-    /// That form.
+    /// Returns the argument's bytes. Numbers are formatted as decimal text.
     fn argument(&self) -> Cow<'_, [u8]>;
 }
 
@@ -39,7 +39,7 @@ impl<A: Argument + ?Sized> Argument for &A {
     }
 }
 
-/// A command of text, bytes and numbers, for whatever takes one.
+/// Builds a command from any mix of text, bytes and numbers, as an array of byte strings.
 ///
 /// ```
 /// use quorate::command;

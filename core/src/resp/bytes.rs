@@ -9,8 +9,8 @@ use core::ops::Deref;
 
 use crate::hash::{Pinned, Text};
 
-/// An owned byte string of 40 bytes, made for replies: up to 38 bytes lie within it, longer ones on the heap. Most strings of a
-/// reply are short, and an allocation costs more than reading them does.
+/// An owned byte string for replies. It is 40 bytes in size and stores up to 38 bytes inline, longer strings on the
+/// heap. Most strings in a reply are short, and an allocation costs more than parsing them.
 #[derive(Clone)]
 pub struct Bytes(Repr);
 
@@ -23,7 +23,7 @@ enum Repr {
 }
 
 impl Bytes {
-    /// An empty string.
+    /// Creates an empty byte string.
     pub const fn new() -> Self {
         Self(Repr::Inline {
             len: 0,
@@ -31,7 +31,7 @@ impl Bytes {
         })
     }
 
-    /// The bytes as a vector, without a copy where they lie on the heap.
+    /// Converts the string into a vector, without copying if it is on the heap.
     pub fn into_vec(self) -> Vec<u8> {
         match self.0 {
             Repr::Inline { len, bytes } => bytes[..usize::from(len).min(INLINE)].to_vec(),
@@ -70,8 +70,8 @@ impl From<&[u8]> for Bytes {
         if source.len() > INLINE {
             return Self(Repr::Heap(source.into()));
         }
-        // The words are put together in registers and stored once: a copy of any length is a call, and what it stores in
-        // small pieces cannot be read back in larger ones without a stall.
+        // Assemble the words in registers and store them once. A variable-length copy is a function call, and loading
+        // its small stores back as larger words stalls the CPU.
         let len = source.len();
         let [low, middle, high] = match (source.first_chunk(), source.last_chunk()) {
             (Some(&first), Some(&last)) => {
@@ -91,13 +91,13 @@ impl From<&[u8]> for Bytes {
     }
 }
 
-/// Drops the first `bytes` bytes of sixteen; all of them, if it is sixteen.
+/// Shifts out the first `bytes` bytes of a 16-byte word. Returns 0 if `bytes` is 16.
 #[inline]
 fn shift_down(word: u128, bytes: usize) -> u128 {
     word.checked_shr(8 * bytes as u32).unwrap_or(0)
 }
 
-/// Fewer than sixteen bytes as a word, from two reads that overlap.
+/// Loads fewer than 16 bytes into a word, with two overlapping reads.
 #[inline]
 fn short_word(source: &[u8]) -> u128 {
     let len = source.len();
@@ -226,7 +226,7 @@ impl<'de> serde::Deserialize<'de> for Bytes {
             }
 
             fn visit_seq<A: serde::de::SeqAccess<'de>>(self, mut seq: A) -> Result<Bytes, A::Error> {
-                // The announced length is not believed.
+                // Do not trust the size hint.
                 let mut bytes = Vec::new();
                 while let Some(byte) = seq.next_element()? {
                     bytes.push(byte);

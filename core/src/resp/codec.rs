@@ -1,4 +1,4 @@
-//! Replies and commands as frames of tokio-util: `Framed::new(stream, Codec::default())` is a stream of the one and a sink of the other.
+//! A tokio-util codec: `Framed::new(stream, Codec::default())` is a stream of replies and a sink of commands.
 
 use std::io;
 use std::vec::Vec;
@@ -7,13 +7,13 @@ use tokio_util::bytes::BytesMut;
 
 use super::{Decoder, Error, Limits, Value, try_encode_command};
 
-/// Why frames end.
+/// An I/O or protocol error from a [`Codec`].
 #[derive(Debug, thiserror::Error)]
 pub enum CodecError {
     /// The connection failed.
     #[error(transparent)]
     Io(#[from] io::Error),
-    /// What came is not RESP, or beyond a limit.
+    /// The input is not valid RESP, or exceeds a limit.
     #[error(transparent)]
     Protocol(#[from] Error),
 }
@@ -27,7 +27,7 @@ impl From<CodecError> for io::Error {
     }
 }
 
-/// Reads replies and pushes, writes commands.
+/// A tokio-util codec that decodes replies and pushes, and encodes commands.
 ///
 /// ```
 /// use quorate::command;
@@ -46,7 +46,7 @@ impl From<CodecError> for io::Error {
 pub struct Codec(Decoder);
 
 impl Codec {
-    /// With limits of one's own.
+    /// Creates a codec with the given limits on replies.
     pub fn new(limits: Limits) -> Self {
         Self(Decoder::new(limits))
     }
@@ -57,7 +57,7 @@ impl tokio_util::codec::Decoder for Codec {
     type Error = CodecError;
 
     fn decode(&mut self, source: &mut BytesMut) -> Result<Option<Value>, CodecError> {
-        // All is taken in, so that it is looked at once, however it came.
+        // Consume all input, so that each byte is scanned once, however it was split.
         self.0.feed(source);
         source.clear();
         Ok(self.0.poll()?.map(|reply| reply.to_value()))

@@ -1,11 +1,11 @@
-//! Commands as a client sends them: arrays of bulk strings.
+//! The client-side command encoder: arrays of bulk strings.
 
 use alloc::vec::Vec;
 
 use super::number::push_u64;
 
-/// Appends one command to `out`. Its arguments are any bytes; the first names the command. Without one there is no command, and
-/// nothing is appended: [`try_encode_command`] says so.
+/// Appends one encoded command to `out`. Arguments may contain any bytes, and the first is the command name. If `args`
+/// is empty, nothing is appended; [`try_encode_command`] reports that as an error.
 ///
 /// ```
 /// let mut out = Vec::new();
@@ -21,7 +21,8 @@ pub fn encode_command(args: &[&[u8]], out: &mut Vec<u8>) {
     push_args(args, out);
 }
 
-/// As [`encode_command`], for arguments that may be missing, and of any type that has bytes.
+/// Appends one encoded command like [`encode_command`], but accepts any byte-like arguments and rejects an empty
+/// command.
 ///
 /// ```
 /// let mut out = Vec::new();
@@ -31,7 +32,7 @@ pub fn encode_command(args: &[&[u8]], out: &mut Vec<u8>) {
 /// ```
 ///
 /// # Errors
-/// [`EmptyCommand`] if there are none; nothing is appended then.
+/// [`EmptyCommand`] if `args` is empty. Nothing is appended then.
 pub fn try_encode_command<T: AsRef<[u8]>>(args: &[T], out: &mut Vec<u8>) -> Result<(), EmptyCommand> {
     if args.is_empty() {
         return Err(EmptyCommand);
@@ -40,7 +41,7 @@ pub fn try_encode_command<T: AsRef<[u8]>>(args: &[T], out: &mut Vec<u8>) -> Resu
     Ok(())
 }
 
-/// Lends arguments as slices, without an allocation for as many as most commands have.
+/// Calls `run` with the arguments as byte slices. Does not allocate for up to 8 arguments.
 pub(crate) fn with_slices<A: AsRef<[u8]>, R>(args: &[A], run: impl FnOnce(&[&[u8]]) -> R) -> R {
     const FEW: usize = 8;
     let mut few: [&[u8]; FEW] = [&[]; FEW];
@@ -53,29 +54,29 @@ pub(crate) fn with_slices<A: AsRef<[u8]>, R>(args: &[A], run: impl FnOnce(&[&[u8
     }
 }
 
-/// A command without a name. Servers pass over it and answer nothing, so that every later answer would seem to be that of the command
-/// before.
+/// The error for a command without any arguments. A server would skip it without a reply, so every later reply would be
+/// matched to the wrong command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a command needs at least its name")]
 pub struct EmptyCommand;
 
 impl EmptyCommand {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "invalid_argument"
     }
 }
 
-/// Appends many commands to `out`, one after the other, to be sent in one write. Those without arguments are left out.
+/// Appends several encoded commands to `out`, to be sent in one write. Commands without arguments are skipped.
 pub fn encode_pipeline<'a>(commands: impl IntoIterator<Item = &'a [&'a [u8]]>, out: &mut Vec<u8>) {
     for command in commands {
         encode_command(command, out);
     }
 }
 
-/// An upper bound of the bytes that a command takes, within a few.
+/// Returns a close upper bound on the encoded size of a command.
 fn encoded_len(args: &[&[u8]]) -> usize {
-    // `$`, CR LF twice, and the digits of a length below 10^8; longer ones are appended to grown room.
+    // `$`, CR LF twice, and the digits of a length below 10^8. For longer arguments the buffer grows again.
     const EACH: usize = 13;
     EACH + args.iter().map(|arg| EACH + arg.len()).sum::<usize>()
 }
@@ -96,7 +97,7 @@ pub(super) fn push_bulk(bytes: &[u8], out: &mut Vec<u8>) {
 /// Writes a type byte, a length and CR LF.
 #[inline]
 pub(super) fn push_header(kind: u8, len: usize, out: &mut Vec<u8>) {
-    // Most lengths have one digit or two, and one write of a fixed size is quicker than three of any size.
+    // Most lengths have one or two digits, and one fixed-size write is faster than three variable-size ones.
     if len < 10 {
         out.extend_from_slice(&[kind, b'0' + len as u8, b'\r', b'\n']);
     } else if len < 100 {
@@ -109,7 +110,7 @@ pub(super) fn push_header(kind: u8, len: usize, out: &mut Vec<u8>) {
     }
 }
 
-/// The part of a command that is always the same, encoded once: its header and its first arguments.
+/// The constant part of a command, encoded once: its header and its leading arguments.
 ///
 /// ```
 /// use quorate::resp::Prefix;
@@ -127,8 +128,8 @@ pub struct Prefix {
 }
 
 impl Prefix {
-    /// The prefix of commands that start with the arguments `fixed` and have `more` others. Without any of both there is no command, and
-    /// nothing is encoded.
+    /// Creates the prefix for commands that start with the arguments `fixed`, followed by `more` others. If there are
+    /// no arguments at all, it encodes nothing.
     pub fn new(fixed: &[&[u8]], more: usize) -> Self {
         let mut bytes = Vec::new();
         let count = fixed.len().saturating_add(more);
@@ -139,15 +140,15 @@ impl Prefix {
         Self { bytes, more }
     }
 
-    /// How many arguments [`encode`](Self::encode) takes.
+    /// Returns the number of arguments that [`encode`](Self::encode) expects.
     pub fn more(&self) -> usize {
         self.more
     }
 
-    /// Appends the command that goes on with `rest`.
+    /// Appends the command made of the prefix and the arguments `rest` to `out`.
     ///
     /// # Errors
-    /// [`PrefixError`] if `rest` has another length than the prefix was made for; nothing is appended then.
+    /// [`PrefixError`] if `rest` does not have exactly [`more`](Self::more) arguments. Nothing is appended then.
     pub fn encode(&self, rest: &[&[u8]], out: &mut Vec<u8>) -> Result<(), PrefixError> {
         if rest.len() != self.more {
             return Err(PrefixError {
@@ -162,18 +163,18 @@ impl Prefix {
     }
 }
 
-/// A [`Prefix`] was given another number of arguments than it was made for.
+/// The error for passing the wrong number of arguments to a [`Prefix`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the prefix takes {expected} more arguments, found {found}")]
 pub struct PrefixError {
-    /// How many it takes.
+    /// The number of arguments that the prefix expects.
     pub expected: usize,
-    /// How many there were.
+    /// The number of arguments that were passed.
     pub found: usize,
 }
 
 impl PrefixError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "wrong_argument_count"
     }

@@ -1,4 +1,4 @@
-//! Bytes in, replies out: the incremental decoder.
+//! The incremental reply decoder.
 
 use alloc::vec::Vec;
 
@@ -11,52 +11,53 @@ use super::tape::{Kind, OPEN, RawToken, Tokens, wire_end};
 use super::view::View;
 use crate::hash::StateHasher;
 
-/// Decodes RESP2 and RESP3, whatever pieces it comes in. See the [module](super) for the contract.
+/// An incremental decoder for RESP2 and RESP3 replies. Input may be split at any byte. See the [module](super) for the
+/// contract.
 ///
-/// Both protocols are read at all times: a server switches between them at `HELLO`, and proxies mix them.
+/// It accepts both protocols at all times, because a server switches between them at `HELLO`, and proxies mix them.
 ///
 /// # Complexity
-/// Linear in the bytes fed, however they are fed. What is kept is the unfinished reply's bytes and 16 bytes for each of its
-/// values. Nothing recurses.
+/// Linear in the bytes fed, however they are split. The decoder keeps the bytes of the incomplete reply, and 16 bytes
+/// for each of its values. Nothing recurses.
 #[derive(Clone, Debug)]
 pub struct Decoder {
     limits: Limits,
     caps: Caps,
     source: Source,
     given: Given,
-    /// Where the unfinished reply and its next token start, counted from the window's first byte.
+    /// The window offsets of the incomplete reply and of its next token.
     start: usize,
     position: usize,
-    /// Nothing more can be said before this many bytes are in the window.
+    /// The window length below which decoding cannot make progress.
     wanted: usize,
-    /// How far the unfinished line at `position` was searched for its end.
+    /// The offset up to which the incomplete line at `position` was searched for its end.
     searched: usize,
-    /// What is open, outermost first.
+    /// The open aggregates, outermost first.
     open: Vec<Open>,
-    /// Values that the unfinished reply has announced so far.
+    /// The number of values that the incomplete reply has declared so far.
     announced: u64,
-    /// Bytes in the chunks of the string that is open, if one is.
+    /// The total size of the chunks of the open streamed string, if there is one.
     streamed_bytes: usize,
-    /// The length of the tape when an attribute was last finished: nothing else may end right there.
+    /// The tape length when the last attribute was completed. No aggregate may end at that point.
     attribute_end: usize,
-    /// The place among what is open of the push that was opened last. If there is a push there, it is open still.
+    /// The index in `open` of the most recently opened push. If a push is at that index, it is still open.
     push: usize,
-    /// Whether a push stands inside the unfinished reply.
+    /// Whether the incomplete reply contains a push.
     has_push: bool,
     error: Option<Error>,
 }
 
-/// What values are read from, by all views of them.
+/// The input and the tape, which all views borrow.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Source {
     pub(super) input: Input,
-    /// The replies given out last, then what is finished of the next.
+    /// The tokens of the replies that were last returned, then the complete tokens of the next reply.
     pub(super) tape: Vec<RawToken>,
-    /// What of the input is not where it came.
+    /// The original offsets of input that was reordered.
     pub(super) moved: Moved,
 }
 
-/// What the latest poll gave out. It stays readable until the next input.
+/// The extent of the replies that the last poll returned. They stay readable until the next input.
 #[derive(Clone, Copy, Debug, Default)]
 struct Given {
     replies: usize,
@@ -64,21 +65,21 @@ struct Given {
     bytes: usize,
 }
 
-/// How far reading came.
+/// The result of a scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Progress {
     /// A reply is complete.
     Reply,
-    /// More bytes are wanted.
+    /// More bytes are needed.
     Wanting,
-    /// `Decoder::error` says why.
+    /// Decoding failed; the reason is in `Decoder::error`.
     Failed,
 }
 
-/// Something with children whose end was not seen yet.
+/// An aggregate or streamed string that is not yet complete.
 #[derive(Clone, Copy, Debug)]
 struct Open {
-    /// Values still to come; `STREAM` where no number was announced.
+    /// The number of values still to come, or `STREAM` if no count was declared.
     remaining: u32,
     elements: u32,
     index: u32,
@@ -87,7 +88,7 @@ struct Open {
 
 const STREAM: u32 = u32::MAX;
 
-/// A batch stops growing here, well before the tape's 32-bit indices end.
+/// The number of tokens at which a batch ends, well below the range of the tape's 32-bit indexes.
 const BATCH_TOKENS: usize = 1 << 26;
 
 impl Default for Decoder {
@@ -97,7 +98,7 @@ impl Default for Decoder {
 }
 
 impl Decoder {
-    /// Makes a decoder that has seen nothing yet.
+    /// Creates an empty decoder with the given limits.
     pub fn new(limits: Limits) -> Self {
         Self {
             caps: Caps::new(&limits),
@@ -118,9 +119,9 @@ impl Decoder {
         }
     }
 
-    /// Takes in a copy of `bytes`. After an error they are dropped until [`reset`](Self::reset).
+    /// Appends a copy of `bytes` to the input. After an error, input is discarded until [`reset`](Self::reset).
     ///
-    /// Views given out before are no longer valid, which the borrow checker sees to.
+    /// This invalidates earlier views, which the borrow checker enforces.
     pub fn feed(&mut self, bytes: &[u8]) {
         self.release();
         if self.error.is_none() {
@@ -128,28 +129,29 @@ impl Decoder {
         }
     }
 
-    /// A writable tail of at least `len` bytes, for reading from a socket without a copy in between. Nothing counts as input
-    /// until [`commit`](Self::commit); what the tail holds before it is written is unspecified.
+    /// Returns a writable buffer of at least `len` bytes, for reading from a socket without an extra copy. Its initial
+    /// content is unspecified. The bytes become input only with [`commit`](Self::commit).
     pub fn reserve(&mut self, len: usize) -> &mut [u8] {
         self.release();
         self.source.input.tail(len)
     }
 
-    /// Takes in the first `len` bytes of the tail that [`reserve`](Self::reserve) gave. After an error they are dropped.
+    /// Appends the first `len` bytes of the buffer from [`reserve`](Self::reserve) to the input. After an error, they
+    /// are discarded.
     ///
     /// # Errors
-    /// [`CommitError`] if `len` is more than was reserved; nothing is taken in then.
+    /// [`CommitError`] if `len` is more than was reserved. The input is then unchanged.
     pub fn commit(&mut self, len: usize) -> Result<(), CommitError> {
         self.release();
         let taken = if self.error.is_some() { 0 } else { len };
         self.source.input.commit(len, taken)
     }
 
-    /// The next reply or push, or `None` when more bytes are needed.
+    /// Returns the next reply or push, or `None` if more bytes are needed.
     ///
     /// # Errors
-    /// [`Error`] where the input stops being RESP or exceeds a limit. It is returned again at every further poll until
-    /// [`reset`](Self::reset): what follows an error cannot be told apart from it.
+    /// [`Error`] if the input is not valid RESP or exceeds a limit. Every later poll returns it again until
+    /// [`reset`](Self::reset), because the stream cannot be resynchronized.
     #[inline]
     pub fn poll(&mut self) -> Result<Option<View<'_>>, Error> {
         if !self.next_reply() {
@@ -158,24 +160,25 @@ impl Decoder {
         Ok(View::at(&self.source, 0))
     }
 
-    /// Every reply and push that is complete, in order. One call parses them all to one tape. A batch of more than 2^26 tokens
-    /// ends early: a driver that wants all of them asks until a batch is empty.
+    /// Returns all complete replies and pushes, in order, parsed onto one tape. A batch ends early at 2^26 tokens, so
+    /// call this until it returns an empty batch.
     ///
     /// # Errors
-    /// As [`poll`](Self::poll), but only when no reply precedes the error; else the next call returns it.
+    /// Those of [`poll`](Self::poll). If replies precede the error, this call returns them and the next call returns
+    /// the error.
     pub fn poll_all(&mut self) -> Result<Batch<'_>, Error> {
         self.poll_up_to(usize::MAX)
     }
 
-    /// As [`poll_all`](Self::poll_all), but at most `max` replies.
+    /// Returns up to `max` complete replies and pushes, like [`poll_all`](Self::poll_all).
     ///
     /// # Errors
-    /// As [`poll_all`](Self::poll_all).
+    /// Those of [`poll_all`](Self::poll_all).
     pub fn poll_up_to(&mut self, max: usize) -> Result<Batch<'_>, Error> {
         self.release();
         let mut replies = 0;
         while replies < max && self.source.tape.len() < BATCH_TOKENS {
-            // Pipelines bring runs of short replies.
+            // Pipelines produce runs of short replies.
             if replies > 0 {
                 let Source { input, tape, .. } = &mut self.source;
                 let before = tape.len();
@@ -199,13 +202,14 @@ impl Decoder {
         Ok(self.last())
     }
 
-    /// The next reply, if it is a complete string or integer that reads the short way: its token, and the bytes that the token's position
-    /// counts from. Otherwise a poll has to look. For bindings that need no [`last`](Self::last), since the reply never comes onto the tape.
+    /// Returns the next reply if it is a complete string or integer that the fast path can read: its token, and the
+    /// bytes that the token's position refers to. On `None`, use a regular poll. The reply bypasses the tape, so this
+    /// is for bindings that do not need [`last`](Self::last).
     #[doc(hidden)]
     #[inline(always)]
     pub fn poll_leaf(&mut self) -> Option<(RawToken, &[u8])> {
         self.release();
-        // Anything else means that a poll has begun to read.
+        // A regular poll has already started on this reply, or has failed.
         if self.wanted > 1 || self.error.is_some() {
             return None;
         }
@@ -214,7 +218,7 @@ impl Decoder {
         Some((token, self.source.input.take(size)))
     }
 
-    /// The batch that the latest poll gave out, again. Empty once something was fed, and after `reset`.
+    /// Returns the batch of the last poll again. It is empty after further input and after `reset`.
     pub fn last(&self) -> Batch<'_> {
         Batch {
             source: &self.source,
@@ -225,7 +229,7 @@ impl Decoder {
         }
     }
 
-    /// Forgets everything but the limits, as for a new connection: offsets count from 0 again.
+    /// Discards all state except the limits, as for a new connection. Offsets restart at 0.
     pub fn reset(&mut self) {
         self.source.input.clear();
         self.source.tape.clear();
@@ -237,8 +241,8 @@ impl Decoder {
         self.error = None;
     }
 
-    /// Takes back what the latest poll gave out from the tape's token `first` on, where a reply starts: further polls give it out again. For
-    /// bindings that read ahead.
+    /// Undoes the last poll from tape index `first` on, which must start a reply. Later polls return those replies
+    /// again. For bindings that read ahead.
     #[doc(hidden)]
     pub fn take_back(&mut self, first: usize) {
         if first >= self.given.tokens {
@@ -253,8 +257,8 @@ impl Decoder {
         self.give(replies);
     }
 
-    /// The length of the string that a poll waits for, and what of it is there, if it stands in nothing else. For bindings that read long ones
-    /// outside the decoder, and then go on [behind](Self::skip_to) them.
+    /// Returns the declared length and the received part of the top-level bulk string that a poll is waiting for, if
+    /// any. For bindings that read long strings outside the decoder, and then [skip](Self::skip_to) them.
     #[doc(hidden)]
     pub fn waiting_string(&self) -> Option<(usize, &[u8])> {
         let window = self.source.input.window();
@@ -266,22 +270,22 @@ impl Decoder {
         Some((length, &window[start..window.len().min(start + length)]))
     }
 
-    /// Drops all input, and goes on at an offset.
+    /// Discards all input, and continues at the given stream offset.
     #[doc(hidden)]
     pub fn skip_to(&mut self, offset: u64) {
         self.reset();
         self.source.input.base = offset;
     }
 
-    /// Whether some of the input is not where it came, because a push stood inside a reply: for bindings that keep a copy of the input, which is
-    /// stale then.
+    /// Returns whether input was reordered because a reply contained a push. For bindings that keep a copy of the
+    /// input, which is then stale.
     #[doc(hidden)]
     pub fn has_moved(&self) -> bool {
         self.source.moved.is_any()
     }
 
-    /// The least number of further bytes before which no poll can say anything new: at least 1, and 0 after an error. Known
-    /// exactly inside a bulk string, so that a driver can read it in one go.
+    /// Returns the minimum number of further bytes that a poll needs to make progress: at least 1, or 0 after an error.
+    /// It is exact inside a bulk string, so that a driver can read the rest at once.
     pub fn needed(&self) -> usize {
         match self.error {
             Some(_) => 0,
@@ -289,32 +293,33 @@ impl Decoder {
         }
     }
 
-    /// How many bytes were fed and are not yet given out as replies.
+    /// Returns the number of bytes that were fed and not yet returned as replies.
     pub fn buffered(&self) -> usize {
         self.source.input.window().len() - self.given.bytes
     }
 
-    /// These bytes: what a protocol begins with that follows this one on a connection. A push that came inside a reply may stand before it.
+    /// Returns the bytes that were fed and not yet returned as replies, for example to switch the connection to another
+    /// protocol. A push that arrived inside a reply may have been moved in front of it.
     pub fn unread(&self) -> &[u8] {
         &self.source.input.window()[self.given.bytes..]
     }
 
-    /// The absolute offset of the first byte that is not yet given out.
+    /// Returns the stream offset of the first byte that was not yet returned as a reply.
     pub fn offset(&self) -> u64 {
         self.source.input.base + self.given.bytes as u64
     }
 
-    /// What the decoder was made with.
+    /// Returns the decoder's limits.
     pub fn limits(&self) -> &Limits {
         &self.limits
     }
 
-    /// The error that polls return, once there is one.
+    /// Returns the error that stopped the decoder, if any.
     pub fn error(&self) -> Option<&Error> {
         self.error.as_ref()
     }
 
-    /// The finished tokens of the reply that is not complete, as far as the latest poll read: for byte inspectors.
+    /// Iterates over the tokens of the incomplete reply, as far as the last poll read it. For protocol inspectors.
     pub fn tokens(&self) -> Tokens<'_> {
         Tokens::new(
             &self.source,
@@ -323,8 +328,8 @@ impl Decoder {
         )
     }
 
-    /// All that the decoder knows, as plain data. Replies that were given out are not part of it. Of pushes that came inside a reply it knows
-    /// no more where they stood.
+    /// Returns the decoder's state as plain data. It omits replies that were already returned, and the original offsets
+    /// of pushes that arrived inside a reply.
     pub fn state(&self) -> State {
         State {
             limits: self.limits.clone(),
@@ -334,13 +339,13 @@ impl Decoder {
         }
     }
 
-    /// Makes a decoder that goes on where the one that gave `state` was.
+    /// Restores a decoder from the result of [`state`](Self::state).
     pub fn from_state(state: State) -> Self {
         let mut decoder = Self::new(state.limits);
         decoder.source.input.base = state.offset;
         decoder.source.input.push(&state.pending);
         if state.failed {
-            // The error follows from the bytes. A reply before it, which only a forged state can hold, is passed over.
+            // Scanning the bytes reproduces the error. Skip any reply before it, which only a forged state can contain.
             while decoder.scan() == Progress::Reply {
                 decoder.give(1);
                 decoder.release();
@@ -349,7 +354,7 @@ impl Decoder {
         decoder
     }
 
-    /// A hash of [`state`](Self::state), the same on every platform and in every language.
+    /// Returns a hash of [`state`](Self::state), which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         let mut hasher = StateHasher::new();
         let limits = &self.limits;
@@ -364,7 +369,7 @@ impl Decoder {
         hasher.finish()
     }
 
-    /// Everything scanned so far is given out: `replies` of them.
+    /// Marks everything scanned so far, `replies` in total, as returned to the caller.
     #[inline]
     fn give(&mut self, replies: usize) {
         self.given = Given {
@@ -375,7 +380,7 @@ impl Decoder {
         self.begin(self.position);
     }
 
-    /// A reply starts at `position`.
+    /// Starts a new reply at `position`.
     #[inline]
     fn begin(&mut self, position: usize) {
         self.start = position;
@@ -387,7 +392,7 @@ impl Decoder {
         self.has_push = false;
     }
 
-    /// Drops what was given out.
+    /// Discards the replies that were returned.
     #[inline(always)]
     fn release(&mut self) {
         let Given { tokens, bytes, .. } = self.given;
@@ -406,7 +411,7 @@ impl Decoder {
         }
     }
 
-    /// What is known of the unfinished reply moves to the front; it moves once at the most, so that the cost stays linear.
+    /// Moves the incomplete reply's tokens to the front of the tape. Each moves at most once, so the cost stays linear.
     #[cold]
     fn move_unfinished(&mut self, bytes: usize, tokens: usize) {
         self.start -= bytes;
@@ -423,7 +428,7 @@ impl Decoder {
         }
     }
 
-    /// Reads on until a reply is complete or the bytes run out.
+    /// Scans until a reply is complete or the input runs out.
     #[inline(always)]
     fn scan(&mut self) -> Progress {
         if self.error.is_some() {
@@ -433,7 +438,7 @@ impl Decoder {
         if data.len() < self.wanted {
             return Progress::Wanting;
         }
-        // Most replies are one short token, and need nothing of what the rest is made of.
+        // Most replies are a single short token, and need none of the aggregate handling.
         if self.position == self.start
             && let Some(&byte) = data.get(self.position)
             && let Some((token, next)) = scan::short(data, self.start, &self.caps, self.position, byte)
@@ -452,7 +457,7 @@ impl Decoder {
         }
     }
 
-    /// Gives out the next reply, if it is complete.
+    /// Scans the next reply, and marks it as returned if it is complete. Returns whether it is.
     #[inline]
     fn next_reply(&mut self) -> bool {
         self.release();
@@ -494,7 +499,7 @@ impl Decoder {
         };
         let mut position = self.position;
         let complete = loop {
-            // The last value closes its aggregate, so it goes the long way.
+            // The last value closes its aggregate, so it takes the general path below.
             if let Some(open) = open.last_mut()
                 && open.remaining != STREAM
             {
@@ -519,7 +524,8 @@ impl Decoder {
                 let in_push = matches!(open.get(*push), Some(open) if open.kind == Kind::Push);
                 check_place(&scan, position, byte, open, after_attribute, in_push)?;
             }
-            // In a stream a value announces itself; ends, attributes, chunks and pushes are none.
+            // In a streamed aggregate, each value counts as it arrives. Ends, attributes, chunks and pushes are not
+            // values.
             let announces = u64::from(in_stream && !matches!(byte, b'.' | b'|' | b';' | b'>'));
             if in_stream {
                 check_elements(&scan, position, *announced + announces, &[byte])?;
@@ -558,11 +564,12 @@ impl Decoder {
                         return Err(scan.over_limit(ErrorKind::DepthLimit, position, limit, &[byte]));
                     }
                     let stray = kind == Kind::Push && !open.is_empty();
-                    // What is empty and no element counts too: else any number of them would be free.
+                    // Empty attributes and empty nested pushes count as one, or any number of them would pass the
+                    // limit.
                     let own = u64::from((kind == Kind::Attribute || stray) && elements == 0);
                     *announced = announced.saturating_add(elements + own);
                     check_elements(&scan, position, *announced, &data[position + 1..next - 2])?;
-                    let elements = elements as u32; // `Caps::elements` has 30 bits at the most
+                    let elements = elements as u32; // `Caps::elements` has at most 30 bits
                     let index = tape.len() as u32;
                     tape.push(RawToken::open(kind, next, elements, streamed));
                     position = next;
@@ -609,8 +616,8 @@ impl Decoder {
         Ok(complete)
     }
 
-    /// Puts the pushes that a server wrote into the reply, which is complete, before it. All of them are then read again, each by
-    /// itself: no reply has any inside it after that, so that the cost stays linear. Says whether there were some.
+    /// Moves the pushes that a server wrote inside the complete reply in front of it, and rewinds to scan them
+    /// separately. No reply contains a push after that, so the cost stays linear. Returns whether there were any.
     #[cold]
     fn bring_pushes_forward(&mut self) -> bool {
         let Source { input, tape, moved } = &mut self.source;
@@ -627,7 +634,7 @@ impl Decoder {
     }
 }
 
-/// A value is complete, and so may be what it stands in: whether the reply is.
+/// Records a complete value, and closes the aggregates that it completes. Returns whether the reply is complete.
 #[inline]
 fn finish_value(data: &[u8], tape: &mut [RawToken], stack: &mut Vec<Open>, attribute_end: &mut usize) -> bool {
     loop {
@@ -645,18 +652,18 @@ fn finish_value(data: &[u8], tape: &mut [RawToken], stack: &mut Vec<Open>, attri
         let index = open.index as usize;
         match close(tape, stack) {
             Some(Kind::Attribute) => {
-                // The value that it decorates is still to come.
+                // The attribute's value is still to come.
                 *attribute_end = tape.len();
                 return false;
             }
-            // So is the value in whose place it stands.
+            // A nested push is not an element, so the element is still to come.
             Some(Kind::Push) if !stack.is_empty() && !becomes_element(tape, index, data) => return false,
             _ => {}
         }
     }
 }
 
-/// The innermost stream has one more value or chunk.
+/// Counts one more value or chunk in the innermost streamed value.
 fn count_in_stream(tape: &mut [RawToken], stack: &mut [Open]) {
     if let Some(open) = stack.last_mut() {
         open.elements += 1;
@@ -664,7 +671,7 @@ fn count_in_stream(tape: &mut [RawToken], stack: &mut [Open]) {
     }
 }
 
-/// Closes what was opened last.
+/// Closes the innermost aggregate, and returns its kind.
 fn close(tape: &mut [RawToken], stack: &mut Vec<Open>) -> Option<Kind> {
     let open = stack.pop()?;
     let end = tape.len() as u32;
@@ -672,7 +679,7 @@ fn close(tape: &mut [RawToken], stack: &mut Vec<Open>) -> Option<Kind> {
     Some(open.kind)
 }
 
-/// Whether a token that starts with `byte` may stand here at all.
+/// Checks that a token starting with `byte` is allowed at this point.
 #[cold]
 fn check_place(
     scan: &Scan<'_>,
@@ -709,7 +716,7 @@ fn check_elements(scan: &Scan<'_>, position: usize, announced: u64, found: &[u8]
     Ok(())
 }
 
-/// Replies that one poll gave out, in order. They stay readable until the decoder's next input.
+/// The replies that one poll returned, in order. They stay readable until the decoder's next input.
 #[derive(Clone, Debug)]
 pub struct Batch<'a> {
     source: &'a Source,
@@ -720,31 +727,31 @@ pub struct Batch<'a> {
 }
 
 impl<'a> Batch<'a> {
-    /// The tokens of all replies of the batch, one reply after the other.
+    /// Returns the tokens of all replies in the batch, in order.
     pub fn tape(&self) -> &'a [RawToken] {
         &self.source.tape[..self.tokens]
     }
 
-    /// The bytes of all replies of the batch. The tape's positions count from the first of them.
+    /// Returns the bytes of all replies in the batch. Token positions are offsets into them.
     pub fn bytes(&self) -> &'a [u8] {
         &self.source.input.window()[..self.bytes]
     }
 
-    /// The absolute offset of the first of [`bytes`](Self::bytes).
+    /// Returns the stream offset at which [`bytes`](Self::bytes) starts.
     pub fn offset(&self) -> u64 {
         self.source.input.base
     }
 
-    /// The value whose first token, be it an attribute, is the tape's `first`: for bindings, whose values are places on the
-    /// tape. `None` behind the tape's end.
+    /// Returns the value whose first token, which may be an attribute, is at tape index `first`, or `None` past the end
+    /// of the tape. For bindings, which refer to values by tape index.
     pub fn view(&self, first: usize) -> Option<View<'a>> {
         (first < self.tokens).then(|| View::at(self.source, first)).flatten()
     }
 }
 
 impl<'a> View<'a> {
-    /// The tape up to the end of this value, and its bytes: for bindings, which build values of their language from them. One that was polled alone
-    /// begins with the tape.
+    /// Returns the tape up to the end of this value, with its bytes. For bindings, which build native values from them.
+    /// A reply that was polled singly starts at tape index 0.
     pub fn batch(&self) -> Batch<'a> {
         let source = self.source();
         let span = self.span();
@@ -776,17 +783,17 @@ impl<'a> Iterator for Batch<'a> {
 
 impl ExactSizeIterator for Batch<'_> {}
 
-/// A decoder as plain data: [`Decoder::state`] and [`Decoder::from_state`].
+/// The saved state of a reply decoder. See [`Decoder::state`] and [`Decoder::from_state`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct State {
-    /// What it was made with.
+    /// The decoder's limits.
     #[cfg_attr(feature = "serde", serde(with = "super::limits::stored"))]
     pub limits: Limits,
-    /// The absolute offset of the first pending byte.
+    /// The stream offset of the first pending byte.
     pub offset: u64,
-    /// The bytes that were fed and not given out.
+    /// The bytes that were fed and not yet returned as replies.
     pub pending: Vec<u8>,
-    /// Whether polls return an error.
+    /// Whether the decoder has stopped with an error.
     pub failed: bool,
 }

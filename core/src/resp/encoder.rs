@@ -1,4 +1,4 @@
-//! Replies as a server sends them, in either protocol.
+//! The server-side reply encoder, for RESP2 and RESP3.
 
 use alloc::vec::Vec;
 
@@ -9,20 +9,20 @@ use super::tape::Kind;
 use super::value::Value;
 use super::view::{Data, View};
 
-/// Which of the two protocols is written.
+/// A version of the Redis protocol.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[repr(u8)]
 pub enum Protocol {
-    /// What every connection starts with: strings, errors, integers, arrays and nulls.
+    /// RESP2, which every connection starts with: strings, errors, integers, arrays and nulls.
     Resp2 = 2,
-    /// What `HELLO 3` switches to.
+    /// RESP3, which `HELLO 3` enables. It adds types such as maps, sets, doubles and pushes.
     #[default]
     Resp3 = 3,
 }
 
 impl Protocol {
-    /// The protocol by its number, 2 or 3, as `HELLO` has it.
+    /// Returns the protocol for a version number as used by `HELLO`, or `None` unless it is 2 or 3.
     pub fn from_number(number: u64) -> Option<Self> {
         match number {
             2 => Some(Self::Resp2),
@@ -31,56 +31,56 @@ impl Protocol {
         }
     }
 
-    /// 2 or 3.
+    /// Returns the version number, 2 or 3.
     pub fn number(self) -> u8 {
         self as u8
     }
 }
 
-/// Why something was not written. The encoder is as it was before.
+/// The reason why a value could not be encoded. The encoder is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[non_exhaustive]
 pub enum EncodeError {
-    /// A simple string or error holds a CR or LF.
+    /// A simple string or error contains a CR or LF.
     #[error("a simple string or error cannot hold a line break; a bulk string or bulk error can")]
     LineBreak,
     /// A big number is not an optional sign and decimal digits.
     #[error("a big number is an optional sign and decimal digits")]
     InvalidBigNumber,
-    /// The text of a double is not one.
+    /// The text of a double is malformed.
     #[error("a double is a decimal floating point number, inf, -inf or nan")]
     InvalidDouble,
-    /// A push was begun inside another value.
+    /// A push was started inside another value.
     #[error("a push stands at top level only")]
     NestedPush,
-    /// `end` or `end_string` without a stream to end.
+    /// `end` or `end_string` was called without a matching open stream.
     #[error("no stream is open here")]
     UnexpectedEnd,
     /// A streamed map ends between a key and its value.
     #[error("the last key of the map has no value")]
     OddMap,
-    /// Attributes are followed by no value.
+    /// Attributes are not followed by a value.
     #[error("attributes must be followed by the value that they decorate")]
     DanglingAttribute,
-    /// RESP2 has no streams.
+    /// A streamed value was started in RESP2, which has none.
     #[error("streams need RESP3")]
     NotInResp2,
-    /// Something else than a chunk was written into a streamed string, or a chunk outside of one.
+    /// A streamed string was given something other than a chunk, or a chunk was written outside a streamed string.
     #[error("a streamed string holds chunks and only chunks")]
     ChunkExpected,
-    /// A chunk without bytes would end the string.
+    /// A chunk is empty, which on the wire would end the string.
     #[error("an empty chunk would end the string")]
     EmptyChunk,
-    /// The value that was begun is not finished.
+    /// A value was started and is not yet complete.
     #[error("a value is not finished")]
     Incomplete,
-    /// More elements than a count of 64 bits can say.
+    /// The element count does not fit in a signed 64-bit integer.
     #[error("a value has at most 2^63 - 1 elements")]
     TooManyElements,
 }
 
 impl EncodeError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(self) -> &'static str {
         match self {
             Self::LineBreak => "line_break",
@@ -99,13 +99,14 @@ impl EncodeError {
     }
 }
 
-/// Writes replies. What it gives out is always well formed: whatever would not be is refused.
+/// An encoder for RESP replies. Its output is always well-formed: a call that would make it malformed fails.
 ///
-/// Headers ([`array`](Self::array), [`map`](Self::map), ...) announce values, and the next values written are theirs.
+/// A header ([`array`](Self::array), [`map`](Self::map), ...) declares a count, and the values written next become its
+/// elements.
 ///
-/// In RESP2 each value is written as a Redis server downgrades it (`networking.c`, `addReply*`): maps as arrays of keys and
-/// values, sets and pushes as arrays, doubles, big numbers and verbatim strings as bulk strings, booleans as 1 and 0, bulk
-/// errors as simple ones with spaces for line breaks. Attributes are left out, with their values.
+/// In RESP2, each value is downgraded as by a Redis server (`networking.c`, `addReply*`): maps to arrays of keys and
+/// values; sets and pushes to arrays; doubles, big numbers and verbatim strings to bulk strings; booleans to 1 and 0;
+/// bulk errors to simple errors with spaces for line breaks. Attributes are omitted, including their keys and values.
 ///
 /// ```
 /// use quorate::resp::{Encoder, Protocol};
@@ -121,26 +122,26 @@ impl EncodeError {
 pub struct Encoder {
     protocol: Protocol,
     out: Vec<u8>,
-    /// Where the last complete value ends in `out`.
+    /// The offset in `out` at which the last complete value ends.
     complete: usize,
-    /// What is open, outermost first.
+    /// The open aggregates, outermost first.
     open: Vec<Open>,
-    /// How many of `open` there are around the attribute that RESP2 leaves out, while its values are written.
+    /// While an attribute is being omitted for RESP2, its depth in `open`.
     muted: Option<usize>,
-    /// Attributes were written and their value was not.
+    /// Whether attributes were written and their value is still missing.
     after_attribute: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Open {
     kind: Kind,
-    /// Values still to come, or in a stream those written so far.
+    /// The number of values still to come or, in a stream, the number written so far.
     count: u64,
     streamed: bool,
 }
 
 impl Encoder {
-    /// Makes an encoder that has written nothing.
+    /// Creates an empty encoder for the given protocol.
     pub fn new(protocol: Protocol) -> Self {
         Self {
             protocol,
@@ -148,12 +149,12 @@ impl Encoder {
         }
     }
 
-    /// Which protocol is written.
+    /// Returns the protocol that the encoder writes.
     pub fn protocol(&self) -> Protocol {
         self.protocol
     }
 
-    /// Writes `protocol` from now on, as a server does after `HELLO`.
+    /// Switches to `protocol`, as a server does after `HELLO`.
     ///
     /// # Errors
     /// [`EncodeError::Incomplete`] inside a value.
@@ -165,24 +166,24 @@ impl Encoder {
         Ok(())
     }
 
-    /// Whether everything that was begun is finished.
+    /// Returns whether every value that was started is complete.
     pub fn is_complete(&self) -> bool {
         self.open.is_empty() && !self.after_attribute
     }
 
-    /// The bytes of the values that are complete. What was begun and is not finished is not among them.
+    /// Returns the bytes of the complete values, without those of an incomplete one.
     pub fn as_bytes(&self) -> &[u8] {
         &self.out[..self.complete]
     }
 
-    /// Takes out the bytes of the values that are complete. What was begun stays, and can be finished.
+    /// Removes and returns the bytes of the complete values. An incomplete value stays, and can still be finished.
     pub fn take(&mut self) -> Vec<u8> {
         let unfinished = self.out.split_off(self.complete);
         self.complete = 0;
         core::mem::replace(&mut self.out, unfinished)
     }
 
-    /// Drops everything that was written, finished or not.
+    /// Discards everything that was written, including an incomplete value.
     pub fn clear(&mut self) {
         self.out.clear();
         self.complete = 0;
@@ -191,7 +192,7 @@ impl Encoder {
         self.after_attribute = false;
     }
 
-    /// A short text without line breaks, such as `OK`.
+    /// Writes a simple string, such as `OK`. It must not contain line breaks.
     ///
     /// # Errors
     /// [`EncodeError::LineBreak`], [`EncodeError::ChunkExpected`].
@@ -199,7 +200,8 @@ impl Encoder {
         self.line(b'+', text)
     }
 
-    /// An error without line breaks; by convention its first word is a code in capitals, such as `ERR`.
+    /// Writes a simple error, which must not contain line breaks. By convention its first word is an uppercase code,
+    /// such as `ERR`.
     ///
     /// # Errors
     /// [`EncodeError::LineBreak`], [`EncodeError::ChunkExpected`].
@@ -207,7 +209,7 @@ impl Encoder {
         self.line(b'-', message)
     }
 
-    /// An integer.
+    /// Writes an integer.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`].
@@ -219,7 +221,7 @@ impl Encoder {
         })
     }
 
-    /// Any bytes.
+    /// Writes a bulk string, which may contain any bytes.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`].
@@ -227,7 +229,7 @@ impl Encoder {
         self.leaf(|out, _| push_bulk(bytes, out))
     }
 
-    /// Nothing: `_`, in RESP2 `$-1`.
+    /// Writes a null: `_`, or `$-1` in RESP2.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`].
@@ -240,7 +242,7 @@ impl Encoder {
         })
     }
 
-    /// Nothing in the place of an array: `_`, in RESP2 `*-1`.
+    /// Writes a null array: `_`, or `*-1` in RESP2.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`].
@@ -253,7 +255,7 @@ impl Encoder {
         })
     }
 
-    /// True or false; in RESP2 1 or 0.
+    /// Writes a boolean; in RESP2, the integer 1 or 0.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`].
@@ -268,7 +270,7 @@ impl Encoder {
         })
     }
 
-    /// A double, in the shortest text that reads back the same; in RESP2 as a bulk string.
+    /// Writes a double as the shortest text that parses back to the same value; in RESP2, as a bulk string.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`].
@@ -287,8 +289,8 @@ impl Encoder {
         })
     }
 
-    /// A double by its text, which is kept as it is: for a host that writes numbers itself, and for what was read elsewhere. In
-    /// RESP2 a bulk string.
+    /// Writes a double from its text, unchanged; in RESP2, as a bulk string. Use it if the caller formats numbers
+    /// itself, or forwards a double that it received.
     ///
     /// # Errors
     /// [`EncodeError::InvalidDouble`], [`EncodeError::ChunkExpected`].
@@ -302,7 +304,7 @@ impl Encoder {
         }
     }
 
-    /// An integer of any size, as decimal digits with an optional sign; in RESP2 as a bulk string.
+    /// Writes an integer of any size, given as decimal digits with an optional sign; in RESP2, as a bulk string.
     ///
     /// # Errors
     /// [`EncodeError::InvalidBigNumber`], [`EncodeError::ChunkExpected`].
@@ -316,7 +318,7 @@ impl Encoder {
         }
     }
 
-    /// An error of any bytes; in RESP2 a simple error with spaces for line breaks.
+    /// Writes a bulk error, which may contain any bytes; in RESP2, a simple error with spaces for line breaks.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`].
@@ -339,7 +341,7 @@ impl Encoder {
         })
     }
 
-    /// A text and three bytes that say what it is, such as `txt` or `mkd`; in RESP2 as a bulk string, without them.
+    /// Writes a verbatim string with a format tag, such as `txt` or `mkd`; in RESP2, a bulk string without the tag.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`].
@@ -356,7 +358,7 @@ impl Encoder {
         })
     }
 
-    /// The header of an array: the next `count` values are its elements.
+    /// Writes an array header. The next `count` values are its elements.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`], [`EncodeError::TooManyElements`].
@@ -364,7 +366,7 @@ impl Encoder {
         self.begin(Kind::Array, b'*', count, 1)
     }
 
-    /// The header of a map: the next `2 * pairs` values are its keys and values in turn.
+    /// Writes a map header. The next `2 * pairs` values are its alternating keys and values.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`], [`EncodeError::TooManyElements`].
@@ -372,7 +374,7 @@ impl Encoder {
         self.begin(Kind::Map, b'%', pairs, 2)
     }
 
-    /// The header of a set: the next `count` values are its elements.
+    /// Writes a set header. The next `count` values are its elements.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`], [`EncodeError::TooManyElements`].
@@ -380,7 +382,7 @@ impl Encoder {
         self.begin(Kind::Set, b'~', count, 1)
     }
 
-    /// The header of a push: the next `count` values are its elements, the first of which names its kind.
+    /// Writes a push header. The next `count` values are its elements, and the first names the kind of push.
     ///
     /// # Errors
     /// [`EncodeError::NestedPush`], [`EncodeError::ChunkExpected`], [`EncodeError::TooManyElements`].
@@ -391,8 +393,8 @@ impl Encoder {
         self.begin(Kind::Push, b'>', count, 1)
     }
 
-    /// The header of attributes: the next `2 * pairs` values are their keys and values in turn, and the value after those is
-    /// the one that they decorate. RESP2 leaves them out.
+    /// Writes an attribute header. The next `2 * pairs` values are its alternating keys and values, and the value after
+    /// those is the one that they describe. RESP2 omits attributes.
     ///
     /// # Errors
     /// [`EncodeError::ChunkExpected`], [`EncodeError::TooManyElements`].
@@ -400,7 +402,8 @@ impl Encoder {
         self.begin(Kind::Attribute, b'|', pairs, 2)
     }
 
-    /// Begins a string whose length is not known: [`chunk`](Self::chunk)s follow, then [`end_string`](Self::end_string).
+    /// Starts a string of unknown length. Write each [`chunk`](Self::chunk), then call
+    /// [`end_string`](Self::end_string).
     ///
     /// # Errors
     /// [`EncodeError::NotInResp2`], [`EncodeError::ChunkExpected`].
@@ -408,7 +411,7 @@ impl Encoder {
         self.begin_stream(Kind::StreamedString, b"$?\r\n")
     }
 
-    /// Begins an array whose length is not known: values follow, then [`end`](Self::end).
+    /// Starts an array of unknown length. Write its elements, then call [`end`](Self::end).
     ///
     /// # Errors
     /// [`EncodeError::NotInResp2`], [`EncodeError::ChunkExpected`].
@@ -416,7 +419,7 @@ impl Encoder {
         self.begin_stream(Kind::Array, b"*?\r\n")
     }
 
-    /// Begins a set whose length is not known: values follow, then [`end`](Self::end).
+    /// Starts a set of unknown length. Write its elements, then call [`end`](Self::end).
     ///
     /// # Errors
     /// [`EncodeError::NotInResp2`], [`EncodeError::ChunkExpected`].
@@ -424,7 +427,7 @@ impl Encoder {
         self.begin_stream(Kind::Set, b"~?\r\n")
     }
 
-    /// Begins a map whose length is not known: keys and values follow in turn, then [`end`](Self::end).
+    /// Starts a map of unknown length. Write alternating keys and values, then call [`end`](Self::end).
     ///
     /// # Errors
     /// [`EncodeError::NotInResp2`], [`EncodeError::ChunkExpected`].
@@ -432,10 +435,10 @@ impl Encoder {
         self.begin_stream(Kind::Map, b"%?\r\n")
     }
 
-    /// A piece of a streamed string.
+    /// Writes one chunk of a streamed string.
     ///
     /// # Errors
-    /// [`EncodeError::ChunkExpected`] outside of one, [`EncodeError::EmptyChunk`].
+    /// [`EncodeError::ChunkExpected`] outside a streamed string, [`EncodeError::EmptyChunk`].
     pub fn chunk(&mut self, bytes: &[u8]) -> Result<(), EncodeError> {
         if !self.in_string() {
             return Err(EncodeError::ChunkExpected);
@@ -452,7 +455,7 @@ impl Encoder {
     /// Ends a streamed string.
     ///
     /// # Errors
-    /// [`EncodeError::UnexpectedEnd`] outside of one.
+    /// [`EncodeError::UnexpectedEnd`] outside a streamed string.
     pub fn end_string(&mut self) -> Result<(), EncodeError> {
         if !self.in_string() {
             return Err(EncodeError::UnexpectedEnd);
@@ -485,18 +488,18 @@ impl Encoder {
         Ok(())
     }
 
-    /// A whole value.
+    /// Writes an owned value, including its elements and attributes.
     ///
     /// # Errors
-    /// As for its parts. The encoder is then as it was before the call.
+    /// Any error from writing one of its parts. The encoder is then unchanged.
     pub fn value(&mut self, value: &Value) -> Result<(), EncodeError> {
         self.events(value_events(value))
     }
 
-    /// A whole value as it was read: a proxy that speaks the other protocol to its client.
+    /// Writes a decoded value, for example in a proxy that speaks the other protocol to its client.
     ///
     /// # Errors
-    /// As for its parts. The encoder is then as it was before the call.
+    /// Any error from writing one of its parts. The encoder is then unchanged.
     pub fn view(&mut self, view: &View<'_>) -> Result<(), EncodeError> {
         self.events(view_events(view))
     }
@@ -627,7 +630,7 @@ impl Encoder {
         self.open.last().is_some_and(|open| open.kind == Kind::StreamedString)
     }
 
-    /// A value is complete, and so may be what it stands in.
+    /// Records a complete value, and closes the aggregates that it completes.
     fn finish_value(&mut self) {
         while let Some(open) = self.open.last_mut() {
             if open.streamed {

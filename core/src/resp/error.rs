@@ -1,4 +1,4 @@
-//! Why input was refused: what, where, what was expected and what was found.
+//! Decoding errors: their kind and offset, and the expected and actual input.
 
 use alloc::format;
 use alloc::string::String;
@@ -6,18 +6,18 @@ use core::fmt;
 
 use crate::hash::serde_names;
 
-/// What is wrong with the input. Each has a stable [`code`](Self::code), the same in every binding.
+/// The kind of a RESP decoding error. Each has a stable [`code`](Self::code), which is the same in every binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum ErrorKind {
-    /// The byte starts no type of RESP.
+    /// The byte is not a RESP type byte.
     UnknownType,
-    /// A length or count is not a plain decimal number (or `-1` or `?` where those stand).
+    /// A length or count is not a plain decimal number (or `-1` or `?`, where those are allowed).
     InvalidLength,
-    /// An integer is not one, or does not fit 64 bits.
+    /// An integer is malformed or does not fit in 64 bits.
     InvalidInteger,
-    /// A double is not one.
+    /// A double is malformed.
     InvalidDouble,
     /// A boolean is neither `t` nor `f`.
     InvalidBoolean,
@@ -27,21 +27,21 @@ pub enum ErrorKind {
     InvalidBigNumber,
     /// A verbatim string does not start with three bytes and a colon.
     InvalidVerbatim,
-    /// A streamed string goes on with something else than a chunk.
+    /// A streamed string contains something other than a chunk.
     InvalidChunk,
     /// A payload is not followed by CR LF.
     MissingTerminator,
-    /// A CR or LF stands inside a line.
+    /// A line contains a lone CR or LF.
     LineBreakInLine,
-    /// `.` or `;` outside a stream.
+    /// An end marker (`.`) or a chunk (`;`) appears outside a streamed value.
     UnexpectedEnd,
     /// A streamed map ends between a key and its value.
     OddMap,
-    /// An attribute decorates nothing.
+    /// An attribute is not followed by a value.
     DanglingAttribute,
-    /// A push inside another push, or between an attribute and its value.
+    /// A push appears inside another push, or between an attribute and its value.
     NestedPush,
-    /// More aggregates are open than [`Limits::max_depth`](super::Limits::max_depth).
+    /// Aggregates are nested deeper than [`Limits::max_depth`](super::Limits::max_depth).
     DepthLimit,
     /// A string is longer than [`Limits::max_bulk`](super::Limits::max_bulk).
     BulkLimit,
@@ -54,7 +54,7 @@ pub enum ErrorKind {
 }
 
 impl ErrorKind {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(self) -> &'static str {
         match self {
             Self::UnknownType => "unknown_type",
@@ -106,20 +106,21 @@ impl ErrorKind {
     }
 }
 
-/// How many bytes of the offending text an error keeps.
+/// The number of bytes of the offending input that an error keeps.
 const EXCERPT: usize = 24;
 
-/// Input that is not RESP, or that exceeds a limit. It stays until [`Decoder::reset`](super::Decoder::reset).
+/// An error for input that is not valid RESP or exceeds a limit. It persists until
+/// [`Decoder::reset`](super::Decoder::reset).
 #[serde_names("Error kind offset limit found_len found")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Error {
-    /// What is wrong.
+    /// The kind of error.
     pub kind: ErrorKind,
-    /// Where: the absolute offset of the offending byte, counted from the first byte fed. For limits and for payloads that
-    /// were never finished it is the type byte of the value; else it is the first byte that is wrong.
+    /// The offset of the offending byte, counted from the first byte fed. For limits and unfinished payloads it is the
+    /// value's type byte; otherwise it is the first invalid byte.
     pub offset: u64,
-    /// The limit that was exceeded, 0 where none was.
+    /// The limit that was exceeded, or 0 if this is not a limit error.
     limit: u64,
     found_len: u8,
     found: [u8; EXCERPT],
@@ -146,12 +147,12 @@ impl Error {
         }
     }
 
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         self.kind.code()
     }
 
-    /// What would have been right here, in words.
+    /// Returns a description of the input that was expected.
     pub fn expected(&self) -> String {
         let expected = self.kind.expected();
         match self.kind {
@@ -164,7 +165,7 @@ impl Error {
         }
     }
 
-    /// What stands there instead: up to 24 bytes of it, quoted and escaped.
+    /// Returns up to 24 bytes of the offending input, quoted and escaped.
     pub fn found(&self) -> String {
         let len = usize::from(self.found_len).min(EXCERPT);
         format!("\"{}\"", self.found[..len].escape_ascii())
@@ -185,18 +186,18 @@ impl fmt::Display for Error {
 
 impl core::error::Error for Error {}
 
-/// More bytes were committed than [`reserve`](super::Decoder::reserve) had handed out. Nothing was committed.
+/// An attempt to commit more bytes than [`reserve`](super::Decoder::reserve) returned. Nothing was committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{committed} bytes were committed, but only {reserved} are reserved")]
 pub struct CommitError {
-    /// How many bytes were to be committed.
+    /// The number of bytes passed to `commit`.
     pub committed: usize,
-    /// How many were reserved.
+    /// The number of bytes that were reserved.
     pub reserved: usize,
 }
 
 impl CommitError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "commit_too_long"
     }

@@ -1,5 +1,5 @@
-//! Values as a flat run of events, so that whatever walks one (copying, comparing, printing, encoding) needs no recursion,
-//! however deep the value is.
+//! Traversal of a value as a flat sequence of events, so that cloning, comparing, printing and encoding need no
+//! recursion, however deeply the value is nested.
 
 use alloc::vec::Vec;
 use core::slice;
@@ -11,13 +11,13 @@ use super::view::{Data, View};
 /// One step of a walk: parents before children, a value's attributes before the value.
 #[derive(Clone, Debug)]
 pub(super) enum Step<L> {
-    /// An array, map, set, push or attribute with so many values below it, two a pair.
+    /// An array, map, set, push or attribute, with its number of children. A pair counts as two.
     Open(Kind, usize),
     /// A value without children.
     Leaf(L),
 }
 
-/// A step whose leaf is taken apart.
+/// A step whose leaf is a [`Data`].
 pub(super) type Event<'a> = Step<Data<'a>>;
 
 impl<L> Step<L> {
@@ -30,23 +30,23 @@ impl<L> Step<L> {
     }
 }
 
-/// The walk of a borrowed value, its leaves taken apart.
+/// Returns the events of a borrowed value.
 pub(super) fn view_events<'a>(view: &View<'a>) -> impl Iterator<Item = Event<'a>> + use<'a> {
     let view = *view;
     ViewWalk::new(&view).map(move |step| step.map(|index| view.alone(index).data()))
 }
 
-/// The walk of an owned value, its leaves taken apart.
+/// Returns the events of an owned value.
 pub(super) fn value_events(value: &Value) -> impl Iterator<Item = Event<'_>> {
     ValueWalk::new(value).map(|step| step.map(Value::data))
 }
 
-/// The walk of a borrowed value: that of the tape. A leaf is the place of its token.
+/// A walk over a borrowed value, in tape order. Each leaf is the tape index of its token.
 pub(super) struct ViewWalk<'a> {
     view: View<'a>,
     index: usize,
     stop: usize,
-    /// Attributes whose pairs were announced with those of the attribute before them, the next one last.
+    /// The attributes whose pairs were already counted with the preceding attribute, in reverse order.
     merged: Vec<usize>,
 }
 
@@ -61,7 +61,7 @@ impl<'a> ViewWalk<'a> {
         }
     }
 
-    /// Several attributes in a row decorate one value: they are walked as one.
+    /// Merges consecutive attributes, which all describe the same value, into one step.
     fn attributes(&mut self) -> Option<Step<usize>> {
         let first = self.index;
         self.index += 1;
@@ -77,7 +77,7 @@ impl<'a> ViewWalk<'a> {
             next = token.end() as usize;
             self.merged.push(next);
         }
-        // What follows the last one is the value.
+        // The token after the last attribute is the value.
         self.merged.pop();
         self.merged[known..].reverse();
         Some(Step::Open(Kind::Attribute, count))
@@ -96,7 +96,7 @@ impl<'a> Iterator for ViewWalk<'a> {
             let token = self.view.token_at(self.index)?;
             let kind = token.kind();
             match kind {
-                // The end of a stream is known by the count.
+                // The count already marks the end of a streamed aggregate.
                 Kind::End => self.index += 1,
                 Kind::Attribute => {
                     if let Some(event) = self.attributes() {
@@ -117,9 +117,9 @@ impl<'a> Iterator for ViewWalk<'a> {
     }
 }
 
-/// The walk of an owned value.
+/// A walk over an owned value.
 pub(super) struct ValueWalk<'a> {
-    /// What is still to be walked, innermost last.
+    /// The values still to visit, innermost last.
     rest: Vec<Rest<'a>>,
 }
 
@@ -159,7 +159,7 @@ impl<'a> ValueWalk<'a> {
         }
     }
 
-    /// Attributes of a value that has attributes already are walked as one, as they would be on the wire.
+    /// Merges nested `Attributed` layers into one step, as they would be read from the wire.
     fn attributes(&mut self, outermost: &'a Attributed) -> Step<&'a Value> {
         let mut levels = Vec::from([outermost]);
         let mut value = &outermost.value;

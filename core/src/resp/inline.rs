@@ -1,14 +1,14 @@
-//! Inline requests: a line of words, quoted as a shell might, by the rules of the server's `sdssplitargs`.
+//! Inline requests: a line of words with shell-like quoting, by the rules of the server's `sdssplitargs`.
 
 use alloc::vec::Vec;
 
-/// A quote was not closed, or something else than a space followed the closing one.
+/// The error for a quote that is not closed, or a closing quote that is followed by something other than whitespace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("unbalanced quotes in request")]
 pub struct UnbalancedQuotes;
 
 impl UnbalancedQuotes {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "unbalanced_quotes"
     }
@@ -16,9 +16,10 @@ impl UnbalancedQuotes {
 
 /// Splits a line into arguments as the server does.
 ///
-/// Words end at a space, tab, CR or LF; other white space only goes unseen before a word. In double quotes `\xHH`, `\n`, `\r`, `\t`, `\b` and `\a` are escapes and any other character
-/// after a backslash is itself; in single quotes only `\'` is. A closing quote must be followed by white space or the end.
-/// As in the server, whose lines are C strings, a NUL byte ends the line.
+/// Words end at a space, tab, CR or LF; other whitespace is skipped only before a word. In double quotes, `\xHH`, `\n`,
+/// `\r`, `\t`, `\b` and `\a` are escapes, and any other character after a backslash is taken literally. In single
+/// quotes, the only escape is `\'`. A closing quote must be followed by whitespace or the end of the line. As in the
+/// server, whose lines are C strings, a NUL byte ends the line.
 ///
 /// ```
 /// use quorate::resp::split_inline;
@@ -44,7 +45,7 @@ struct Words<'a> {
 }
 
 impl Words<'_> {
-    /// The byte `ahead` of here; NUL at the end, as in a C string.
+    /// Returns the byte `ahead` positions from the cursor, or NUL past the end, as in a C string.
     fn peek(&self, ahead: usize) -> u8 {
         self.line.get(self.at + ahead).copied().unwrap_or(0)
     }
@@ -59,7 +60,7 @@ impl Words<'_> {
         let mut word = Vec::new();
         loop {
             match self.peek(0) {
-                // Of the white space that is skipped between words, not all ends one.
+                // Vertical tab and form feed are skipped between words, but do not end one.
                 0 | b' ' | b'\t' | b'\n' | b'\r' => break,
                 b'"' => {
                     self.double_quoted(&mut word)?;
@@ -125,7 +126,7 @@ impl Words<'_> {
         }
     }
 
-    /// Steps over a closing quote, which must end the word.
+    /// Skips a closing quote, which must end the word.
     fn closed(&mut self) -> Result<(), UnbalancedQuotes> {
         self.at += 1;
         match self.peek(0) {

@@ -1,13 +1,13 @@
-//! The bytes that were fed and are still needed.
+//! The decoders' input buffer.
 
 use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::error::CommitError;
 
-/// A growing buffer of which a window is in use. Consuming only moves the window. What is before it is dropped when little
-/// must be moved for that, or when room is needed and no more must be moved than is dropped: so each byte moves once at the
-/// most on average, and the part of the buffer in use stays small enough to stay in a cache.
+/// A growable buffer with a window of unconsumed bytes. Consuming only moves the window. The consumed prefix is
+/// reclaimed when that moves few bytes, or when space is needed and it moves no more bytes than it frees. So each byte
+/// moves at most once on average, and the part in use stays small enough for the CPU cache.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Input {
     buffer: Vec<u8>,
@@ -15,16 +15,16 @@ pub(super) struct Input {
     end: usize,
     /// The absolute offset of the window's first byte.
     pub(super) base: u64,
-    /// How many bytes of the tail the caller may commit.
+    /// The number of bytes of the tail that the caller may commit.
     reserved: usize,
-    /// How far the buffer was used since it last was empty, and how often in a row that was little.
+    /// The high-water mark since the buffer was last empty, and how many times in a row it was low.
     used: usize,
     idle: u8,
 }
 
 /// A buffer no larger than this is always kept.
 const KEEP: usize = 64 << 10;
-/// So often in a row must a buffer turn out four times too large before it is dropped.
+/// The number of consecutive times that a buffer must be four times too large before it is freed.
 const PATIENCE: u8 = 32;
 
 impl Input {
@@ -37,7 +37,7 @@ impl Input {
         self.reserved = 0;
         self.make_room(bytes.len());
         let end = self.end + bytes.len();
-        // What the buffer holds beyond the window's end is left over from before: it is overwritten, then appended to.
+        // Stale bytes after the window's end are overwritten first, and the rest is appended.
         let (over, append) = bytes.split_at(bytes.len().min(self.buffer.len() - self.end));
         self.buffer[self.end..self.end + over.len()].copy_from_slice(over);
         self.buffer.extend_from_slice(append);
@@ -54,7 +54,7 @@ impl Input {
         &mut self.buffer[self.end..]
     }
 
-    /// Takes `taken` of the `len` bytes that were written to the tail.
+    /// Commits `len` bytes that were written to the tail, and adds the first `taken` of them to the window.
     pub(super) fn commit(&mut self, len: usize, taken: usize) -> Result<(), CommitError> {
         if len > self.reserved {
             return Err(CommitError {
@@ -80,11 +80,11 @@ impl Input {
         &self.buffer[self.start - bytes..self.start]
     }
 
-    /// Brings parts of a range of the window to its front, in their order; all else in the range follows, in its own.
+    /// Moves `parts` to the front of `range` in the window. Both the parts and the remaining bytes keep their order.
     pub(super) fn bring_forward(&mut self, range: Range<usize>, parts: &[Range<usize>]) {
         let window = &mut self.buffer[self.start..self.end];
         let front: Vec<u8> = parts.iter().flat_map(|part| &window[part.clone()]).copied().collect();
-        // From the back, so that nothing is written over that is still to be moved.
+        // Work backwards, so that no byte is overwritten before it is moved.
         let (mut from, mut to) = (range.end, range.end);
         for part in parts.iter().rev() {
             to -= from - part.end;
@@ -95,7 +95,7 @@ impl Input {
         window[range.start..][..front.len()].copy_from_slice(&front);
     }
 
-    /// Drops everything; the buffer is kept.
+    /// Discards all input, but keeps the allocation.
     pub(super) fn clear(&mut self) {
         self.start = 0;
         self.end = 0;
@@ -114,7 +114,7 @@ impl Input {
         }
     }
 
-    /// The window is empty: it starts at the front again, and a buffer that was too large for long is dropped.
+    /// Moves an empty window back to the front, and frees a buffer that has been oversized for a while.
     fn rest(&mut self, len: usize) {
         let capacity = self.buffer.capacity();
         let much = capacity > KEEP && self.used.max(len) < capacity / 4;

@@ -1,10 +1,10 @@
-//! What a peer may make a decoder hold.
+//! Limits on the memory that a peer can make a decoder use.
 
-/// Bounds on one reply. `None` switches a bound off, as far as the machine goes: an address space of 32 bits holds no string or
-/// reply above 1 GiB.
+/// The limits on one RESP reply. Each can be disabled, but on a 32-bit platform no string or reply may exceed 1 GiB.
 ///
-/// The defaults let through every reply that a real server sends, and bound what a hostile one can cost: nothing is ever
-/// reserved by an announced number, so memory follows the bytes that really came, up to [`max_reply`](Self::max_reply).
+/// `None` disables a limit. The defaults accept every reply that a real server sends, and bound the cost of a hostile
+/// one. No memory is allocated for a declared length, so memory use follows the bytes actually received, up to
+/// [`max_reply`](Self::max_reply).
 ///
 /// ```
 /// use quorate::resp::Limits;
@@ -15,23 +15,26 @@
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Limits {
-    /// The most aggregates (attributes included) that may be open at once. Default 1,024, as hiredis has it.
+    /// The maximum nesting depth of aggregates, including attributes. Default 1,024, as in hiredis.
     pub max_depth: Option<u32>,
-    /// The longest bulk string, bulk error, verbatim string or streamed string, in bytes. Default 512 MiB, the server's own
-    /// `proto-max-bulk-len`.
+    /// The maximum length of a bulk string, bulk error, verbatim string or streamed string, in bytes. Default 512 MiB,
+    /// like the server's `proto-max-bulk-len`.
     pub max_bulk: Option<u64>,
-    /// The longest line, in bytes between the type byte and the CR LF: headers, numbers, simple strings, simple errors.
-    /// Default [`DEFAULT_LINE`](Self::DEFAULT_LINE). Any other value bounds every line.
+    /// The maximum length of a line, in bytes between the type byte and the CR LF: headers, numbers, simple strings and
+    /// simple errors. The default, [`DEFAULT_LINE`](Self::DEFAULT_LINE), allows 64 KiB for headers and numbers, and
+    /// `max_bulk` for simple strings and errors. Any other value applies to every line.
     pub max_line: Option<u64>,
-    /// The most values in one reply at all depths, counted as they are announced (a map of `n` pairs counts `2n`, an attribute
-    /// likewise, or 1 if it is empty) or, in
-    /// streams, as they come. Those of pushes that came inside the reply count too. Default 2^27. Without it 2^30 is still the most, for the tape's indices are 32 bits wide.
+    /// The maximum number of values in one reply, at all depths. Default 2^27. Even when disabled the limit is 2^30,
+    /// because token indexes have 32 bits.
+    ///
+    /// Values count when their aggregate declares them or, in streamed aggregates, as they arrive. A map or attribute
+    /// of `n` pairs counts `2n`, and an empty attribute counts 1. The values of pushes inside the reply count too.
     pub max_elements: Option<u64>,
-    /// The most bytes in one reply, its attributes included. Default 1 GiB.
+    /// The maximum size of one reply in bytes, including its attributes. Default 1 GiB.
     pub max_reply: Option<u64>,
 }
 
-/// The default bound on headers and numbers, which is the server's own.
+/// The default length limit for headers and numbers, the same as the server's.
 const MAX_LINE: u64 = 64 << 10;
 
 impl Default for Limits {
@@ -49,11 +52,12 @@ impl Default for Limits {
 impl Limits {
     /// The value of [`max_line`](Self::max_line) that means "not set". It is a marker, not a length.
     ///
-    /// Headers and numbers may then have 64 KiB. Simple strings and errors may be as long as [`max_bulk`](Self::max_bulk), because servers
-    /// write whole values in them (`MONITOR`, the status reply of a script).
+    /// Headers and numbers are then limited to 64 KiB. Simple strings and errors may be as long as
+    /// [`max_bulk`](Self::max_bulk), because servers write whole values in them (`MONITOR`, the status reply of a
+    /// script).
     pub const DEFAULT_LINE: u64 = u64::MAX - 1;
 
-    /// Every bound off, for input that is trusted or already bounded elsewhere.
+    /// Returns limits that are all disabled, for input that is trusted or already bounded elsewhere.
     pub fn off() -> Self {
         Self {
             max_depth: None,
@@ -64,7 +68,7 @@ impl Limits {
         }
     }
 
-    /// Returns the longest header or number.
+    /// Returns the maximum length of a header or number.
     pub(super) fn max_header(&self) -> Option<u64> {
         match self.max_line {
             Some(Self::DEFAULT_LINE) => Some(MAX_LINE),
@@ -72,7 +76,7 @@ impl Limits {
         }
     }
 
-    /// Returns the longest simple string or error.
+    /// Returns the maximum length of a simple string or error.
     pub(super) fn max_text(&self) -> Option<u64> {
         match self.max_line {
             Some(Self::DEFAULT_LINE) => self.max_bulk.map(|bulk| bulk.max(MAX_LINE)),
@@ -81,7 +85,8 @@ impl Limits {
     }
 }
 
-/// Limits inside a stored decoder state. That format writes the default `max_line` as 65536, so a given 65536 is written as the marker.
+/// Serde for the limits in a saved decoder state. That format writes the default `max_line` as 65536, so an explicit
+/// 65536 is written as the marker.
 #[cfg(feature = "serde")]
 pub(super) mod stored {
     use serde::{Deserialize, Deserializer, Serialize, Serializer};

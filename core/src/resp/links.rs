@@ -1,4 +1,4 @@
-//! What comes over several connections, each in pieces, until it is whole replies.
+//! Reassembly of complete replies from several connections.
 
 use alloc::collections::BTreeMap;
 
@@ -6,8 +6,8 @@ use super::decoder::Decoder;
 use super::error::Error;
 use super::value::Value;
 
-/// A decoder for each connection that is open, by the number that a machine calls it. For drivers of machines that take whole replies,
-/// as those of [`sentinel`](crate::sentinel) do.
+/// One decoder per open connection, keyed by the machine's link ID. For drivers of machines that take complete replies,
+/// such as those of [`sentinel`](crate::sentinel).
 ///
 /// ```
 /// use quorate::resp::{Links, Value};
@@ -24,19 +24,19 @@ use super::value::Value;
 #[derive(Clone, Debug, Default)]
 pub struct Links(BTreeMap<u64, Decoder>);
 
-/// Why what came over a connection was not taken.
+/// The reason why data from a connection was not processed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotTaken<E> {
-    /// The bytes are no replies.
+    /// The bytes are not valid RESP, or exceed a limit.
     #[error("{0}")]
     Protocol(Error),
-    /// Whoever takes the replies refused one.
+    /// The callback rejected a reply.
     #[error("{0}")]
     Refused(E),
 }
 
 impl Links {
-    /// A connection is opened.
+    /// Call this when a connection is opened. It starts a new decoder for `link`.
     pub fn open(&mut self, link: u64) {
         self.0.insert(link, Decoder::default());
     }
@@ -52,16 +52,17 @@ impl Links {
         self.0.values().any(|decoder| !decoder.unread().is_empty())
     }
 
-    /// A connection is closed, and what was left of it is nobody's.
+    /// Call this when a connection is closed. It discards any incomplete reply.
     pub fn close(&mut self, link: u64) {
         self.0.remove(&link);
     }
 
-    /// Hands on every reply that is whole. Of a connection that is not open, a null is handed on in any case: what the machine says of a
-    /// link that it does not know is the better error.
+    /// Decodes `bytes` and passes each complete reply to `take`. If `link` is not open, it passes a null instead,
+    /// because the machine's own error for an unknown link is more useful.
     ///
     /// # Errors
-    /// [`NotTaken`]; with the first error that `take` returns. What follows that reply stays.
+    /// [`NotTaken`] for invalid input, or with the first error that `take` returns. Input after that reply stays
+    /// buffered.
     pub fn feed<E>(
         &mut self,
         link: u64,

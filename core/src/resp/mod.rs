@@ -1,28 +1,28 @@
-//! RESP, the wire of Redis: both protocols, both directions, every type.
+//! RESP, the Redis wire protocol: RESP2 and RESP3, for clients and servers, with every type.
 //!
 //! | | reads | writes |
 //! |---|---|---|
 //! | a client | replies: [`Decoder`] | commands: [`encode_command`], [`encode_pipeline`], [`Prefix`] |
 //! | a server | requests: [`RequestDecoder`] | replies: [`Encoder`] |
 //!
-//! A proxy, a recorder or a teacher's page uses both rows.
+//! A proxy, a recorder or a teaching tool uses both rows.
 //!
 //! # Contract
 //!
-//! A [`Decoder`] is a plain value. Feed it bytes as they come, in any pieces; then poll until it returns `None`, which says
-//! that more bytes are needed. The same bytes give the same values, errors and offsets, however they were cut. An error stays
-//! until [`Decoder::reset`]: behind it nothing can be told apart.
+//! A [`Decoder`] is a plain value. Feed it bytes as they arrive, in chunks of any size; then poll until it returns
+//! `None`, which means that more bytes are needed. The same bytes give the same values, errors and offsets, however
+//! they were split. An error persists until [`Decoder::reset`], because the stream cannot be resynchronized after it.
 //!
 //! ```
 //! use quorate::resp::{Data, Decoder, encode_command};
 //!
 //! let mut request = Vec::new();
-//! encode_command(&[b"HGETALL", b"user:7"], &mut request);          // what goes to the server
+//! encode_command(&[b"HGETALL", b"user:7"], &mut request);          // the bytes to send
 //!
-//! let mut decoder = Decoder::default();                            // 1. make it
+//! let mut decoder = Decoder::default();                            // 1. create it
 //! for piece in [&b"%1\r\n$4\r\nna"[..], b"me\r\n$3\r\nAda\r\n:1"] {
-//!     decoder.feed(piece);                                         // 2. tell it what came
-//!     while let Some(reply) = decoder.poll()? {                    // 3. take the replies, until there are no more
+//!     decoder.feed(piece);                                         // 2. feed the received bytes
+//!     while let Some(reply) = decoder.poll()? {                    // 3. poll until there are no more replies
 //!         if let Data::Map(mut pairs) = reply.data() {
 //!             let (key, value) = pairs.next().unwrap();
 //!             assert_eq!((key.as_bytes(), value.as_bytes()), (Some(&b"name"[..]), Some(&b"Ada"[..])));
@@ -36,25 +36,26 @@
 //!
 //! # Reading a reply
 //!
-//! A reply is parsed once, to a flat tape of 16 bytes a token. There are two ways to read it: a [`View`], which borrows the
-//! decoder and copies nothing, and a [`Value`], which owns itself. [`View::tokens`] and [`Decoder::tokens`] give each token's
-//! offset, kind, depth and length, for byte inspectors.
+//! A reply is parsed once, into a flat tape of 16-byte tokens. There are two ways to read it: a [`View`], which borrows
+//! from the decoder and copies nothing, and an owned [`Value`]. [`View::tokens`] and [`Decoder::tokens`] return each
+//! token's offset, kind, depth and length, for protocol inspectors.
 //!
-//! - *Pushes* ([`Kind::Push`]) come between replies at any time: ask [`View::is_push`] first. They answer no command, but for what confirms
-//!   a subscription ([`View::is_confirmation`]). One that a server put inside a reply comes out before it.
-//! - *Attributes* belong to the value that they stand before ([`View::attributes`]); they are never replies or elements.
+//! - *Pushes* ([`Kind::Push`]) can arrive between replies at any time, so check [`View::is_push`] first. They are not
+//!   replies to commands, except for subscription confirmations ([`View::is_confirmation`]). A push that a server wrote
+//!   inside a reply is returned before that reply.
+//! - *Attributes* belong to the value that follows them ([`View::attributes`]); they are never replies or elements.
 //! - *Maps* keep their order and repeated keys; *strings* are bytes; *big numbers* stay text; *doubles* are read exactly.
 //!
 //! # Limits
 //!
-//! [`Limits`] bound depth, lengths, elements and bytes. Nothing is reserved by an announced number, and nothing recurses:
-//! memory and time follow the bytes that came.
+//! [`Limits`] bound depth, lengths, elements and bytes. No memory is allocated for a declared length, and nothing
+//! recurses: memory and time are proportional to the bytes received.
 //!
 //! # Sources
 //!
-//! The RESP specification of Redis' documentation, the RESP3 specification (`antirez/RESP3`) for streamed types and
-//! attributes, and the server's `networking.c` for requests. Where the two specifications differ, what a real server sends is
-//! read: exponents in doubles, a leading plus sign, `-nan`.
+//! The RESP specification in the Redis documentation, the RESP3 specification (`antirez/RESP3`) for streamed types and
+//! attributes, and the server's `networking.c` for requests. Where the two specifications differ, the decoder accepts
+//! everything that a real server sends: exponents in doubles, a leading plus sign, `-nan`.
 
 mod argument;
 mod bytes;

@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-/// A length or count as it stands in a header.
+/// A length or count in a header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Length {
-    /// Decimal digits. One that does not fit is `u64::MAX`, which no limit lets through.
+    /// Decimal digits. An overflow saturates to `u64::MAX`, which exceeds every limit.
     Known(u64),
     /// `-1`: the null of RESP2.
     Null,
@@ -13,7 +13,7 @@ pub(super) enum Length {
     Streamed,
 }
 
-/// Reads the whole line of a length: `None` if it is not one.
+/// Parses the whole line of a length. Returns `None` if it is malformed.
 pub(super) fn length(text: &[u8]) -> Option<Length> {
     match text {
         b"-1" => Some(Length::Null),
@@ -37,8 +37,8 @@ fn digits(text: &[u8]) -> Option<u64> {
     Some(value)
 }
 
-/// Reads a length of up to nine digits with its CR LF from the start of `tail`: the value and the bytes it took. `None`
-/// means that the careful way must look again, not that the input is wrong.
+/// Parses a length of up to nine digits and its CR LF at the start of `tail`. Returns the value and the bytes consumed.
+/// `None` means that the slow path must decide, not that the input is invalid.
 #[inline(always)]
 pub(super) fn short_length(tail: &[u8]) -> Option<(u32, usize)> {
     let digit = |byte: u8| u32::from(byte - b'0');
@@ -65,11 +65,11 @@ fn longer_length(tail: &[u8]) -> Option<(u32, usize)> {
     None
 }
 
-/// Reads an integer of up to 18 digits with its CR LF from the start of `tail`: the value and the bytes it took. `None` means
-/// that the careful way must look again.
+/// Parses an integer of up to 18 digits and its CR LF at the start of `tail`. Returns the value and the bytes consumed.
+/// `None` means that the slow path must decide.
 ///
-/// Sixteen digits are read at once, however many there are: a branch on their number would be mispredicted more often than
-/// not, and that costs more than the digits.
+/// It always reads 16 bytes at once: a branch on the number of digits would usually be mispredicted, which costs more
+/// than the extra digits.
 #[inline]
 pub(super) fn short_integer(tail: &[u8]) -> Option<(i64, usize)> {
     let window: &[u8; 22] = tail.first_chunk()?;
@@ -95,7 +95,7 @@ pub(super) fn short_integer(tail: &[u8]) -> Option<(i64, usize)> {
     Some((if negative { -value } else { value }, end + 2))
 }
 
-/// The value of the decimal digits that sixteen bytes begin with, and how many there are.
+/// Returns the value and the number of the leading decimal digits in 16 bytes.
 #[inline(always)]
 fn leading_digits(word: u128) -> (u64, usize) {
     const POWERS: [u64; 9] = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000, 10_000_000, 100_000_000];
@@ -109,15 +109,15 @@ fn leading_digits(word: u128) -> (u64, usize) {
 fn leading_of_eight(word: u64) -> (u64, usize) {
     const EACH: u64 = u64::MAX / 0xff;
     let digits = word ^ (0x30 * EACH);
-    // The high bit of a byte is set where it is no digit: the sum carries into it from 10 upwards, never into the next
-    // byte, for bytes below 0x80; those at 0x80 and above have it already.
+    // Set the high bit of each non-digit byte. For bytes below 0x80, the sum carries into that bit from 10 upwards, and
+    // never into the next byte. Bytes from 0x80 on have it already.
     let others = (((digits & (0x7f * EACH)) + (0x76 * EACH)) | digits) & (0x80 * EACH);
     let count = (others.trailing_zeros() / 8) as usize;
-    // Right-align, so that what is missing counts as leading zeros.
+    // Right-align, so that missing digits count as leading zeros.
     (eight_digits(digits << (32 - 4 * count) << (32 - 4 * count)), count)
 }
 
-/// Joins digits, one a byte and the first lowest, to pairs, pairs of pairs, and halves.
+/// Combines eight digits, one per byte with the first in the lowest byte: into pairs, then fours, then one number.
 #[inline(always)]
 fn eight_digits(digits: u64) -> u64 {
     let pairs = digits.wrapping_mul(10 << 8 | 1) >> 8 & 0x00ff_00ff_00ff_00ff;
@@ -125,7 +125,7 @@ fn eight_digits(digits: u64) -> u64 {
     quads.wrapping_mul(10_000 << 32 | 1) >> 32
 }
 
-/// Reads an integer: an optional sign and digits, within 64 bits.
+/// Parses an integer: an optional sign and digits, within 64 bits.
 pub(super) fn integer(text: &[u8]) -> Option<i64> {
     let (negative, number) = split_sign(text);
     if number.is_empty() {
@@ -137,19 +137,19 @@ pub(super) fn integer(text: &[u8]) -> Option<i64> {
         if digit > 9 {
             return None;
         }
-        // Downwards, because the negative range is the larger by one.
+        // Accumulate negatively, because the negative range is larger by one.
         value = value.checked_mul(10)?.checked_sub(i64::from(digit))?;
     }
     if negative { Some(value) } else { value.checked_neg() }
 }
 
-/// Whether this is a big number: an optional sign and digits, as many as there are.
+/// Returns whether `text` is a big number: an optional sign and one or more digits.
 pub(super) fn is_big_number(text: &[u8]) -> bool {
     let (_, number) = split_sign(text);
     !number.is_empty() && number.iter().all(u8::is_ascii_digit)
 }
 
-/// A big number as an integer prints it: without plus sign and leading zeros. `text` must be a big number.
+/// Returns whether a big number is negative, and its digits without leading zeros. `text` must be a valid big number.
 pub(super) fn plain_big_number(text: &[u8]) -> (bool, &[u8]) {
     let (negative, number) = split_sign(text);
     let zeros = number.iter().take_while(|&&byte| byte == b'0').count();
@@ -165,8 +165,8 @@ fn split_sign(text: &[u8]) -> (bool, &[u8]) {
     }
 }
 
-/// Reads a double: `inf`, `nan`, or an optional sign, digits, an optional fraction and an optional exponent, rounded to the
-/// nearest as IEEE 754 says. Servers before 7.2 can send `-nan`.
+/// Parses a double: `inf`, `nan`, or an optional sign, digits, an optional fraction and an optional exponent, rounded
+/// to nearest as in IEEE 754. Servers before 7.2 can send `-nan`.
 pub(super) fn double(text: &[u8]) -> Option<f64> {
     let (negative, number) = split_sign(text);
     let value = match number {

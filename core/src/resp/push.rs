@@ -1,11 +1,11 @@
-//! Pushes: which of them answer a command, and those that come in the middle of a reply.
+//! Special pushes: those that reply to a command, and those that arrive in the middle of a reply.
 
 use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::tape::{Kind, RawToken, next_sibling, wire_end};
 
-/// What the first element of a push says that answers a command, which are of the same names (`pubsub.c`, `addReplyPubsubSubscribed` and
+/// The kinds of push that reply to the command of the same name (`pubsub.c`, `addReplyPubsubSubscribed` and
 /// `addReplyPubsubUnsubscribed`).
 const CONFIRMATIONS: [&[u8]; 6] = [
     b"subscribe",
@@ -16,14 +16,14 @@ const CONFIRMATIONS: [&[u8]; 6] = [
     b"sunsubscribe",
 ];
 
-/// Whether a push of that kind answers a command.
+/// Returns whether a push of this kind is the reply to a command.
 pub(super) fn is_confirmation(kind: &[u8]) -> bool {
     CONFIRMATIONS.contains(&kind)
 }
 
-/// Makes the push at `index`, which stands in another value and has elements, an element of that, if it is one: the confirmation of a
-/// subscription in a transaction, where RESP2 has an array. All other pushes were put there by servers before 7.2, which do not count them
-/// (redis#12326).
+/// Turns the nested, non-empty push at `index` into an array if it is really an element of its parent, and returns
+/// whether it is. That is the case for a subscription confirmation in a transaction, where RESP2 has an array. All
+/// other nested pushes come from servers before 7.2, which do not count them as elements (redis#12326).
 pub(super) fn becomes_element(tape: &mut [RawToken], index: usize, data: &[u8]) -> bool {
     let kind = tape.get(index + 1);
     let text = kind.filter(|kind| matches!(kind.kind(), Kind::BulkString | Kind::SimpleString));
@@ -35,14 +35,15 @@ pub(super) fn becomes_element(tape: &mut [RawToken], index: usize, data: &[u8]) 
     confirms
 }
 
-/// Where the pushes are that stand in the reply whose first token is at `first`. Those in a row are one piece.
+/// Returns the byte ranges of the pushes nested in the reply whose first token is at `first`. Adjacent ranges are
+/// merged.
 pub(super) fn strays(tape: &[RawToken], first: usize, data: &[u8]) -> Vec<Range<usize>> {
     let mut strays: Vec<Range<usize>> = Vec::new();
     let mut index = first;
     while tape.get(index).is_some_and(|token| token.kind() == Kind::Attribute) {
         index = next_sibling(tape, index);
     }
-    // The reply itself may be a push, behind attributes which hold others.
+    // The reply itself may be a push, after attributes that contain other pushes.
     let reply = index;
     index = first + 1;
     while let Some(token) = tape.get(index) {
@@ -61,15 +62,15 @@ pub(super) fn strays(tape: &[RawToken], first: usize, data: &[u8]) -> Vec<Range<
     strays
 }
 
-/// Where bytes were on the wire that were moved since, so that offsets can be told as they came.
+/// The original stream offsets of bytes that were reordered, so that reported offsets match the wire.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Moved {
-    /// Where a piece is and where it was, by the first. Behind the last one nothing was moved.
+    /// The current and the original offset of each piece, sorted by the current one. Nothing after the last was moved.
     pieces: Vec<(u64, u64)>,
 }
 
 impl Moved {
-    /// Takes in that `parts` of what is between two offsets came to its front.
+    /// Records that `parts` were moved to the front of `range`. Both are relative to the stream offset `base`.
     pub(super) fn bring_forward(&mut self, base: u64, range: Range<usize>, parts: &[Range<usize>]) {
         let mut at = range.start;
         let mut add = |piece: Range<usize>| {
@@ -92,7 +93,7 @@ impl Moved {
         !self.pieces.is_empty()
     }
 
-    /// Forgets what nobody can ask for any more.
+    /// Discards the records once all moved bytes are before `offset`, and so consumed.
     #[inline]
     pub(super) fn forget_before(&mut self, offset: u64) {
         if self.pieces.last().is_some_and(|(end, _)| *end <= offset) {
@@ -100,7 +101,7 @@ impl Moved {
         }
     }
 
-    /// Where the byte was that is at `offset`.
+    /// Returns the original offset of the byte that is now at `offset`.
     #[inline]
     pub(super) fn origin(&self, offset: u64) -> u64 {
         let piece = self.pieces.partition_point(|(at, _)| *at <= offset).checked_sub(1);

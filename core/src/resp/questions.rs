@@ -1,4 +1,4 @@
-//! What an owned value is asked, as a view is, and what becomes a value by itself.
+//! Accessors of [`Value`] that mirror those of a view, and its hashing, comparisons and `From` conversions.
 
 use alloc::string::String;
 use core::hash::{Hash, Hasher};
@@ -8,7 +8,7 @@ use super::value::{List, PairList, Value};
 use super::view::Data;
 
 impl Value {
-    /// The value without its attributes.
+    /// Returns the value without its attributes.
     pub fn plain(&self) -> &Self {
         let mut value = self;
         while let Self::Attributed(attributed) = value {
@@ -17,12 +17,13 @@ impl Value {
         value
     }
 
-    /// The text of a string, error, verbatim string or big number, if it is UTF-8.
+    /// Returns the text of a string, error, verbatim string or big number. Returns `None` for other types and for
+    /// invalid UTF-8.
     pub fn as_str(&self) -> Option<&str> {
         core::str::from_utf8(self.as_bytes()?).ok()
     }
 
-    /// The value of an integer.
+    /// Returns the value of an integer, or `None` for other types.
     pub fn as_int(&self) -> Option<i64> {
         match self {
             Self::Integer(value) => Some(*value),
@@ -30,7 +31,7 @@ impl Value {
         }
     }
 
-    /// The value of a double.
+    /// Returns the value of a double, or `None` for other types.
     pub fn as_f64(&self) -> Option<f64> {
         match self {
             Self::Double(value) => Some(*value),
@@ -38,7 +39,7 @@ impl Value {
         }
     }
 
-    /// The value of a boolean.
+    /// Returns the value of a boolean, or `None` for other types.
     pub fn as_bool(&self) -> Option<bool> {
         match self {
             Self::Boolean(value) => Some(*value),
@@ -46,7 +47,7 @@ impl Value {
         }
     }
 
-    /// The elements of an array, set or push; none for all else.
+    /// Returns the elements of an array, set or push. Empty for other types.
     pub fn items(&self) -> &[Self] {
         match self {
             Self::Array(items) | Self::Set(items) | Self::Push(items) => items,
@@ -54,7 +55,7 @@ impl Value {
         }
     }
 
-    /// The keys and values of a map; none for all else.
+    /// Returns the key-value pairs of a map. Empty for other types.
     pub fn pairs(&self) -> &[(Self, Self)] {
         match self {
             Self::Map(pairs) => pairs,
@@ -63,7 +64,7 @@ impl Value {
     }
 }
 
-/// As it is compared.
+/// Consistent with `PartialEq`: equal values have equal hashes.
 impl Hash for Value {
     fn hash<H: Hasher>(&self, state: &mut H) {
         for event in value_events(self) {
@@ -90,7 +91,7 @@ impl Hash for Value {
     }
 }
 
-/// Whether it is a string of that text.
+/// A value equals a `str` if it is a string or big number with that text. An error never does.
 impl PartialEq<str> for Value {
     fn eq(&self, text: &str) -> bool {
         !self.is_error() && self.as_bytes() == Some(text.as_bytes())
@@ -135,7 +136,7 @@ mod tests {
         foldhash_of(value)
     }
 
-    /// A hasher that any test may have: FNV-1a.
+    /// Hashes with FNV-1a, which needs no dependency.
     fn foldhash_of(value: &Value) -> u64 {
         struct Fnv(u64);
         impl Hasher for Fnv {

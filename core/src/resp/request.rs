@@ -1,8 +1,8 @@
-//! Requests as a server reads them: arrays of bulk strings, or inline lines.
+//! The server-side request decoder: arrays of bulk strings, or inline commands.
 //!
-//! The rules, limits and texts are those of the server (`networking.c`: `processInputBuffer`, `processInlineBuffer`,
-//! `processMultibulkBuffer`), with one difference: it skips the two bytes after an argument unseen, and here they must be
-//! CR LF.
+//! The rules, limits and error texts are those of the server (`networking.c`: `processInputBuffer`,
+//! `processInlineBuffer`, `processMultibulkBuffer`), with one difference: the server skips the two bytes after an
+//! argument unchecked, and here they must be CR LF.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -15,18 +15,20 @@ use super::inline::split_inline;
 use super::input::Input;
 use crate::hash::StateHasher;
 
-/// Bounds on one request. `None` switches a bound off.
+/// The limits on one request.
+///
+/// `None` disables a limit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct RequestLimits {
-    /// The most arguments. Default 2^31 - 1, the server's own bound; above it no bound is kept, for no server takes more.
+    /// The maximum number of arguments. Default 2^31 - 1, the server's own limit, which also caps any higher value.
     pub max_args: Option<u64>,
-    /// The longest argument in bytes. Default 512 MiB, the server's own `proto-max-bulk-len`.
+    /// The maximum length of an argument in bytes. Default 512 MiB, like the server's `proto-max-bulk-len`.
     pub max_bulk: Option<u64>,
-    /// The longest header or inline line in bytes. Default 64 KiB, the server's own bound.
+    /// The maximum length of a header or inline command in bytes. Default 64 KiB, the server's own limit.
     pub max_line: Option<u64>,
-    /// Whether the client has authenticated itself, or need not. One that has not may send at most 10 arguments of at most
-    /// 16,384 bytes (CVE-2021-32675). Default true.
+    /// Whether the client is authenticated, or needs no authentication. Otherwise it may send at most 10 arguments of
+    /// at most 16,384 bytes each (CVE-2021-32675). Default true.
     pub authenticated: bool,
 }
 
@@ -41,51 +43,54 @@ impl Default for RequestLimits {
     }
 }
 
-/// The most arguments, and bytes in one of them, before authentication.
+/// The limits on the argument count and on an argument's length before authentication.
 const UNAUTHENTICATED_ARGS: u64 = 10;
 const UNAUTHENTICATED_BULK: u64 = 16_384;
 
-/// What is wrong with a request. [`RequestError::code`] names it, the same in every binding.
+/// The kind of protocol error in a request. [`RequestError::code`] returns its code, which is the same in every
+/// binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RequestErrorKind {
-    /// An inline request without an end within the limit.
+    /// An inline request is longer than `max_line`.
     TooBigInlineRequest,
     /// The quotes of an inline request do not match.
     UnbalancedQuotes,
-    /// The number of arguments takes more bytes than the limit.
+    /// The header with the argument count is longer than `max_line`.
     TooBigCountString,
-    /// The number of arguments is not one, or exceeds the limit.
+    /// The argument count is malformed or exceeds `max_args`.
     InvalidMultibulkLength,
-    /// More than 10 arguments before authentication.
+    /// An unauthenticated client sent more than 10 arguments.
     UnauthenticatedMultibulkLength,
-    /// The length of an argument takes more bytes than the limit.
+    /// The header with an argument's length is longer than `max_line`.
     TooBigBulkCountString,
-    /// An argument does not start with `$`; this does.
+    /// An argument starts with this byte instead of `$`.
     ExpectedBulk(u8),
-    /// The length of an argument is not one, or exceeds the limit.
+    /// An argument's length is malformed or exceeds `max_bulk`.
     InvalidBulkLength,
-    /// An argument of more than 16,384 bytes before authentication.
+    /// An unauthenticated client sent an argument of more than 16,384 bytes.
     UnauthenticatedBulkLength,
     /// An argument or a header is not followed by CR LF.
     MissingTerminator,
 }
 
-/// A request that a server refuses, after which it closes the connection. It stays until
-/// [`reset`](RequestDecoder::reset). `Display` is the server's own text.
+/// A protocol error in a request, after which a server closes the connection. It persists until
+/// [`reset`](RequestDecoder::reset).
+///
+/// `Display` prints the server's own error text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct RequestError {
-    /// What is wrong.
+    /// The kind of error.
     pub kind: RequestErrorKind,
-    /// Where: the absolute offset of the type byte of the header or argument, or of the inline request's first byte; for an
-    /// invalid length that of its first digit, and for a missing terminator that of the first byte that is wrong.
+    /// The stream offset of the error: the type byte of the header or argument, or the first byte of an inline request.
+    /// For an invalid length it is the first digit, and for a missing terminator the first invalid byte.
     pub offset: u64,
 }
 
 impl RequestError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self.kind {
             RequestErrorKind::TooBigInlineRequest => "too_big_inline_request",
@@ -122,7 +127,7 @@ impl fmt::Display for RequestError {
 
 impl core::error::Error for RequestError {}
 
-/// Decodes requests, whatever pieces they come in: what a server, a proxy or a recorder reads from a client.
+/// An incremental decoder for client requests, for servers, proxies and recorders. Input may be split at any byte.
 ///
 /// ```
 /// use quorate::resp::RequestDecoder;
@@ -138,24 +143,24 @@ impl core::error::Error for RequestError {}
 /// ```
 ///
 /// # Complexity
-/// Linear in the bytes fed, however they are fed. Nothing is reserved by an announced number.
+/// Linear in the bytes fed, however they are split. No memory is allocated for a declared length.
 #[derive(Clone, Debug)]
 pub struct RequestDecoder {
     limits: RequestLimits,
     input: Input,
-    /// Where the arguments of the request lie: in the window, or in `unquoted` if it is inline.
+    /// The ranges of the request's arguments: in the window, or in `unquoted` for an inline request.
     args: Vec<Range<usize>>,
     unquoted: Vec<u8>,
     is_inline: bool,
-    /// The bytes of the request that was given out last.
+    /// The size in bytes of the request that was last returned.
     given: usize,
-    /// Where to go on reading, counted from the window's first byte.
+    /// The window offset at which scanning continues.
     position: usize,
-    /// Arguments of the multibulk request at the window's start that are still to come, once its header was read.
+    /// The number of arguments still to come in the current multibulk request, once its header is read.
     remaining: Option<u64>,
-    /// Nothing more can be said before this many bytes are in the window.
+    /// The window length below which decoding cannot make progress.
     wanted: usize,
-    /// How far the unfinished line at `position` was searched for its end.
+    /// The offset up to which the incomplete line at `position` was searched for its end.
     searched: usize,
     error: Option<RequestError>,
 }
@@ -167,7 +172,7 @@ impl Default for RequestDecoder {
 }
 
 impl RequestDecoder {
-    /// Makes a decoder that has seen nothing yet.
+    /// Creates an empty decoder with the given limits.
     pub fn new(limits: RequestLimits) -> Self {
         Self {
             limits,
@@ -184,7 +189,7 @@ impl RequestDecoder {
         }
     }
 
-    /// Takes in a copy of `bytes`. After an error they are dropped until [`reset`](Self::reset).
+    /// Appends a copy of `bytes` to the input. After an error, input is discarded until [`reset`](Self::reset).
     pub fn feed(&mut self, bytes: &[u8]) {
         self.release();
         if self.error.is_none() {
@@ -192,32 +197,32 @@ impl RequestDecoder {
         }
     }
 
-    /// A writable tail of at least `len` bytes. Nothing counts as input until [`commit`](Self::commit).
+    /// Returns a writable buffer of at least `len` bytes. The bytes become input only with [`commit`](Self::commit).
     pub fn reserve(&mut self, len: usize) -> &mut [u8] {
         self.release();
         self.input.tail(len)
     }
 
-    /// Takes in the first `len` bytes of the tail that [`reserve`](Self::reserve) gave.
+    /// Appends the first `len` bytes of the buffer from [`reserve`](Self::reserve) to the input.
     ///
     /// # Errors
-    /// [`CommitError`] if `len` is more than was reserved; nothing is taken in then.
+    /// [`CommitError`] if `len` is more than was reserved. The input is then unchanged.
     pub fn commit(&mut self, len: usize) -> Result<(), CommitError> {
         self.release();
         let taken = if self.error.is_some() { 0 } else { len };
         self.input.commit(len, taken)
     }
 
-    /// Whether the client has authenticated itself, from the next request header or argument on.
+    /// Sets whether the client is authenticated. It takes effect from the next request header or argument.
     pub fn set_authenticated(&mut self, authenticated: bool) {
         self.limits.authenticated = authenticated;
     }
 
-    /// The next request, or `None` when more bytes are needed. Requests without arguments are passed over, as the server
-    /// does.
+    /// Returns the next request, or `None` if more bytes are needed. Like the server, it skips requests without
+    /// arguments.
     ///
     /// # Errors
-    /// [`RequestError`] where a server would refuse. It is returned again at every further poll until
+    /// [`RequestError`] if a server would report a protocol error. Every later poll returns it again until
     /// [`reset`](Self::reset).
     pub fn poll(&mut self) -> Result<Option<Request<'_>>, RequestError> {
         self.release();
@@ -237,7 +242,7 @@ impl RequestDecoder {
         }
     }
 
-    /// Forgets everything but the limits, as for a new connection: offsets count from 0 again.
+    /// Discards all state except the limits, as for a new connection. Offsets restart at 0.
     pub fn reset(&mut self) {
         self.input.clear();
         self.given = 0;
@@ -246,7 +251,7 @@ impl RequestDecoder {
         self.error = None;
     }
 
-    /// The least number of further bytes before which no poll can say anything new: at least 1, and 0 after an error.
+    /// Returns the minimum number of further bytes that a poll needs to make progress: at least 1, or 0 after an error.
     pub fn needed(&self) -> usize {
         match self.error {
             Some(_) => 0,
@@ -254,27 +259,27 @@ impl RequestDecoder {
         }
     }
 
-    /// How many bytes were fed and are not yet given out as requests.
+    /// Returns the number of bytes that were fed and not yet returned as requests.
     pub fn buffered(&self) -> usize {
         self.input.window().len() - self.given
     }
 
-    /// The absolute offset of the first byte that is not yet given out.
+    /// Returns the stream offset of the first byte that was not yet returned as a request.
     pub fn offset(&self) -> u64 {
         self.input.base + self.given as u64
     }
 
-    /// What the decoder was made with, and whether the client is authenticated now.
+    /// Returns the decoder's limits, including whether the client is currently authenticated.
     pub fn limits(&self) -> &RequestLimits {
         &self.limits
     }
 
-    /// The error that polls return, once there is one.
+    /// Returns the error that stopped the decoder, if any.
     pub fn error(&self) -> Option<&RequestError> {
         self.error.as_ref()
     }
 
-    /// All that the decoder knows, as plain data.
+    /// Returns the decoder's state as plain data.
     pub fn state(&self) -> RequestState {
         RequestState {
             limits: self.limits.clone(),
@@ -284,7 +289,7 @@ impl RequestDecoder {
         }
     }
 
-    /// Makes a decoder that goes on where the one that gave `state` was.
+    /// Restores a decoder from the result of [`state`](Self::state).
     pub fn from_state(state: RequestState) -> Self {
         let mut decoder = Self::new(state.limits);
         decoder.input.base = state.offset;
@@ -293,7 +298,7 @@ impl RequestDecoder {
         decoder
     }
 
-    /// A hash of [`state`](Self::state), the same on every platform and in every language.
+    /// Returns a hash of [`state`](Self::state), which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         let mut hasher = StateHasher::new();
         hasher.option(self.limits.max_args);
@@ -314,7 +319,7 @@ impl RequestDecoder {
         }
     }
 
-    /// What came first in the window is done with: the next request starts behind it.
+    /// Discards the first `bytes` of the window, and starts a new request after them.
     fn consume(&mut self, bytes: usize) {
         self.input.consume(bytes);
         self.position = 0;
@@ -332,7 +337,7 @@ impl RequestDecoder {
         }
     }
 
-    /// Reads on until a request is complete (`true`) or the bytes run out (`false`).
+    /// Scans until a request is complete (`true`) or the input runs out (`false`).
     fn scan(&mut self) -> Result<bool, RequestError> {
         loop {
             if self.input.window().len() < self.wanted {
@@ -350,14 +355,14 @@ impl RequestDecoder {
             match complete {
                 None => return Ok(false),
                 Some(true) if !self.args.is_empty() => return Ok(true),
-                // It has no arguments: the server takes no notice of it.
+                // The server ignores a request without arguments.
                 Some(true) => self.consume(self.position),
                 Some(false) => {}
             }
         }
     }
 
-    /// The number of arguments: `None` if it is not all there, else whether the request is complete.
+    /// Scans the argument count. Returns `None` if more bytes are needed; otherwise, whether the request is complete.
     fn scan_header(&mut self) -> Result<Option<bool>, RequestError> {
         let start = self.position;
         let Some(cr) = self.line(RequestErrorKind::TooBigCountString)? else {
@@ -382,7 +387,7 @@ impl RequestDecoder {
         Ok(Some(count == 0))
     }
 
-    /// One argument.
+    /// Scans one argument, with the same result as `scan_header`.
     fn scan_argument(&mut self) -> Result<Option<bool>, RequestError> {
         let start = self.position;
         let Some(cr) = self.line(RequestErrorKind::TooBigBulkCountString)? else {
@@ -400,7 +405,7 @@ impl RequestDecoder {
             return Err(self.error_at(RequestErrorKind::UnauthenticatedBulkLength, start));
         }
         let payload = cr + 2;
-        // What does not fit the address space is refused like what exceeds the limit.
+        // A length that overflows the address space is rejected like one over the limit.
         let end = length
             .and_then(|length| usize::try_from(length).ok())
             .and_then(|length| payload.checked_add(length))
@@ -425,7 +430,7 @@ impl RequestDecoder {
         Ok(Some(remaining == 0))
     }
 
-    /// A line of words.
+    /// Scans an inline request, with the same result as `scan_header`.
     fn scan_inline(&mut self) -> Result<Option<bool>, RequestError> {
         let start = self.position;
         let window = self.input.window();
@@ -460,7 +465,7 @@ impl RequestDecoder {
         Ok(Some(true))
     }
 
-    /// Where the CR of the line is that starts at `position`.
+    /// Returns the offset of the CR that ends the line at `position`, or `None` if more bytes are needed.
     fn line(&mut self, too_big: RequestErrorKind) -> Result<Option<usize>, RequestError> {
         let start = self.position;
         let window = self.input.window();
@@ -491,7 +496,7 @@ impl RequestDecoder {
     }
 }
 
-/// The server's `string2ll`: no plus sign, no leading zeros, no minus zero.
+/// Parses an integer like the server's `string2ll`: no plus sign, no leading zeros, no minus zero.
 fn strict_integer(text: &[u8]) -> Option<i64> {
     match text {
         b"0" => Some(0),
@@ -507,17 +512,17 @@ pub struct Request<'a> {
 }
 
 impl<'a> Request<'a> {
-    /// How many arguments there are: at least one.
+    /// Returns the number of arguments, including the command name, so at least 1.
     pub fn len(&self) -> usize {
         self.decoder.args.len()
     }
 
-    /// Always false: a request has a name.
+    /// Always returns false, because a request has at least a command name.
     pub fn is_empty(&self) -> bool {
         self.decoder.args.is_empty()
     }
 
-    /// The argument at `index`; the one at 0 names the command.
+    /// Returns the argument at `index`, or `None` if there is none. Argument 0 is the command name.
     pub fn get(&self, index: usize) -> Option<&'a [u8]> {
         let range = self.decoder.args.get(index)?.clone();
         if self.decoder.is_inline {
@@ -527,7 +532,7 @@ impl<'a> Request<'a> {
         }
     }
 
-    /// The arguments in order.
+    /// Iterates over the arguments, starting with the command name.
     pub fn args(&self) -> Args<'a> {
         Args {
             request: *self,
@@ -535,17 +540,17 @@ impl<'a> Request<'a> {
         }
     }
 
-    /// Whether it came as a line of words.
+    /// Returns whether this was an inline request: a line of space-separated words.
     pub fn is_inline(&self) -> bool {
         self.decoder.is_inline
     }
 
-    /// The absolute offset of its first byte.
+    /// Returns the stream offset of the request's first byte.
     pub fn offset(&self) -> u64 {
         self.decoder.input.base
     }
 
-    /// Its bytes as they came.
+    /// Returns the request's encoded bytes as they were received.
     pub fn raw(&self) -> &'a [u8] {
         &self.decoder.input.window()[..self.decoder.given]
     }
@@ -561,7 +566,7 @@ impl fmt::Debug for Request<'_> {
     }
 }
 
-/// The arguments of a request. Made by [`Request::args`].
+/// An iterator over the arguments of a request. Returned by [`Request::args`].
 #[derive(Clone, Debug)]
 pub struct Args<'a> {
     request: Request<'a>,
@@ -586,16 +591,16 @@ impl<'a> Iterator for Args<'a> {
 impl ExactSizeIterator for Args<'_> {}
 impl FusedIterator for Args<'_> {}
 
-/// A request decoder as plain data: [`RequestDecoder::state`] and [`RequestDecoder::from_state`].
+/// The saved state of a request decoder. See [`RequestDecoder::state`] and [`RequestDecoder::from_state`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct RequestState {
-    /// What it was made with, and whether the client is authenticated.
+    /// The decoder's limits, including whether the client is authenticated.
     pub limits: RequestLimits,
-    /// The absolute offset of the first pending byte.
+    /// The stream offset of the first pending byte.
     pub offset: u64,
-    /// The bytes that were fed and not given out.
+    /// The bytes that were fed and not yet returned as requests.
     pub pending: Vec<u8>,
-    /// The error that polls return, if there is one.
+    /// The error that stopped the decoder, if any.
     pub error: Option<RequestError>,
 }

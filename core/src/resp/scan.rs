@@ -1,9 +1,9 @@
-//! Reads one token: the grammar of the wire.
+//! The tokenizer: the grammar of RESP.
 //!
-//! Each token is read in one of two ways. The short way, [`short`], takes what is common, complete and
-//! right, and gives up on anything else. The careful way, [`Scan::token`], then reads the same token again and says what is
-//! missing or wrong. A decision of the careful way depends on the bytes before it alone, never on how many came at once, so
-//! that any split of the input ends in the same values, errors and offsets.
+//! The fast path, [`short`], reads tokens that are common, complete and valid, and gives up on anything else. The slow
+//! path, [`Scan::token`], then reads the same token again and reports missing or invalid bytes. Its decisions depend
+//! only on the preceding bytes, never on how many arrived at once, so any split of the input gives the same values,
+//! errors and offsets.
 
 use alloc::vec::Vec;
 
@@ -18,7 +18,7 @@ pub(super) struct Caps {
     pub(super) depth: usize,
     pub(super) bulk: usize,
     pub(super) line: usize,
-    /// Lines of text: never less than other lines.
+    /// The limit for simple strings and errors. Never less than `line`.
     pub(super) text: usize,
     pub(super) elements: u64,
     pub(super) reply: usize,
@@ -29,7 +29,7 @@ const MOST_ELEMENTS: u64 = 1 << 30;
 
 impl Caps {
     pub(super) fn new(limits: &Limits) -> Self {
-        // Two bytes of a terminator, and a header, are still added to what is let through.
+        // Leaves headroom for adding a header and a two-byte terminator without overflow.
         const MOST_BYTES: usize = usize::MAX / 4;
         let bytes = |limit: Option<u64>| {
             limit.map_or(MOST_BYTES, |limit| {
@@ -47,39 +47,39 @@ impl Caps {
     }
 }
 
-/// What stands at a position.
+/// The result of scanning one token.
 pub(super) enum Item {
-    /// A value without children, or a chunk: its token, and where the next one starts.
+    /// A value without children, or a chunk: its token, and the offset of the next one.
     Leaf(RawToken, usize),
-    /// The header of something with children. `elements` counts values, two a pair.
+    /// The header of an aggregate or streamed string. `elements` counts values, so a pair counts as two.
     Open {
         kind: Kind,
         position: usize,
         elements: u64,
         streamed: bool,
     },
-    /// `.`, and where its payload would be.
+    /// The end marker `.`, with the offset after its type byte.
     End(usize),
-    /// Not all there: nothing can be said before this many bytes are.
+    /// An incomplete token, with the input length that is needed to make progress.
     Incomplete(usize),
 }
 
-/// What is known when a token is read.
+/// The context for scanning a token.
 pub(super) struct Scan<'a> {
-    /// The bytes that are there; positions count from its first.
+    /// The available input. Positions are offsets into it.
     pub(super) data: &'a [u8],
     /// The absolute offset of the first byte.
     pub(super) base: u64,
-    /// Where the reply starts.
+    /// The position at which the reply starts.
     pub(super) start: usize,
     pub(super) caps: &'a Caps,
-    /// Bytes in the chunks before, where a streamed string is open.
+    /// The total size of the earlier chunks, while a streamed string is open.
     pub(super) streamed_bytes: usize,
-    /// How far an unfinished line was searched for its end already, so that no byte is looked at twice.
+    /// The offset up to which an incomplete line was already searched for its end, so that no byte is scanned twice.
     pub(super) searched: usize,
 }
 
-/// A line that ended: where its CR is.
+/// A complete line: the position of its CR.
 struct Line(usize);
 
 macro_rules! complete {
@@ -100,7 +100,7 @@ impl<'a> Scan<'a> {
         Error::limit(kind, self.base + position as u64, limit, found)
     }
 
-    /// Reads the token at `position`, whose type byte is there, the careful way.
+    /// Reads the token at `position` on the slow path. Its type byte must be available.
     pub(super) fn token(&mut self, position: usize) -> Result<Item, Error> {
         let kind = match self.data[position] {
             b'+' => Kind::SimpleString,
@@ -186,7 +186,8 @@ impl<'a> Scan<'a> {
         }
     }
 
-    /// The payload of announced length that starts at `payload`, its terminator and, in a verbatim string, its format.
+    /// Reads the payload of declared length that starts at `payload`, its terminator and, in a verbatim string, its
+    /// format tag.
     fn payload(&self, kind: Kind, position: usize, payload: usize, length: u64, text: &[u8]) -> Result<Item, Error> {
         let caps = self.caps;
         let before = if kind == Kind::Chunk { self.streamed_bytes } else { 0 };
@@ -226,14 +227,15 @@ impl<'a> Scan<'a> {
         Ok(Item::Leaf(RawToken::new(kind, payload, length as u64), end))
     }
 
-    /// The end of the line whose type byte is at `position`, or how many bytes must be there before it can be told.
+    /// Returns the end of the line whose type byte is at `position`, or the input length that is needed to make
+    /// progress.
     fn line(&mut self, position: usize) -> Result<Result<Line, usize>, Error> {
         let first = position + 1;
         let longest = match self.data[position] {
             b'+' | b'-' => self.caps.text,
             _ => self.caps.line,
         };
-        // The last place where the CR may be. Of two limits the one that is hit first counts.
+        // The last position at which the CR is allowed. The limit that is reached first is reported.
         let by_line = first + longest;
         let by_reply = (self.start + self.caps.reply).saturating_sub(2);
         let last = by_line.min(by_reply);
@@ -241,7 +243,7 @@ impl<'a> Scan<'a> {
         let rest = self.data.get(from..).unwrap_or(&[]);
         let found = memchr::memchr2(b'\r', b'\n', rest).map(|at| from + at);
         if found.unwrap_or(self.data.len()) > last {
-            // As much of the line as is there however the input was cut.
+            // Quote only the part of the line that is available however the input was split.
             let line = &self.data[position..=last.max(position)];
             return Err(if by_line <= by_reply {
                 self.over_limit(ErrorKind::LineLimit, position, longest as u64, line)
@@ -267,8 +269,8 @@ impl<'a> Scan<'a> {
     }
 }
 
-/// Reads up to `most` tokens the short way, onto the tape, and returns where the next one starts. They are in the reply that begins at
-/// `start`; without one, each is a reply.
+/// Reads up to `max` tokens onto the tape on the fast path, and returns the position of the next one. They belong to
+/// the reply that begins at `start`; if that is `None`, each is a reply of its own.
 #[inline(always)]
 pub(super) fn run(
     data: &[u8],
@@ -289,8 +291,8 @@ pub(super) fn run(
     position
 }
 
-/// Reads the token at `position`, which starts with `byte`, the short way: the token, and where the next one starts. The
-/// reply starts at `start`.
+/// Reads the token at `position`, which starts with `byte`, on the fast path. Returns the token and the position of the
+/// next one. The reply begins at `start`.
 #[inline(always)]
 pub(super) fn short(data: &[u8], start: usize, caps: &Caps, position: usize, byte: u8) -> Option<(RawToken, usize)> {
     let first = position + 1;
@@ -327,7 +329,7 @@ pub(super) fn short(data: &[u8], start: usize, caps: &Caps, position: usize, byt
     (line <= caps.line && next - start <= caps.reply).then_some((token, next))
 }
 
-/// The end of a short line of text: where its CR is, counted from the start of `tail`.
+/// Returns the offset in `tail` of the CR that ends a short line of text.
 #[inline(always)]
 fn short_line(tail: &[u8]) -> Option<usize> {
     if let [b'O', b'K', b'\r', b'\n', ..] = tail {

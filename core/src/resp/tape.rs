@@ -1,62 +1,62 @@
-//! The flat tape that a reply is parsed to: a fixed-size token for each header, leaf and chunk, in the order of the wire.
+//! The flat tape that a reply is parsed into: a fixed-size token for each header, leaf and chunk, in wire order.
 //!
-//! The tape holds positions, never bytes; with the bytes beside it, it is the whole reply. Views, owned values, the bindings
-//! and byte inspectors all read it.
+//! The tape holds positions, never bytes; together with the input it represents the whole reply. Views, owned values,
+//! the bindings and protocol inspectors all read it.
 
 use alloc::vec::Vec;
 
 use super::decoder::Source;
 
-/// What a token is. The numbers are stable and the same in every binding.
+/// The RESP type of a token. The numbers are stable and the same in every binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[repr(u8)]
 #[non_exhaustive]
 pub enum Kind {
-    /// `+OK\r\n`
+    /// A simple string: `+OK\r\n`.
     SimpleString = 1,
-    /// `-ERR message\r\n`
+    /// A simple error: `-ERR message\r\n`.
     SimpleError = 2,
-    /// `:1\r\n`
+    /// An integer: `:1\r\n`.
     Integer = 3,
-    /// `$5\r\nhello\r\n`
+    /// A bulk string: `$5\r\nhello\r\n`.
     BulkString = 4,
-    /// `_\r\n`
+    /// The null of RESP3: `_\r\n`.
     Null = 5,
-    /// `$-1\r\n`, the null of a string in RESP2
+    /// The null bulk string of RESP2: `$-1\r\n`.
     NullBulk = 6,
-    /// `*-1\r\n`, the null of an array in RESP2
+    /// The null array of RESP2: `*-1\r\n`.
     NullArray = 7,
-    /// `#t\r\n`
+    /// A boolean: `#t\r\n`.
     Boolean = 8,
-    /// `,1.5\r\n`
+    /// A double: `,1.5\r\n`.
     Double = 9,
-    /// `(12345678901234567890\r\n`
+    /// A big number: `(12345678901234567890\r\n`.
     BigNumber = 10,
-    /// `!9\r\nERR a\r\nb\r\n`
+    /// A bulk error: `!8\r\nERR a\r\nb\r\n`.
     BulkError = 11,
-    /// `=7\r\ntxt:abc\r\n`
+    /// A verbatim string: `=7\r\ntxt:abc\r\n`.
     Verbatim = 12,
-    /// `*1\r\n` and its elements
+    /// An array: `*1\r\n`, followed by its elements.
     Array = 13,
-    /// `%1\r\n` and its keys and values
+    /// A map: `%1\r\n`, followed by its keys and values.
     Map = 14,
-    /// `~1\r\n` and its elements
+    /// A set: `~1\r\n`, followed by its elements.
     Set = 15,
-    /// `>1\r\n` and its elements
+    /// A push: `>1\r\n`, followed by its elements.
     Push = 16,
-    /// `|1\r\n` and its keys and values; the value that it decorates follows
+    /// An attribute: `|1\r\n`, followed by its keys and values, and then by the value that it describes.
     Attribute = 17,
-    /// `$?\r\n` and its chunks
+    /// A streamed string: `$?\r\n`, followed by its chunks.
     StreamedString = 18,
-    /// `;3\r\nabc\r\n`; one of length 0 ends the string
+    /// A chunk of a streamed string: `;3\r\nabc\r\n`. A chunk of length 0 ends the string.
     Chunk = 19,
-    /// `.\r\n`, the end of a streamed aggregate
+    /// The end of a streamed aggregate: `.\r\n`.
     End = 20,
 }
 
 impl Kind {
-    /// The kind of that number. Anything but 1 to 20, which no token has, is taken for the last.
+    /// Returns the kind with this number. Numbers outside 1 to 20, which no token has, map to `End`.
     #[inline]
     fn from_bits(number: u64) -> Self {
         match number {
@@ -83,12 +83,12 @@ impl Kind {
         }
     }
 
-    /// The stable number of the kind, 1 to 20.
+    /// Returns the kind's stable number, from 1 to 20.
     pub fn number(self) -> u8 {
         self as u8
     }
 
-    /// A stable name in snake case, the same in every binding.
+    /// Returns the kind's stable name in snake case, which is the same in every binding.
     pub fn name(self) -> &'static str {
         match self {
             Self::SimpleString => "simple_string",
@@ -114,7 +114,7 @@ impl Kind {
         }
     }
 
-    /// Whether tokens of its own follow a token of this kind: aggregates, attributes and streamed strings.
+    /// Returns whether a token of this kind is followed by child tokens: aggregates, attributes and streamed strings.
     #[inline]
     pub fn has_children(self) -> bool {
         matches!(
@@ -124,18 +124,18 @@ impl Kind {
     }
 }
 
-/// One token as it lies on the tape: 16 bytes, little endian when exported.
+/// A token in its tape representation: 16 bytes, little-endian when exported.
 ///
 /// | word | bits | meaning |
 /// |---|---|---|
-/// | 0 | 0..56 | where the payload starts, counted from the first byte of the batch |
+/// | 0 | 0..56 | the offset of the payload from the first byte of the batch |
 /// | 0 | 56..61 | the [`Kind`] |
-/// | 0 | 61 | whether its length was not announced |
-/// | 1 | strings, errors, big numbers, chunks | the payload's length (of a verbatim string: of the text after `fmt:`, and so is its start) |
+/// | 0 | 61 | whether the value is streamed, without a declared length |
+/// | 1 | strings, errors, big numbers, chunks | the payload's length (for a verbatim string, length and offset exclude `fmt:`) |
 /// | 1 | integers, doubles, booleans | the value; a double's bits |
-/// | 1 | with children | low 32: how many there are (`2n` in maps and attributes); high 32: one past the last token below it |
+/// | 1 | with children | low 32: the number of children (`2n` in maps and attributes); high 32: the index after its last descendant |
 ///
-/// A streamed aggregate's [`Kind::End`] and a streamed string's last, empty [`Kind::Chunk`] are tokens below it that do not
+/// A streamed aggregate's [`Kind::End`] and a streamed string's last, empty [`Kind::Chunk`] are descendants, but do not
 /// count as children.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
@@ -147,7 +147,7 @@ pub struct RawToken {
 const POSITION: u64 = (1 << 56) - 1;
 const KIND: u64 = 31 << 56;
 const STREAMED: u64 = 1 << 61;
-/// The end of an aggregate that is still open.
+/// The end index of an aggregate that is still open.
 pub(super) const OPEN: u32 = u32::MAX;
 
 impl RawToken {
@@ -176,7 +176,7 @@ impl RawToken {
         self.word0 = self.word0 & !KIND | (kind as u64) << 56;
     }
 
-    /// Moves the token to where it stands once `bytes` bytes and `tokens` tokens before it are gone.
+    /// Adjusts the token's positions after `bytes` bytes and `tokens` tokens before it were removed.
     pub(super) fn rebase(&mut self, bytes: usize, tokens: u32) {
         self.word0 -= bytes as u64;
         if self.kind().has_children() && self.end() != OPEN {
@@ -184,68 +184,68 @@ impl RawToken {
         }
     }
 
-    /// What the token is.
+    /// Returns the token's RESP type.
     #[inline]
     pub fn kind(&self) -> Kind {
         Kind::from_bits(self.word0 >> 56 & 31)
     }
 
-    /// Whether it is an aggregate or string whose length was not announced.
+    /// Returns whether this is a streamed aggregate or string, without a declared length.
     #[inline]
     pub fn streamed(&self) -> bool {
         self.word0 & STREAMED != 0
     }
 
-    /// Where the payload starts in the bytes of the batch.
+    /// Returns the offset of the payload in the bytes of the batch.
     #[inline]
     pub fn position(&self) -> usize {
         (self.word0 & POSITION) as usize
     }
 
-    /// The payload's length in bytes, for strings, errors, big numbers and chunks.
+    /// Returns the payload's length in bytes. Only valid for strings, errors, big numbers and chunks.
     #[inline]
     pub fn length(&self) -> usize {
         self.word1 as usize
     }
 
-    /// The value of an integer.
+    /// Returns the value of an integer. Only valid for that kind.
     #[inline]
     pub fn integer(&self) -> i64 {
         self.word1 as i64
     }
 
-    /// The value of a double.
+    /// Returns the value of a double. Only valid for that kind.
     #[inline]
     pub fn double(&self) -> f64 {
         f64::from_bits(self.word1)
     }
 
-    /// The value of a boolean.
+    /// Returns the value of a boolean. Only valid for that kind.
     #[inline]
     pub fn boolean(&self) -> bool {
         self.word1 != 0
     }
 
-    /// How many values (`2n` in maps and attributes) or chunks are below it.
+    /// Returns the number of child values (`2n` in maps and attributes) or chunks. Only valid for kinds with children.
     #[inline]
     pub fn elements(&self) -> u32 {
         self.word1 as u32
     }
 
-    /// The index one past the last token below it.
+    /// Returns the tape index after the token's last descendant. Only valid for kinds with children.
     #[inline]
     pub fn end(&self) -> u32 {
         (self.word1 >> 32) as u32
     }
 
-    /// Both words, as they are exported.
+    /// Returns the token's two words, as they are exported.
     #[inline]
     pub fn words(&self) -> [u64; 2] {
         [self.word0, self.word1]
     }
 }
 
-/// One past the last token of what starts at `index`: the next sibling, attributes not skipped.
+/// Returns the tape index after the token at `index` and its descendants. An attribute counts as a sibling.
 #[inline]
 pub(super) fn next_sibling(tape: &[RawToken], index: usize) -> usize {
     let token = &tape[index];
@@ -256,7 +256,7 @@ pub(super) fn next_sibling(tape: &[RawToken], index: usize) -> usize {
     }
 }
 
-/// One past the last wire byte of the token itself (its line, or its header, payload and terminator).
+/// Returns the offset after the token's own bytes: its line, or its header, payload and terminator.
 pub(super) fn wire_end(token: &RawToken, bytes: &[u8]) -> usize {
     let position = token.position();
     match token.kind() {
@@ -270,7 +270,7 @@ pub(super) fn wire_end(token: &RawToken, bytes: &[u8]) -> usize {
         Kind::Boolean => position + 3,
         Kind::Null | Kind::End => position + 2,
         Kind::NullBulk | Kind::NullArray => position + 4,
-        // The last chunk has no payload, and so no terminator of one.
+        // The last chunk has no payload, and so no payload terminator.
         Kind::Chunk if token.length() == 0 => position,
         Kind::Chunk => position + token.length() + 2,
         Kind::Array | Kind::Map | Kind::Set | Kind::Push | Kind::Attribute | Kind::StreamedString => position,
@@ -282,38 +282,39 @@ fn line_length(bytes: &[u8], position: usize) -> usize {
     memchr::memchr(b'\r', line).unwrap_or(line.len())
 }
 
-/// A token with all that a byte inspector shows of it.
+/// A RESP token with its position and size on the wire, for protocol inspectors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Token {
-    /// What it is.
+    /// The token's RESP type.
     pub kind: Kind,
-    /// Whether it is an aggregate or string whose length was not announced.
+    /// Whether this is a streamed aggregate or string, without a declared length.
     pub streamed: bool,
-    /// The absolute offset of its type byte.
+    /// The stream offset of the token's type byte.
     pub offset: u64,
-    /// How many aggregates and attributes it stands in.
+    /// The nesting depth: the number of enclosing aggregates, attributes and streamed strings.
     pub depth: u32,
-    /// Bytes from the type byte to the payload.
+    /// The number of bytes from the type byte to the payload.
     pub header: u32,
-    /// Bytes of the payload, without its CR LF. 0 for what has children.
+    /// The payload's length in bytes, without its CR LF. 0 for a token with children.
     pub length: u64,
-    /// How many values (`2n` in maps and attributes) or chunks are below it: announced, or in a stream counted so far.
+    /// The number of child values (`2n` in maps and attributes) or chunks: as declared or, if streamed, as counted so
+    /// far.
     pub elements: u64,
-    /// All its own bytes on the wire, without what is below it.
+    /// The token's own size on the wire in bytes, without its children.
     pub size: u64,
 }
 
-/// The tokens of a reply in the order of the wire. Made by [`View::tokens`](super::View::tokens) and
+/// An iterator over the tokens of a reply, in wire order. Returned by [`View::tokens`](super::View::tokens) and
 /// [`Decoder::tokens`](super::Decoder::tokens).
 #[derive(Clone, Debug)]
 pub struct Tokens<'a> {
     source: &'a Source,
     index: usize,
     stop: usize,
-    /// Where the next token's type byte is: right after the one before it.
+    /// The offset of the next token's type byte, which directly follows the previous token.
     start: usize,
-    /// Where the aggregates end that the next token stands in.
+    /// The end indexes of the aggregates that enclose the next token.
     ends: Vec<u32>,
 }
 

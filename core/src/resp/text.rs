@@ -1,4 +1,5 @@
-//! The canonical text of a value: one line, the same in every language, without what some language cannot tell apart.
+//! The canonical text of a value: one line, the same in every language. It omits distinctions that some languages
+//! cannot represent.
 //!
 //! | value | text |
 //! |---|---|
@@ -40,7 +41,7 @@ pub(super) fn write<'a>(f: &mut fmt::Formatter<'_>, events: impl Iterator<Item =
     )
 }
 
-/// As the canonical text, but with every type named.
+/// Writes the canonical text, but with the name of every type.
 pub(super) fn write_debug<'a>(f: &mut fmt::Formatter<'_>, events: impl Iterator<Item = Event<'a>>) -> fmt::Result {
     walk(
         f,
@@ -120,7 +121,7 @@ fn walk<'a, W: Write>(
         done: usize,
     }
     let mut levels: Vec<Level> = Vec::new();
-    // Behind an attribute stands its value, so no separator.
+    // An attribute's value follows it without a separator.
     let mut after_attribute = false;
     for event in events {
         if let Some(level) = levels.last().filter(|_| !after_attribute) {
@@ -142,7 +143,7 @@ fn walk<'a, W: Write>(
                 }
             }
         }
-        // The event may be the last of several levels. A leaf first counts for the level that it stands in.
+        // The event may complete several levels. A leaf first counts towards its enclosing level.
         let mut finished = !matches!(levels.last(), Some(level) if level.count == 0);
         while let Some(level) = levels.last_mut() {
             level.done += usize::from(finished);

@@ -1,4 +1,4 @@
-//! Replies as values of the program's own types.
+//! Deserialization of replies into application types, with serde.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -9,13 +9,13 @@ use serde::de::{self, Deserialize, IntoDeserializer, Unexpected, Visitor};
 
 use super::value::Value;
 
-/// A reply that is not of the type that was wanted, or an error of the server's.
+/// The error for a reply that does not match the requested type, or that is an error reply from the server.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct TypeError(String);
 
 impl TypeError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "wrong_type"
     }
@@ -27,12 +27,12 @@ impl de::Error for TypeError {
     }
 }
 
-/// How deep values may lie in each other, where the type does not say so.
+/// The maximum nesting depth, which matters for recursive types.
 const DEPTH: usize = 128;
 
 impl Value {
-    /// The reply as a type that implements `Deserialize`. Numbers may come as text, as `GET` gives them, and maps as a list of keys and values in turn, as
-    /// RESP2 has them. A null is `None`.
+    /// Deserializes the reply into any type that implements `Deserialize`. Numbers may be text, as `GET` returns them,
+    /// and maps may be arrays of alternating keys and values, as in RESP2. A null becomes `None`.
     ///
     /// ```
     /// use quorate::resp::{Decoder, TypeError};
@@ -52,7 +52,7 @@ impl Value {
     /// ```
     ///
     /// # Errors
-    /// [`TypeError`] says what it is instead.
+    /// [`TypeError`] if the reply does not match `T` or is an error reply. Its text describes the actual reply.
     pub fn to_typed<'a, T: Deserialize<'a>>(&'a self) -> Result<T, TypeError> {
         T::deserialize(Reply(self, DEPTH))
     }
@@ -153,7 +153,7 @@ impl<'de> de::Deserializer<'de> for Reply<'de> {
         deserialize_f64 visit_f64 "a number"
     }
 
-    /// What Redis has no word for is 1 or 0, `OK` or nothing.
+    /// RESP2 has no booleans, so Redis replies with 1 or 0, or with `OK` or null.
     fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, TypeError> {
         let reply = Reply::new(self.0, self.1)?;
         visitor.visit_bool(match reply.0 {
@@ -166,7 +166,7 @@ impl<'de> de::Deserializer<'de> for Reply<'de> {
         })
     }
 
-    /// Numbers are text, too, if that is wanted.
+    /// Numbers are converted to text if a string is requested.
     fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, TypeError> {
         match Reply::new(self.0, self.1)?.0 {
             Value::Integer(number) => visitor.visit_string(number.to_string()),

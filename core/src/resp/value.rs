@@ -1,4 +1,4 @@
-//! A reply that owns itself.
+//! Owned RESP values.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -11,50 +11,50 @@ use super::tape::Kind;
 use super::view::{Data, View};
 use crate::hash::{Pinned, Text};
 
-/// An owned value of RESP.
+/// An owned RESP value.
 ///
-/// Dropping, cloning, comparing and printing it never recurses, however deep it is. Two values are equal if they are of one
-/// type and hold the same: maps in the same order, doubles bit for bit, so that `NaN` equals itself and `-0` is not `0`.
-/// `Display` prints the canonical text that all languages share.
+/// Dropping, cloning, comparing and printing never recurse, however deeply the value is nested. Two values are equal if
+/// they have the same type and content. Maps must have the same order, and doubles are compared bit for bit, so `NaN`
+/// equals itself and `-0` differs from `0`. `Display` prints the canonical text that all languages share.
 #[non_exhaustive]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Value {
-    /// A short text; on the wire it may hold no line break.
+    /// A simple string, such as `OK`. It must not contain line breaks.
     SimpleString(Bytes),
-    /// An error; by convention its first word is a code in capitals.
+    /// A simple error. By convention its first word is an uppercase code, such as `ERR`.
     SimpleError(Bytes),
-    /// A number of 64 bits.
+    /// A signed 64-bit integer.
     Integer(i64),
-    /// Any bytes.
+    /// A binary-safe string.
     BulkString(Bytes),
-    /// Nothing, in either protocol.
+    /// The null of RESP3, or the null bulk string of RESP2.
     Null,
-    /// `*-1`, where RESP2 has nothing in the place of an array.
+    /// The null array of RESP2, `*-1`.
     NullArray,
-    /// True or false.
+    /// A boolean.
     Boolean(bool),
-    /// A double; infinities and NaN included.
+    /// A double, which may be infinite or NaN.
     Double(f64),
-    /// An integer of any size, as its text.
+    /// An integer of any size, as decimal text.
     BigNumber(Bytes),
-    /// An error of any bytes.
+    /// A binary-safe error.
     BulkError(Bytes),
-    /// A text and three bytes that say what it is.
+    /// A verbatim string: text with a three-byte format tag.
     Verbatim {
-        /// `txt`, `mkd` or whatever was sent.
+        /// The format tag, such as `txt` or `mkd`.
         format: [u8; 3],
         /// The text.
         data: Bytes,
     },
-    /// Values in order.
+    /// An array of values.
     Array(List),
-    /// Keys and values in the order of the wire; a key may come again.
+    /// A map, as key-value pairs in wire order. Keys may repeat.
     Map(PairList),
-    /// Values in the order of the wire; one may come again.
+    /// A set, as values in wire order. Values may repeat.
     Set(List),
-    /// Values that are no reply; the first names the kind of push.
+    /// An out-of-band push message. Its first element names the kind of push.
     Push(List),
-    /// A value and the attributes that decorate it.
+    /// A value with RESP3 attributes.
     Attributed(Box<Attributed>),
 }
 
@@ -62,39 +62,39 @@ pub enum Value {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Attributed {
-    /// The attributes, in the order of the wire.
+    /// The attributes, as key-value pairs in wire order.
     pub attributes: PairList,
-    /// What they decorate.
+    /// The value that the attributes describe.
     pub value: Value,
 }
 
 impl Attributed {
-    /// The attributes and the value, apart.
+    /// Splits this into the attributes and the value.
     pub fn into_parts(mut self) -> (PairList, Value) {
         let attributes = core::mem::take(&mut self.attributes);
         (attributes, core::mem::replace(&mut self.value, Value::Null))
     }
 }
 
-/// The values of an array, set or push. It is a vector that can be dropped at any depth.
+/// The elements of an array, set or push: a vector that drops without recursion, at any nesting depth.
 #[derive(Clone, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct List(Vec<Value>);
 
-/// The keys and values of a map or of attributes. It is a vector that can be dropped at any depth.
+/// The key-value pairs of a map or of attributes: a vector that drops without recursion, at any nesting depth.
 #[derive(Clone, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PairList(Vec<(Value, Value)>);
 
 impl List {
-    /// The values as a vector.
+    /// Converts the list into a vector of values.
     pub fn into_vec(mut self) -> Vec<Value> {
         core::mem::take(&mut self.0)
     }
 }
 
 impl PairList {
-    /// The pairs as a vector.
+    /// Converts the list into a vector of key-value pairs.
     pub fn into_vec(mut self) -> Vec<(Value, Value)> {
         core::mem::take(&mut self.0)
     }
@@ -155,12 +155,12 @@ vector!(List, Value);
 vector!(PairList, (Value, Value));
 
 impl Value {
-    /// A bulk string.
+    /// Creates a bulk string.
     pub fn bulk(bytes: impl Into<Bytes>) -> Self {
         Self::BulkString(bytes.into())
     }
 
-    /// The bytes of a string, error, verbatim string or big number.
+    /// Returns the bytes of a string, error, verbatim string or big number, or `None` for other types.
     pub fn as_bytes(&self) -> Option<&[u8]> {
         match self {
             Self::SimpleString(bytes)
@@ -173,12 +173,12 @@ impl Value {
         }
     }
 
-    /// Whether this is a null of any kind.
+    /// Returns whether this is a null or a null array.
     pub fn is_null(&self) -> bool {
         matches!(self, Self::Null | Self::NullArray)
     }
 
-    /// Whether this is an error of either kind.
+    /// Returns whether this is a simple error or a bulk error.
     pub fn is_error(&self) -> bool {
         matches!(self, Self::SimpleError(_) | Self::BulkError(_))
     }
@@ -190,7 +190,7 @@ impl Value {
         )
     }
 
-    /// A leaf taken apart. What has children is empty here.
+    /// Returns a leaf value as [`Data`]. Values with children become `Data::Null`.
     pub(super) fn data(&self) -> Data<'_> {
         match self {
             Self::SimpleString(bytes) => Data::SimpleString(bytes),
@@ -220,7 +220,7 @@ impl Value {
         if view.has_attributes() || !view.is_flat() || view.kind() == Kind::Map {
             return build(ViewWalk::new(view), |index| Self::from_leaf(&view.alone(index)));
         }
-        // Without children of children, which is common, the elements are the next tokens.
+        // In the common case without nesting, the elements are simply the following tokens.
         let leaves = view.span().skip(1).map(|index| Self::from_leaf(&view.alone(index)));
         let list = List(leaves.collect());
         match view.kind() {
@@ -230,8 +230,8 @@ impl Value {
         }
     }
 
-    /// A value that is one token, or a streamed string. It goes straight from the token to where it stays: most of the time that
-    /// materialising takes is moving things.
+    /// Converts a single-token value or a streamed string. It builds the value directly from the token, because moves
+    /// dominate the cost of conversion.
     #[inline]
     fn from_leaf(view: &View<'_>) -> Self {
         let token = view.token();
@@ -250,7 +250,7 @@ impl Value {
                 data: view.payload(token).into(),
             },
             Kind::StreamedString => Self::BulkString(view.chunks().flatten().copied().collect::<Vec<_>>().into()),
-            // Only what is empty comes here: it is one token too.
+            // Only empty aggregates get here, and they are a single token too.
             Kind::Array => Self::Array(List::default()),
             Kind::Map => Self::Map(PairList::default()),
             Kind::Set => Self::Set(List::default()),
@@ -279,7 +279,7 @@ impl Value {
     }
 }
 
-/// Something whose children are still being collected.
+/// An aggregate whose children are still being collected.
 struct Partial {
     kind: Kind,
     remaining: usize,
@@ -317,9 +317,9 @@ impl Partial {
     }
 }
 
-/// Collects the walk of one value. The counts come from a value that exists, so reserving by them is safe.
+/// Builds a value from a traversal. The counts come from an existing value, so it is safe to allocate for them.
 fn build<L>(steps: impl Iterator<Item = Step<L>>, mut leaf: impl FnMut(L) -> Value) -> Value {
-    // The outermost collects the value itself, as a list of one.
+    // The bottom of the stack collects the result, as a list of one.
     let mut stack = Vec::from([Partial::new(Kind::Array, 1)]);
     for step in steps {
         match step {
@@ -441,7 +441,7 @@ impl Drop for Attributed {
     }
 }
 
-/// Takes out all that has children before the values drop, so that dropping stays one level deep.
+/// Moves nested aggregates to a work list before the values drop, so that dropping recurses only one level.
 fn drop_flat<'a>(values: impl Iterator<Item = &'a mut Value>) {
     let mut pending = Vec::new();
     take_parents(values, &mut pending);

@@ -1,4 +1,4 @@
-//! A reply read where it lies: nothing is copied.
+//! Zero-copy access to a decoded reply.
 
 use alloc::borrow::Cow;
 use alloc::vec::Vec;
@@ -10,63 +10,64 @@ use super::push::is_confirmation;
 use super::tape::{Kind, RawToken, Tokens, next_sibling, wire_end};
 use super::value::Value;
 
-/// A value of a reply, borrowed from the decoder that read it.
+/// A RESP value, borrowed from the decoder that read it.
 ///
 /// `Display` prints the canonical text that all languages share: `["foo", 1, null]`.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
     source: &'a Source,
-    /// The place on the tape of the first of its attributes, or of the value itself. Places have 32 bits, so that a view fits two
-    /// registers: most of the time that reading a short reply takes is moving things.
+    /// The tape index of the value's first attribute, or of the value itself. Indexes have 32 bits so that a view fits
+    /// in two registers: moves dominate the cost of reading a short reply.
     first: u32,
     index: u32,
 }
 
-/// What a [`View`] is, taken apart. Nulls of strings and values are one; that of an array in RESP2 is told apart.
+/// The type and content of a [`View`]. The RESP3 null and the RESP2 null bulk string are both `Null`; the RESP2 null
+/// array is separate.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Data<'a> {
-    /// A short text without line breaks.
+    /// A simple string, such as `OK`. It contains no line breaks.
     SimpleString(&'a [u8]),
-    /// An error; by convention its first word is a code in capitals.
+    /// A simple error. By convention its first word is an uppercase code, such as `ERR`.
     SimpleError(&'a [u8]),
-    /// A number of 64 bits.
+    /// A signed 64-bit integer.
     Integer(i64),
-    /// Any bytes.
+    /// A binary-safe string.
     BulkString(&'a [u8]),
-    /// Any bytes, in chunks whose number was not announced.
+    /// A binary-safe string that was streamed in chunks, without a declared length.
     StreamedString(Chunks<'a>),
-    /// Nothing, in either protocol.
+    /// The null of RESP3, or the null bulk string of RESP2.
     Null,
-    /// `*-1`, where RESP2 has nothing in the place of an array.
+    /// The null array of RESP2, `*-1`.
     NullArray,
-    /// True or false.
+    /// A boolean.
     Boolean(bool),
-    /// A double; infinities and NaN included.
+    /// A double, which may be infinite or NaN.
     Double(f64),
-    /// An integer of any size, as its text.
+    /// An integer of any size, as decimal text.
     BigNumber(&'a [u8]),
-    /// An error of any bytes.
+    /// A binary-safe error.
     BulkError(&'a [u8]),
-    /// A text and three bytes that say what it is, such as `txt` or `mkd`.
+    /// A verbatim string: text with a three-byte format tag.
     Verbatim {
-        /// The format.
+        /// The format tag, such as `txt` or `mkd`.
         format: [u8; 3],
         /// The text.
         data: &'a [u8],
     },
-    /// Values in order.
+    /// An array of values.
     Array(Items<'a>),
-    /// Keys and values in the order of the wire; a key may come again.
+    /// A map, as key-value pairs in wire order. Keys may repeat.
     Map(Pairs<'a>),
-    /// Values in the order of the wire; one may come again.
+    /// A set, as values in wire order. Values may repeat.
     Set(Items<'a>),
-    /// Values that are no reply; the first names the kind of push.
+    /// An out-of-band push message. Its first element names the kind of push.
     Push(Items<'a>),
 }
 
 impl<'a> View<'a> {
-    /// The value that starts at `first`, behind its attributes if it has some.
+    /// Returns the value that starts at tape index `first`, after its attributes if it has any.
     #[inline]
     pub(super) fn at(source: &'a Source, first: usize) -> Option<Self> {
         let mut index = first;
@@ -100,7 +101,7 @@ impl<'a> View<'a> {
         self.first as usize
     }
 
-    /// Its tokens' places on the tape, attributes included.
+    /// Returns the tape range of the value's tokens, including its attributes.
     #[inline]
     pub(super) fn span(&self) -> core::ops::Range<usize> {
         self.first()..next_sibling(self.tape(), self.index())
@@ -111,7 +112,7 @@ impl<'a> View<'a> {
         self.tape().get(index)
     }
 
-    /// The value at `index`, without regard to attributes before it.
+    /// Returns the value at `index`, and ignores any attributes before it.
     #[inline]
     pub(super) fn alone(&self, index: usize) -> Self {
         Self {
@@ -121,7 +122,7 @@ impl<'a> View<'a> {
         }
     }
 
-    /// Whether its children are leaves without attributes, each one token.
+    /// Returns whether all children are single-token leaves without attributes.
     #[inline]
     pub(super) fn is_flat(&self) -> bool {
         let token = self.token();
@@ -143,13 +144,13 @@ impl<'a> View<'a> {
         self.source
     }
 
-    /// What the value is on the wire.
+    /// Returns the value's RESP type.
     #[inline]
     pub fn kind(&self) -> Kind {
         self.token().kind()
     }
 
-    /// The value taken apart.
+    /// Returns the value's type and content, for pattern matching.
     #[inline]
     pub fn data(&self) -> Data<'a> {
         let token = self.token();
@@ -176,16 +177,17 @@ impl<'a> View<'a> {
         }
     }
 
-    /// Whether this is a push. It answers no command, unless it [confirms a subscription](Self::is_confirmation).
+    /// Returns whether this is a push. A push is not the reply to a command, unless it [confirms a
+    /// subscription](Self::is_confirmation).
     pub fn is_push(&self) -> bool {
         self.kind() == Kind::Push
     }
 
-    /// Whether this is a push that answers a command: `SUBSCRIBE`, `UNSUBSCRIBE`, `PSUBSCRIBE`, `PUNSUBSCRIBE`, `SSUBSCRIBE` or
-    /// `SUNSUBSCRIBE`. Such a command has no other answer but an error.
+    /// Returns whether this is a push that replies to `SUBSCRIBE`, `UNSUBSCRIBE`, `PSUBSCRIBE`, `PUNSUBSCRIBE`,
+    /// `SSUBSCRIBE` or `SUNSUBSCRIBE`. These commands have no other reply, except for an error.
     ///
-    /// There is one for each channel that the command names. To a command that ends subscriptions and names none, there is one for each
-    /// that there was, and one if there was none. In RESP2 the same comes as an array.
+    /// The server sends one confirmation per channel in the command. An unsubscribe command without channels gets one
+    /// per existing subscription, or a single one if there was none. In RESP2, confirmations are arrays.
     ///
     /// ```
     /// use quorate::resp::Decoder;
@@ -201,18 +203,18 @@ impl<'a> View<'a> {
         self.is_push() && kind.is_some_and(is_confirmation)
     }
 
-    /// Whether this is an error of either kind.
+    /// Returns whether this is a simple error or a bulk error.
     pub fn is_error(&self) -> bool {
         matches!(self.kind(), Kind::SimpleError | Kind::BulkError)
     }
 
-    /// Whether this is a null of any kind.
+    /// Returns whether this is a null, a null bulk string or a null array.
     pub fn is_null(&self) -> bool {
         matches!(self.kind(), Kind::Null | Kind::NullBulk | Kind::NullArray)
     }
 
-    /// The bytes of a string, error, verbatim string (without its format) or big number; `None` for a streamed string, whose
-    /// bytes lie apart, and for all else.
+    /// Returns the bytes of a string, error, verbatim string (without its format tag) or big number. Returns `None` for
+    /// other types, and for a streamed string, whose bytes are not contiguous.
     #[inline]
     pub fn as_bytes(&self) -> Option<&'a [u8]> {
         let token = self.token();
@@ -227,7 +229,7 @@ impl<'a> View<'a> {
         }
     }
 
-    /// As [`as_bytes`](Self::as_bytes), with the chunks of a streamed string joined.
+    /// Returns the bytes like [`as_bytes`](Self::as_bytes), but also joins the chunks of a streamed string into a copy.
     pub fn to_bytes(&self) -> Option<Cow<'a, [u8]>> {
         if self.kind() != Kind::StreamedString {
             return self.as_bytes().map(Cow::Borrowed);
@@ -237,25 +239,25 @@ impl<'a> View<'a> {
         Some(Cow::Owned(joined))
     }
 
-    /// The value of an integer.
+    /// Returns the value of an integer, or `None` for other types.
     pub fn as_int(&self) -> Option<i64> {
         let token = self.token();
         (token.kind() == Kind::Integer).then(|| token.integer())
     }
 
-    /// The value of a double.
+    /// Returns the value of a double, or `None` for other types.
     pub fn as_f64(&self) -> Option<f64> {
         let token = self.token();
         (token.kind() == Kind::Double).then(|| token.double())
     }
 
-    /// The value of a boolean.
+    /// Returns the value of a boolean, or `None` for other types.
     pub fn as_bool(&self) -> Option<bool> {
         let token = self.token();
         (token.kind() == Kind::Boolean).then(|| token.boolean())
     }
 
-    /// The three bytes that say what a verbatim string is.
+    /// Returns the format tag of a verbatim string, such as `txt`, or `None` for other types.
     pub fn format(&self) -> Option<[u8; 3]> {
         let token = self.token();
         let colon = token.position().checked_sub(1)?;
@@ -263,7 +265,8 @@ impl<'a> View<'a> {
         (token.kind() == Kind::Verbatim).then(|| [format[0], format[1], format[2]])
     }
 
-    /// How many elements an array, set or push has, or how many pairs a map has; 0 for all else.
+    /// Returns the number of elements of an array, set or push, or the number of pairs of a map. Returns 0 for other
+    /// types.
     pub fn len(&self) -> usize {
         let token = self.token();
         match token.kind() {
@@ -273,12 +276,13 @@ impl<'a> View<'a> {
         }
     }
 
-    /// Whether [`len`](Self::len) is 0.
+    /// Returns whether [`len`](Self::len) is 0.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The elements of an array, set or push; a map's keys and values in turn; none for all else.
+    /// Iterates over the elements of an array, set or push, or over a map's alternating keys and values. Empty for
+    /// other types.
     pub fn items(&self) -> Items<'a> {
         let token = self.token();
         let remaining = match token.kind() {
@@ -292,7 +296,7 @@ impl<'a> View<'a> {
         }
     }
 
-    /// The keys and values of a map; those of all else are none.
+    /// Iterates over the key-value pairs of a map. Empty for other types.
     pub fn pairs(&self) -> Pairs<'a> {
         let mut items = self.items();
         if !matches!(self.kind(), Kind::Map | Kind::Attribute) {
@@ -301,7 +305,7 @@ impl<'a> View<'a> {
         Pairs(items)
     }
 
-    /// The chunks of a streamed string; none for all else.
+    /// Iterates over the chunks of a streamed string. Empty for other types.
     pub fn chunks(&self) -> Chunks<'a> {
         let token = self.token();
         let streamed = token.kind() == Kind::StreamedString;
@@ -312,7 +316,7 @@ impl<'a> View<'a> {
         }
     }
 
-    /// The keys and values of the attributes that decorate the value, in the order of the wire.
+    /// Iterates over the key-value pairs of the value's attributes, in wire order.
     pub fn attributes(&self) -> Attributes<'a> {
         Attributes {
             value: *self,
@@ -324,37 +328,37 @@ impl<'a> View<'a> {
         }
     }
 
-    /// Whether attributes decorate the value.
+    /// Returns whether the value has attributes.
     #[inline]
     pub fn has_attributes(&self) -> bool {
         self.first != self.index
     }
 
-    /// The absolute offset of the value's first byte: that of its attributes, if it has some.
+    /// Returns the stream offset of the value's first byte, or of its attributes if it has any.
     pub fn offset(&self) -> u64 {
         let Source { input, moved, .. } = self.source;
         moved.origin(input.base + self.wire_start() as u64)
     }
 
-    /// The value's bytes as they came, attributes included.
+    /// Returns the value's encoded bytes as they were received, including its attributes.
     pub fn raw(&self) -> &'a [u8] {
         let last = next_sibling(self.tape(), self.index()) - 1;
         let end = wire_end(&self.tape()[last], self.bytes());
         self.bytes().get(self.wire_start()..end).unwrap_or(&[])
     }
 
-    /// The tokens of the value, attributes included. Depths count from the value.
+    /// Iterates over the value's tokens, including its attributes. Depths are relative to the value.
     pub fn tokens(&self) -> Tokens<'a> {
         Tokens::new(self.source, self.wire_start(), self.span())
     }
 
-    /// A copy that owns itself.
+    /// Returns an owned copy of the value.
     #[inline]
     pub fn to_value(&self) -> Value {
         Value::from_view(self)
     }
 
-    /// Tokens follow each other without a gap, so one starts where the one before it ends.
+    /// Returns where the value starts in the window. Tokens are contiguous, so that is the end of the previous token.
     fn wire_start(&self) -> usize {
         match self.first().checked_sub(1) {
             Some(before) => wire_end(&self.tape()[before], self.bytes()),
@@ -375,7 +379,7 @@ impl fmt::Debug for View<'_> {
     }
 }
 
-/// The elements of a value. Made by [`View::items`].
+/// An iterator over the elements of a value. Returned by [`View::items`].
 #[derive(Clone)]
 pub struct Items<'a> {
     source: &'a Source,
@@ -408,7 +412,7 @@ impl fmt::Debug for Items<'_> {
     }
 }
 
-/// The keys and values of a map. Made by [`View::pairs`].
+/// An iterator over the key-value pairs of a map. Returned by [`View::pairs`].
 #[derive(Clone)]
 pub struct Pairs<'a>(Items<'a>);
 
@@ -434,7 +438,7 @@ impl fmt::Debug for Pairs<'_> {
     }
 }
 
-/// The chunks of a streamed string. Made by [`View::chunks`].
+/// An iterator over the chunks of a streamed string. Returned by [`View::chunks`].
 #[derive(Clone)]
 pub struct Chunks<'a> {
     view: View<'a>,
@@ -466,7 +470,7 @@ impl fmt::Debug for Chunks<'_> {
     }
 }
 
-/// The keys and values of all attributes of one value. Made by [`View::attributes`].
+/// An iterator over the key-value pairs of all attributes of a value. Returned by [`View::attributes`].
 #[derive(Clone, Debug)]
 pub struct Attributes<'a> {
     value: View<'a>,
