@@ -102,19 +102,19 @@ fn what_is_no_state_says_where() {
         other => panic!("{other:?}"),
     };
     let text = Node::from_state(&[]).unwrap_err().to_string();
-    assert_eq!(text, "a saved state: at byte 0: expected the state of such a node");
+    assert_eq!(text, "invalid saved state at byte 0: expected the state of this node type");
     assert_eq!(refusal(&[&[b'N', 9], &state[2..]].concat()).0, 1);
     assert_eq!(
         refusal(&state[..state.len() - 1]).1,
-        "the hash of what stands before it"
+        "a matching checksum"
     );
     let ready = ReadyNode::new(config(1), Stored::group(&voters(1)), false).unwrap();
-    assert_eq!(refusal(&ready.state()), (0, "the state of such a node"));
+    assert_eq!(refusal(&ready.state()), (0, "the state of this node type"));
     let mut longer = state[..state.len() - 8].to_vec();
     longer.push(0);
     let hash = fnv(&longer);
     longer.extend(hash.to_le_bytes());
-    assert_eq!(refusal(&longer), (longer.len() - 9, "the end"));
+    assert_eq!(refusal(&longer), (longer.len() - 9, "the end of the state"));
 }
 
 /// Errors name messages as `raftpb` does, in every language.
@@ -126,11 +126,11 @@ fn errors_say_the_names_of_the_wire() {
     };
     assert_eq!(
         text(MessageKind::CheckQuorum, 1),
-        "a message of kind MsgCheckQuorum never comes from another member"
+        "MsgCheckQuorum is a local message and cannot come from a peer"
     );
     assert_eq!(
         text(MessageKind::AppResp, 0),
-        "a message of kind MsgAppResp is not well formed: it has no term"
+        "invalid MsgAppResp message: it has no term"
     );
 }
 

@@ -153,7 +153,7 @@ pub enum ConfigError {
     #[error("max_inflight_bytes must be 0 or at least max_size_per_msg")]
     MaxInflightBytes,
     /// Lease-based reads are enabled without `check_quorum`.
-    #[error("lease based reads need check_quorum")]
+    #[error("lease-based reads require check_quorum")]
     LeaseWithoutCheckQuorum,
     /// The group ID is 0 or above [`MAX_GROUP_ID`](super::MAX_GROUP_ID).
     #[error("a group id must be from 1 to 9000000")]

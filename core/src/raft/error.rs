@@ -13,7 +13,7 @@ pub enum Error {
     #[error("{0}")]
     Config(ConfigError),
     /// The stored state is inconsistent.
-    #[error("what was stored does not fit together: {0}")]
+    #[error("inconsistent stored state: {0}")]
     Stored(&'static str),
     /// A proposal was dropped. It may be retried, possibly on another node.
     #[error("proposal dropped: {}", .0.text())]
@@ -29,7 +29,7 @@ pub enum Error {
     ConfChangeSkipped(u64),
     /// A snapshot's metadata contradicts the log. Has the same error code as
     /// [`UselessSnapshot`](Self::UselessSnapshot).
-    #[error("snapshot at index {index} is of no use: {reason}")]
+    #[error("invalid snapshot at index {index}: {reason}")]
     InvalidSnapshot {
         /// The index of the last entry that the snapshot covers.
         index: u64,
@@ -40,22 +40,22 @@ pub enum Error {
     #[error("read dropped: no leader is known")]
     ReadDropped,
     /// A message of a local-only kind was passed in as a message from a peer.
-    #[error("a message of kind {0} never comes from another member")]
+    #[error("{0} is a local message and cannot come from a peer")]
     LocalMessage(MessageKind),
     /// A response came from a node that is not a member.
     #[error("node {0} is not a member")]
     UnknownPeer(NodeId),
     /// A message is malformed, or does not fit this node's log or group.
-    #[error("a message of kind {0} is not well formed: {1}")]
+    #[error("invalid {0} message: {1}")]
     InvalidMessage(MessageKind, &'static str),
     /// A membership change cannot be applied.
     #[error("{0}")]
     Membership(MembershipError),
     /// The write ticket was never issued, or was already reported as persisted.
-    #[error("ticket {0} is not open")]
+    #[error("ticket {0} is unknown or already persisted")]
     UnknownTicket(u64),
     /// The index reported as applied was not yet emitted for applying, or is below the applied index.
-    #[error("index {index} cannot be applied now; between {from} and {to} can")]
+    #[error("applied index {index} is out of range; expected {from} to {to}")]
     NotApplying {
         /// The index that was reported as applied.
         index: u64,
@@ -68,10 +68,10 @@ pub enum Error {
     #[error("index {0} cannot be compacted")]
     NotCompactable(u64),
     /// The snapshot is older than the previous one, or covers entries that were not yet emitted for applying.
-    #[error("snapshot at index {0} is of no use")]
+    #[error("snapshot at index {0} is outdated or not yet applied")]
     UselessSnapshot(u64),
     /// The bytes are not a valid saved state of this type of node, or have an unsupported version.
-    #[error("a saved state: at byte {offset}: expected {expected}")]
+    #[error("invalid saved state at byte {offset}: expected {expected}")]
     State {
         /// The byte offset of the error.
         offset: usize,
@@ -121,11 +121,11 @@ impl Dropped {
     pub fn text(self) -> &'static str {
         match self {
             Self::NoLeader => "no leader is known",
-            Self::NotForwarded { .. } => "another node leads, and proposals are not forwarded",
-            Self::Removed => "this node leads and is no longer a member",
-            Self::Transferring { .. } => "leadership is being handed over",
-            Self::UncommittedLimit => "too much is proposed and not committed",
-            Self::Empty => "there is nothing in it",
+            Self::NotForwarded { .. } => "not the leader, and forwarding is disabled",
+            Self::Removed => "this leader was removed from the group",
+            Self::Transferring { .. } => "leadership transfer in progress",
+            Self::UncommittedLimit => "max_uncommitted_size exceeded",
+            Self::Empty => "it has no entries",
         }
     }
 }

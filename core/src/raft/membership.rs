@@ -486,7 +486,7 @@ impl Saved for IdSet {
         let ids: Vec<NodeId> = Saved::load(from)?;
         match ids.is_sorted_by(|one, next| one < next) {
             true => Ok(Self(ids)),
-            false => from.error("members in order"),
+            false => from.error("sorted node ids"),
         }
     }
 }

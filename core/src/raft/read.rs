@@ -175,7 +175,7 @@ impl Raft {
     /// Handles the leader's response to a read that this node forwarded.
     pub(super) fn handle_read_response(&mut self, message: &Message) -> Result<(), Error> {
         if message.entries.len() != 1 {
-            return Err(Error::InvalidMessage(message.kind, "it answers one read"));
+            return Err(Error::InvalidMessage(message.kind, "expected exactly one entry"));
         }
         self.read_states.push(ReadState {
             index: message.index,

@@ -206,7 +206,7 @@ impl Raft {
         let Ok(change) = wire::decode_change(entry) else {
             return Err(Error::InvalidMessage(
                 MessageKind::Prop,
-                "a change of membership cannot be read",
+                "a membership change cannot be decoded",
             ));
         };
         match self.conf_change_refusal(&change, self.pending_conf_index) {
@@ -434,7 +434,7 @@ impl Raft {
         if !follow {
             return Err(Error::InvalidMessage(
                 MessageKind::App,
-                "the entries do not follow one another",
+                "the entries are not consecutive",
             ));
         }
         let Some((previous, end)) = self.missing(to) else {
@@ -497,7 +497,7 @@ impl Raft {
         if !follows {
             return Err(Error::InvalidMessage(
                 message.kind,
-                "its entries do not follow one another",
+                "its entries are not consecutive",
             ));
         }
         let last = match self

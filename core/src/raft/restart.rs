@@ -63,7 +63,7 @@ impl Stored {
         if entries.all(|(entry, offset)| start.checked_add(offset) == Some(entry.index)) {
             return Ok(());
         }
-        Err(Error::Stored("the entries do not follow the snapshot one by one"))
+        Err(Error::Stored("the entries are not consecutive from the snapshot on"))
     }
 
     /// Terms in a log never decrease. As in etcd, a group may start at term 0 from a snapshot of term 1.
@@ -89,7 +89,7 @@ impl Stored {
             false => self.last().index,
         };
         if self.applied > limit {
-            return Err(Error::Stored("more is applied than is committed"));
+            return Err(Error::Stored("the applied index is beyond the committed log"));
         }
         // Rule 37: every membership change but the last is committed. A node that missed two could count a quorum that does not
         // overlap the current one.

@@ -20,7 +20,7 @@ static MARKER: [u8; BROKEN_RULES_MARKER.len()] = {
 /// A deliberate violation of a Raft rule. Requires the feature `broken-rules`, which is for tests and teaching.
 #[cfg_attr(
     not(feature = "broken-rules"),
-    allow(dead_code, unreachable_pub, reason = "there is nobody to name them")
+    allow(dead_code, unreachable_pub, reason = "only exported with the feature")
 )]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BrokenRule {

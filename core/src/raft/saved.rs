@@ -69,11 +69,11 @@ impl<'a> Source<'a> {
         let mut value = 0;
         for shift in (0..64).step_by(7) {
             let Some(&byte) = self.bytes.get(self.at) else {
-                return self.error("a number, before the end");
+                return self.error("a complete varint");
             };
             // The tenth byte holds one bit, and a trailing zero byte would be a non-minimal encoding.
             if shift == 63 && byte > 1 || shift > 0 && byte == 0 {
-                return self.error("a number of 64 bits");
+                return self.error("a 64-bit varint");
             }
             self.at += 1;
             value |= u64::from(byte & 0x7f) << shift;
@@ -94,7 +94,7 @@ impl<'a> Source<'a> {
                 self.at += bytes.len();
                 Ok(bytes)
             }
-            None => self.error("as many bytes as announced"),
+            None => self.error("as many bytes as declared"),
         }
     }
 }
@@ -184,7 +184,7 @@ impl Saved for u8 {
 
     fn load(from: &mut Source<'_>) -> Result<Self, Error> {
         let Some(&byte) = from.bytes.get(from.at) else {
-            return from.error("a byte, before the end");
+            return from.error("another byte");
         };
         from.at += 1;
         Ok(byte)
@@ -217,7 +217,7 @@ impl Saved for usize {
     }
 
     fn load(from: &mut Source<'_>) -> Result<Self, Error> {
-        usize::try_from(from.number()?).or_else(|_| from.error("a number that this platform can count to"))
+        usize::try_from(from.number()?).or_else(|_| from.error("a number that fits in usize"))
     }
 }
 
@@ -303,7 +303,7 @@ fn save_list<'a, T: Saved + 'a>(values: impl ExactSizeIterator<Item = &'a T>, to
 /// Each value takes at least one byte, so a forged length fails at the end of the input.
 fn load_list<T: Saved, L: Default + Extend<T>>(from: &mut Source<'_>) -> Result<L, Error> {
     if from.depth == MAX_DEPTH {
-        return from.error("no list so deep");
+        return from.error("at most 16 nested lists");
     }
     from.depth += 1;
     let mut list = L::default();
@@ -393,17 +393,17 @@ pub(super) trait Machine: Saved {
     fn from_bytes(bytes: &[u8]) -> Result<Self, Error> {
         let mut from = Source { bytes, at: 0, depth: 0 };
         if bytes.first() != Some(&Self::KIND) {
-            return from.error("the state of such a node");
+            return from.error("the state of this node type");
         }
         let has_later = bytes.get(1) == Some(&VERSION_WITH_LATER_FIELDS);
         if bytes.get(1) != Some(&VERSION) && !has_later {
             from.at = 1;
-            return from.error("a state of this version");
+            return from.error("a supported version");
         }
         let end = bytes.len().saturating_sub(HASH);
         if bytes[end..] != hash_of(&bytes[..end]) {
             from.at = end;
-            return from.error("the hash of what stands before it");
+            return from.error("a matching checksum");
         }
         from.at = 2;
         from.bytes = &bytes[..end];
@@ -412,11 +412,11 @@ pub(super) trait Machine: Saved {
             machine.load_later(&mut from)?;
         }
         if from.at != end {
-            return from.error("the end");
+            return from.error("the end of the state");
         }
         match machine.is_sound() {
             true => Ok(machine),
-            false => from.error("a state that a node can be in"),
+            false => from.error("a consistent node state"),
         }
     }
 }
@@ -481,7 +481,7 @@ pub(super) mod as_serde {
             let bytes: Option<Vec<u8>> = text.as_bytes().chunks(2).map(byte).collect();
             match bytes {
                 Some(bytes) => self.visit_bytes(&bytes),
-                None => Err(E::custom("not hexadecimal digits")),
+                None => Err(E::custom("expected pairs of hex digits")),
             }
         }
 

@@ -131,7 +131,7 @@ impl Raft {
         // Before the window, or overtaken by a leader's snapshot, there is nothing to compare with.
         if let Some(term) = self.log.term(index) {
             if term != metadata.term {
-                return invalid("its term must be that of its last entry, which a Node has in term_at");
+                return invalid("its term must be that of its last entry; see term_at");
             }
             let is_current =
                 !metadata.conf_state.voters.is_empty() && !self.log.has_conf_change(index, self.log.applying);

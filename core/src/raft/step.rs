@@ -12,7 +12,7 @@ use super::trace::{Dropped, Trace};
 pub(super) const LIMIT: u64 = 1 << 63;
 
 /// The error text for a message with a term or index of [`LIMIT`] or more.
-pub(super) const BEYOND: &str = "a term or an index is beyond all that can be reached";
+pub(super) const BEYOND: &str = "a term or index is 2^63 or more";
 
 impl Raft {
     /// Processes a message from another member. Rejects local-only kinds.
@@ -148,7 +148,7 @@ impl Raft {
             MessageKind::AppResp if message.index > self.log.last_index() => {
                 return Err(Error::InvalidMessage(
                     message.kind,
-                    "its index is behind the end of the leader's log",
+                    "its index is beyond the leader's last index",
                 ));
             }
             MessageKind::AppResp => self.handle_append_response(&message),

@@ -16,7 +16,7 @@ use super::state::Role;
 #[non_exhaustive]
 #[allow(
     missing_docs,
-    reason = "fields are named after what they hold; each variant says what happened"
+    reason = "field names are self-explanatory; each variant is documented"
 )]
 pub enum Trace {
     /// The node started from its stored state.
@@ -253,7 +253,7 @@ impl VoteRefusal {
 /// The reason why a membership change was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[allow(missing_docs, reason = "fields are named after what they hold")]
+#[allow(missing_docs, reason = "field names are self-explanatory")]
 pub enum ConfChangeRefusal {
     /// An earlier membership change may not be applied yet.
     Pending { index: u64, applied: u64 },

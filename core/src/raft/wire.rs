@@ -31,7 +31,7 @@ pub enum Dialect {
 
 /// An error in decoding the Raft wire format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
-#[error("at byte {offset}: {expected}")]
+#[error("at byte {offset}: expected {expected}")]
 pub struct WireError {
     /// The byte offset of the error, from the start of the message or of the nested message that contains it.
     pub offset: usize,
@@ -251,9 +251,9 @@ impl<'a> Reader<'a> {
     fn varint(&mut self) -> Result<u64, WireError> {
         let mut value = 0u64;
         for shift in (0..70).step_by(7) {
-            let byte = *self.bytes.get(self.at).ok_or(self.error("a number, before the end"))?;
+            let byte = *self.bytes.get(self.at).ok_or(self.error("a complete varint"))?;
             if shift == 63 && byte > 1 {
-                return Err(self.error("a number of 64 bits"));
+                return Err(self.error("a 64-bit varint"));
             }
             self.at += 1;
             value |= u64::from(byte & 0x7f) << shift;
@@ -261,14 +261,14 @@ impl<'a> Reader<'a> {
                 return Ok(value);
             }
         }
-        Err(self.error("a number of 64 bits"))
+        Err(self.error("a 64-bit varint"))
     }
 
     fn take(&mut self, len: u64) -> Result<&'a [u8], WireError> {
         let end = usize::try_from(len).ok().and_then(|len| self.at.checked_add(len));
         let bytes = end
             .and_then(|end| self.bytes.get(self.at..end))
-            .ok_or(self.error("as many bytes as announced"))?;
+            .ok_or(self.error("as many bytes as declared"))?;
         self.at += bytes.len();
         Ok(bytes)
     }
@@ -289,7 +289,7 @@ impl<'a> Reader<'a> {
                 }
                 1 => drop(self.take(8)?),
                 5 => drop(self.take(4)?),
-                _ => return Err(self.error("a field of a known wire type")),
+                _ => return Err(self.error("a known wire type")),
             }
         }
         Ok(None)
@@ -328,7 +328,7 @@ pub fn decode_message(bytes: &[u8], dialect: Dialect) -> Result<Message, WireErr
     let etcd = dialect == Dialect::Etcd;
     fields!(bytes, reader, {
         Number(1, kind) => {
-            message.kind = MessageKind::from_number(kind).ok_or(reader.error("a known kind of message"))?;
+            message.kind = MessageKind::from_number(kind).ok_or(reader.error("a known message type"))?;
         },
         Number(2, to) => message.to = to,
         Number(3, from) => message.from = from,
@@ -375,7 +375,7 @@ pub fn decode_entry_as(bytes: &[u8], dialect: Dialect) -> Result<Entry, WireErro
         data: &[],
     };
     fields!(bytes, reader, {
-        Number(1, kind) => parts.kind = EntryKind::from_number(kind).ok_or(reader.error("a known kind of entry"))?,
+        Number(1, kind) => parts.kind = EntryKind::from_number(kind).ok_or(reader.error("a known entry type"))?,
         Number(2, value) => term = value,
         Number(3, value) => index = value,
         Bytes(4, data) => parts.data = data,
@@ -476,7 +476,7 @@ pub fn decode_change_v1(bytes: &[u8]) -> Result<ConfChange, WireError> {
     };
     fields!(bytes, reader, {
         Field::Number(1, id) => change.id = id,
-        Field::Number(2, kind) => change.kind = ConfChangeKind::from_number(kind).ok_or(reader.error("a known change"))?,
+        Field::Number(2, kind) => change.kind = ConfChangeKind::from_number(kind).ok_or(reader.error("a known change type"))?,
         Field::Number(3, id) => change.node_id = id,
         Field::Bytes(4, context) => change.context = context.to_vec(),
     });
@@ -506,7 +506,7 @@ fn decode_single(bytes: &[u8]) -> Result<ConfChangeSingle, WireError> {
         node_id: 0,
     };
     fields!(bytes, reader, {
-        Field::Number(1, kind) => single.kind = ConfChangeKind::from_number(kind).ok_or(reader.error("a known change"))?,
+        Field::Number(1, kind) => single.kind = ConfChangeKind::from_number(kind).ok_or(reader.error("a known change type"))?,
         Field::Number(2, id) => single.node_id = id,
     });
     Ok(single)

@@ -42,40 +42,40 @@ impl Protocol {
 #[non_exhaustive]
 pub enum EncodeError {
     /// A simple string or error contains a CR or LF.
-    #[error("a simple string or error cannot hold a line break; a bulk string or bulk error can")]
+    #[error("a simple string or error cannot contain a line break; use a bulk string or bulk error")]
     LineBreak,
     /// A big number is not an optional sign and decimal digits.
-    #[error("a big number is an optional sign and decimal digits")]
+    #[error("a big number must be an optional sign and decimal digits")]
     InvalidBigNumber,
     /// The text of a double is malformed.
-    #[error("a double is a decimal floating point number, inf, -inf or nan")]
+    #[error("a double must be a decimal number, inf, -inf or nan")]
     InvalidDouble,
     /// A push was started inside another value.
-    #[error("a push stands at top level only")]
+    #[error("a push is only allowed at top level")]
     NestedPush,
     /// `end` or `end_string` was called without a matching open stream.
-    #[error("no stream is open here")]
+    #[error("no open stream to end")]
     UnexpectedEnd,
     /// A streamed map ends between a key and its value.
     #[error("the last key of the map has no value")]
     OddMap,
     /// Attributes are not followed by a value.
-    #[error("attributes must be followed by the value that they decorate")]
+    #[error("attributes must be followed by a value")]
     DanglingAttribute,
     /// A streamed value was started in RESP2, which has none.
     #[error("streams need RESP3")]
     NotInResp2,
     /// A streamed string was given something other than a chunk, or a chunk was written outside a streamed string.
-    #[error("a streamed string holds chunks and only chunks")]
+    #[error("chunks are required inside a streamed string and invalid outside")]
     ChunkExpected,
     /// A chunk is empty, which on the wire would end the string.
     #[error("an empty chunk would end the string")]
     EmptyChunk,
     /// A value was started and is not yet complete.
-    #[error("a value is not finished")]
+    #[error("the current value is incomplete")]
     Incomplete,
     /// The element count does not fit in a signed 64-bit integer.
-    #[error("a value has at most 2^63 - 1 elements")]
+    #[error("a value cannot exceed 2^63 - 1 elements")]
     TooManyElements,
 }
 

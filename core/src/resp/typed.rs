@@ -65,7 +65,7 @@ impl<'a> Reply<'a> {
     fn new(value: &'a Value, depth: usize) -> Result<Self, TypeError> {
         match value.plain() {
             error if error.is_error() => Err(TypeError(error.as_str().unwrap_or("an error").into())),
-            _ if depth == 0 => Err(TypeError("the reply is too deep".into())),
+            _ if depth == 0 => Err(TypeError("the reply is nested too deeply".into())),
             value => Ok(Self(value, depth - 1)),
         }
     }
@@ -144,11 +144,11 @@ impl<'de> de::Deserializer<'de> for Reply<'de> {
         deserialize_i32 visit_i32 "a number"
         deserialize_i64 visit_i64 "a number"
         deserialize_i128 visit_i128 "a number"
-        deserialize_u8 visit_u8 "a number of 0 to 255"
-        deserialize_u16 visit_u16 "a number of 0 to 65535"
-        deserialize_u32 visit_u32 "a number that is not negative"
-        deserialize_u64 visit_u64 "a number that is not negative"
-        deserialize_u128 visit_u128 "a number that is not negative"
+        deserialize_u8 visit_u8 "a number from 0 to 255"
+        deserialize_u16 visit_u16 "a number from 0 to 65535"
+        deserialize_u32 visit_u32 "a non-negative number"
+        deserialize_u64 visit_u64 "a non-negative number"
+        deserialize_u128 visit_u128 "a non-negative number"
         deserialize_f32 visit_f32 "a number"
         deserialize_f64 visit_f64 "a number"
     }
@@ -162,7 +162,7 @@ impl<'de> de::Deserializer<'de> for Reply<'de> {
             Value::Integer(1) => true,
             text if ["1", "true", "OK"].iter().any(|yes| text == yes) => true,
             text if ["0", "false"].iter().any(|no| text == no) => false,
-            _ => return Err(TypeError(format!("expected yes or no, found {}", reply.is()))),
+            _ => return Err(TypeError(format!("expected a boolean, found {}", reply.is()))),
         })
     }
 
@@ -304,7 +304,7 @@ mod tests {
         );
         assert_eq!(
             read::<u8>(b":300\r\n"),
-            Err("expected a number of 0 to 255, found integer `300`".into())
+            Err("expected a number from 0 to 255, found integer `300`".into())
         );
         assert_eq!(read::<i64>(b"-ERR no such key\r\n"), Err("ERR no such key".into()));
         assert_eq!(read::<i64>(b"_\r\n"), Err("expected a number, found null".into()));
@@ -316,7 +316,7 @@ mod tests {
         let deep = b"*1\r\n".repeat(900);
         assert_eq!(
             read::<serde_json::Value>(&[&deep[..], b":1\r\n"].concat()),
-            Err("the reply is too deep".into())
+            Err("the reply is nested too deeply".into())
         );
     }
 }
