@@ -102,12 +102,12 @@ fn what_is_no_state_says_where() {
         other => panic!("{other:?}"),
     };
     let text = Node::from_state(&[]).unwrap_err().to_string();
-    assert_eq!(text, "invalid saved state at byte 0: expected the state of this node type");
-    assert_eq!(refusal(&[&[b'N', 9], &state[2..]].concat()).0, 1);
     assert_eq!(
-        refusal(&state[..state.len() - 1]).1,
-        "a matching checksum"
+        text,
+        "invalid saved state at byte 0: expected the state of this node type"
     );
+    assert_eq!(refusal(&[&[b'N', 9], &state[2..]].concat()).0, 1);
+    assert_eq!(refusal(&state[..state.len() - 1]).1, "a matching checksum");
     let ready = ReadyNode::new(config(1), Stored::group(&voters(1)), false).unwrap();
     assert_eq!(refusal(&ready.state()), (0, "the state of this node type"));
     let mut longer = state[..state.len() - 8].to_vec();

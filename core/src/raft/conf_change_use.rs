@@ -6,8 +6,8 @@ use super::saved::{Saved, Sink, Source};
 
 /// The driver's use of membership changes since the node started.
 ///
-/// A driver may decline a change by not applying it, so a skipped change is an error only for one that proposes changes and has never
-/// applied any.
+/// A driver may decline a change by not applying it, so a skipped change is an error only for one that proposes changes
+/// and has never applied any.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) enum ConfChangeUse {
     #[default]

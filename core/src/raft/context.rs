@@ -38,7 +38,7 @@ impl Entry {
     #[must_use]
     pub fn with_context(self, context: &[u8]) -> Self {
         let Parts { kind, data, .. } = self.parts();
-        Self::of_parts(self.term, self.index, Parts { kind, context, data })
+        Self::from_parts(self.term, self.index, Parts { kind, context, data })
     }
 
     /// Returns the context that the proposer attached to the entry, or an empty slice.
@@ -57,7 +57,7 @@ impl Entry {
         self.parts().kind != EntryKind::Normal
     }
 
-    pub(super) fn of_parts(term: u64, index: u64, Parts { kind, context, data }: Parts<'_>) -> Self {
+    pub(super) fn from_parts(term: u64, index: u64, Parts { kind, context, data }: Parts<'_>) -> Self {
         if context.is_empty() {
             let data = data.into();
             return Self {

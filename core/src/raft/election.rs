@@ -318,12 +318,12 @@ impl Raft {
     /// Learns the commit index from a vote message, as raft-rs does. An entry with that index and term is committed in
     /// any log that contains it.
     fn commit_by_vote(&mut self, message: &Message) -> Result<(), Error> {
-        let said = EntryId {
+        let reported = EntryId {
             index: message.commit,
             term: message.commit_term,
         };
         if self.config.commit_by_vote && self.role != Role::Leader {
-            self.learn_commit(said);
+            self.learn_commit(reported);
         }
         Ok(())
     }

@@ -1,4 +1,5 @@
-//! The first write of a [`Node`](super::Node). It must leave a disk from which the node can restart, even if it is torn.
+//! The first write of a [`Node`](super::Node). It must leave a disk from which the node can restart, even if it is
+//! torn.
 
 use super::config::Stored;
 use super::error::Error;

@@ -11,7 +11,7 @@ const TERMS_PER_GROUP: u64 = 1_000_000_000;
 /// The highest group ID. Its terms are below 2^53, so JavaScript numbers represent them exactly.
 pub const MAX_GROUP_ID: u64 = 9_000_000;
 
-/// Moves a new group or an empty disk into the group's terms, and refuses a disk of another group.
+/// Moves a new group or an empty disk into the group's terms, and rejects a disk of another group.
 pub(super) fn claim(stored: &mut Stored, group_id: u64) -> Result<(), Error> {
     if !(1..=MAX_GROUP_ID).contains(&group_id) {
         return Err(Error::Config(ConfigError::GroupId));
@@ -39,7 +39,8 @@ pub(super) fn claim(stored: &mut Stored, group_id: u64) -> Result<(), Error> {
     }
 }
 
-/// Refuses a message of another group. Proposals and reads have no term, but go only to a leader whose messages were accepted.
+/// Rejects a message of another group. Proposals and reads have no term, but go only to a leader whose messages were
+/// accepted.
 pub(super) fn check(message: &Message, group_id: u64) -> Result<(), Error> {
     let has_term = message.term != 0 || message.kind == MessageKind::PreVoteResp;
     match has_term && message.term / TERMS_PER_GROUP != group_id {

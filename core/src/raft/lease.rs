@@ -24,7 +24,7 @@ pub(super) struct Lease {
 }
 
 impl Lease {
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         self.promised_ticks < LIMIT
     }
 

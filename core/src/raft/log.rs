@@ -132,8 +132,8 @@ impl Log {
     }
 
     fn entry(&self, index: u64) -> Option<&Entry> {
-        let place = index.checked_sub(self.first_index())?;
-        self.entries.get(usize::try_from(place).ok()?)
+        let position = index.checked_sub(self.first_index())?;
+        self.entries.get(usize::try_from(position).ok()?)
     }
 
     /// Returns the term of the entry at `index`, unless it is compacted or beyond the end of the log.
@@ -211,15 +211,19 @@ impl Log {
             return Ok(None);
         }
         let last = previous.index + entries.len() as u64;
-        if let Some(place) = self.find_conflict(&entries, tracer) {
-            let index = entries[place].index;
+        if let Some(position) = self.find_conflict(&entries, tracer) {
+            let index = entries[position].index;
             if index <= self.committed {
                 return Err(Conflict {
                     index,
                     committed: self.committed,
                 });
             }
-            let entries = if place == 0 { entries } else { entries[place..].to_vec() };
+            let entries = if position == 0 {
+                entries
+            } else {
+                entries[position..].to_vec()
+            };
             self.append(entries, tracer);
         }
         self.commit_to(commit.min(last))?;
@@ -228,10 +232,10 @@ impl Log {
 
     /// Returns the position in `entries` of the first one that the log does not contain.
     fn find_conflict(&self, entries: &[Entry], tracer: &mut Tracer) -> Option<usize> {
-        let place = entries
+        let position = entries
             .iter()
             .position(|entry| self.term(entry.index) != Some(entry.term))?;
-        let entry = &entries[place];
+        let entry = &entries[position];
         if entry.index <= self.last_index() {
             tracer.emit(|| Trace::ConflictFound {
                 index: entry.index,
@@ -239,7 +243,7 @@ impl Log {
                 term: entry.term,
             });
         }
-        Some(place)
+        Some(position)
     }
 
     /// Returns the last index up to `index` whose term is at most `term`, with its term: the logs may match there. The
@@ -502,13 +506,13 @@ impl Log {
 
     /// Checks the invariants: the entries are consecutive, and the positions are in order. (An incoming snapshot is
     /// committed, but is applied only once it is durable.)
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         if self.start.index >= LIMIT {
             return false;
         }
         let (first, end) = (self.first_index(), self.last_index() + 1);
-        let mut follow = self.entries.iter().zip(first..);
-        follow.all(|(entry, index)| entry.index == index)
+        let mut indexed = self.entries.iter().zip(first..);
+        indexed.all(|(entry, index)| entry.index == index)
             && (first..=end).contains(&self.stable_end)
             && (self.stable_end..=end).contains(&self.persisting_end)
             && (self.start.index..end).contains(&self.committed)

@@ -16,14 +16,14 @@ pub struct IdSet(Vec<NodeId>);
 
 impl IdSet {
     pub(super) fn insert(&mut self, id: NodeId) {
-        if let Err(place) = self.0.binary_search(&id) {
-            self.0.insert(place, id);
+        if let Err(position) = self.0.binary_search(&id) {
+            self.0.insert(position, id);
         }
     }
 
     fn remove(&mut self, id: NodeId) {
-        if let Ok(place) = self.0.binary_search(&id) {
-            self.0.remove(place);
+        if let Ok(position) = self.0.binary_search(&id) {
+            self.0.remove(position);
         }
     }
 
@@ -264,13 +264,13 @@ impl Members {
     }
 
     pub(super) fn get(&self, id: NodeId) -> Option<&Progress> {
-        let place = self.progress.binary_search_by_key(&id, |(id, _)| *id).ok()?;
-        Some(&self.progress[place].1)
+        let position = self.progress.binary_search_by_key(&id, |(id, _)| *id).ok()?;
+        Some(&self.progress[position].1)
     }
 
     pub(super) fn get_mut(&mut self, id: NodeId) -> Option<&mut Progress> {
-        let place = self.progress.binary_search_by_key(&id, |(id, _)| *id).ok()?;
-        Some(&mut self.progress[place].1)
+        let position = self.progress.binary_search_by_key(&id, |(id, _)| *id).ok()?;
+        Some(&mut self.progress[position].1)
     }
 
     /// Returns the voters and learners.
@@ -288,8 +288,8 @@ impl Members {
     }
 
     /// Returns the ID at `position` in ascending order, or `None` past the end.
-    pub(super) fn id_at(&self, place: usize) -> Option<NodeId> {
-        self.progress.get(place).map(|(id, _)| *id)
+    pub(super) fn id_at(&self, position: usize) -> Option<NodeId> {
+        self.progress.get(position).map(|(id, _)| *id)
     }
 
     pub(super) fn window(&self) -> Window {
@@ -297,7 +297,7 @@ impl Members {
     }
 
     /// Checks the invariants: the progress list is sorted, and has an entry for every member.
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         let config = &self.config;
         let sets = [
             &config.incoming,
@@ -307,7 +307,7 @@ impl Members {
         ];
         let mut named = sets.iter().flat_map(|set| set.as_slice());
         self.progress.is_sorted_by(|(one, _), (next, _)| one < next)
-            && self.progress.iter().all(|(_, progress)| progress.is_sound())
+            && self.progress.iter().all(|(_, progress)| progress.is_valid())
             && named.all(|id| self.get(*id).is_some())
     }
 
@@ -340,9 +340,9 @@ impl Members {
         }
         let next = self.clone().apply(changes, last_index)?;
         let (old, new) = (&self.config.incoming, &next.config.incoming);
-        let gone = old.0.iter().filter(|&&id| !new.contains(id)).count();
-        let come = new.0.iter().filter(|&&id| !old.contains(id)).count();
-        if gone + come > 1 {
+        let removed = old.0.iter().filter(|&&id| !new.contains(id)).count();
+        let added = new.0.iter().filter(|&&id| !old.contains(id)).count();
+        if removed + added > 1 {
             return Err(MembershipError::TooManyChanged);
         }
         Ok(next)
@@ -467,8 +467,8 @@ impl Members {
     fn add(&mut self, id: NodeId, last_index: u64, is_learner: bool) {
         let mut progress = Progress::new(0, last_index.max(1), self.window, is_learner);
         progress.recent_active = true;
-        if let Err(place) = self.progress.binary_search_by_key(&id, |(id, _)| *id) {
-            self.progress.insert(place, (id, progress));
+        if let Err(position) = self.progress.binary_search_by_key(&id, |(id, _)| *id) {
+            self.progress.insert(position, (id, progress));
         }
     }
 

@@ -53,11 +53,11 @@ impl MemoryLog {
         }
         if let Some(snapshot) = snapshot {
             self.0.entries.clear();
-            self.begin_with(snapshot);
+            self.set_snapshot(snapshot);
         }
         let entries = &entries[entries.partition_point(|entry| entry.index <= self.0.snapshot.metadata.index)..];
         if let Some(first) = entries.first() {
-            self.0.entries.truncate(self.place(first.index));
+            self.0.entries.truncate(self.position(first.index));
             self.0.entries.extend_from_slice(entries);
         }
         self.0.hard_state = hard_state.unwrap_or(self.0.hard_state);
@@ -73,14 +73,14 @@ impl MemoryLog {
         if index <= self.0.snapshot.metadata.index || index > self.last_index() {
             return Err(Error::UselessSnapshot(index));
         }
-        self.0.entries.drain(..=self.place(index));
-        self.begin_with(snapshot);
+        self.0.entries.drain(..=self.position(index));
+        self.set_snapshot(snapshot);
         Ok(())
     }
 
     /// Returns the stored entries from `index` on, without those that are compacted.
     pub fn entries_from(&self, index: u64) -> &[Entry] {
-        &self.0.entries[self.place(index)..]
+        &self.0.entries[self.position(index)..]
     }
 
     /// Returns the index of the last entry, or of the snapshot if there are no entries.
@@ -97,11 +97,11 @@ impl MemoryLog {
         self.0.clone()
     }
 
-    fn place(&self, index: u64) -> usize {
+    fn position(&self, index: u64) -> usize {
         self.0.entries.partition_point(|entry| entry.index < index)
     }
 
-    fn begin_with(&mut self, snapshot: Snapshot) {
+    fn set_snapshot(&mut self, snapshot: Snapshot) {
         (self.0.applied, self.0.conf_state) = (snapshot.metadata.index, snapshot.metadata.conf_state.clone());
         self.0.snapshot = snapshot;
     }

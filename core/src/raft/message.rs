@@ -339,7 +339,7 @@ pub struct ConfState {
 
 impl ConfState {
     /// Returns whether `id` is a voter or a learner.
-    pub(super) fn names(&self, id: NodeId) -> bool {
+    pub(super) fn contains(&self, id: NodeId) -> bool {
         let all = [&self.voters, &self.learners, &self.voters_outgoing];
         all.iter().any(|ids| ids.contains(&id))
     }

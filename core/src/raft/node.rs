@@ -18,7 +18,7 @@ use super::message::{
 use super::pending_reads::PendingReads;
 use super::progress::Progress;
 use super::read::ReadState;
-use super::ready::{Before, Ready};
+use super::ready::{PreviousState, Ready};
 use super::rules::{BrokenRule, Rules};
 use super::saved::{Machine, Source, saved};
 use super::state::{Raft, Role, SoftState};
@@ -104,7 +104,7 @@ pub enum Proposed {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node {
     raft: Raft,
-    before: Before,
+    previous_state: PreviousState,
     outputs: VecDeque<Output>,
     next_ticket: Ticket,
     /// The outstanding tickets, each with the messages that are held until its write is durable (rule 2).
@@ -165,14 +165,14 @@ impl Node {
             group_id::claim(&mut stored, group_id)?;
         }
         let raft = Raft::new(config, stored, rules)?;
-        let before = Before {
+        let previous_state = PreviousState {
             soft: raft.soft_state(),
             hard: raft.hard_state(),
         };
-        first_write.started(&raft.log, before.hard);
+        first_write.started(&raft.log, previous_state.hard);
         Ok(Self {
             raft,
-            before,
+            previous_state,
             outputs: VecDeque::new(),
             next_ticket: 1,
             tickets: VecDeque::new(),
@@ -222,7 +222,7 @@ impl Node {
             self.outputs
                 .extend(self.raft.tracer.events.drain(..).map(Output::Trace));
         }
-        self.lose_reads_of_old_leader();
+        self.fail_reads_of_old_leader();
         if !self.raft.reads.lost.is_empty() {
             let lost = self.raft.reads.lost.drain(..);
             self.outputs.extend(lost.map(|context| Output::ReadLost { context }));
@@ -232,17 +232,17 @@ impl Node {
                 self.outputs.push_back(Output::Fetch { to, previous, end });
             }
         }
-        let ready = self.raft.has_ready(&self.before, false);
+        let ready = self.raft.has_ready(&self.previous_state, false);
         if ready {
-            let stored = self.before.hard;
-            let ready = self.raft.cut(&mut self.before, false);
-            self.hand_out(ready, stored);
+            let stored = self.previous_state.hard;
+            let ready = self.raft.take_ready(&mut self.previous_state, false);
+            self.emit_ready(ready, stored);
         }
         ready
     }
 
     #[inline]
-    fn lose_reads_of_old_leader(&mut self) {
+    fn fail_reads_of_old_leader(&mut self) {
         let leader = (self.raft.term, self.raft.lead);
         self.reads.check_leader(leader, &mut self.raft.reads.lost);
     }
@@ -265,7 +265,7 @@ impl Node {
         self.next_ticket - 1
     }
 
-    fn hand_out_reads(&mut self, reads: &mut Vec<ReadState>) {
+    fn emit_reads(&mut self, reads: &mut Vec<ReadState>) {
         for read in reads.drain(..) {
             if read.index <= self.raft.log.applied || self.raft.rules.broken(BrokenRule::ReadBeforeApplied) {
                 let ReadState { index, context } = read;
@@ -278,7 +278,7 @@ impl Node {
         self.raft.read_states = core::mem::take(reads);
     }
 
-    fn hand_out(&mut self, mut ready: Ready, stored: HardState) {
+    fn emit_ready(&mut self, mut ready: Ready, stored: HardState) {
         let has_write = ready.hard_state.is_some() || ready.snapshot.is_some() || !ready.entries.is_empty();
         let mut held = core::mem::take(&mut self.raft.after_append);
         let mut earlier_write = None;
@@ -286,7 +286,7 @@ impl Node {
             held.extend(self.raft.append_response(&ready));
             if self.next_ticket == 1 {
                 let first_write = core::mem::take(&mut self.first_write);
-                earlier_write = first_write.prepare(&mut ready, &self.raft.log, stored, self.before.hard);
+                earlier_write = first_write.prepare(&mut ready, &self.raft.log, stored, self.previous_state.hard);
             }
         }
         self.raft.accept(&ready, false);
@@ -298,7 +298,7 @@ impl Node {
             });
         }
         if !ready.read_states.is_empty() {
-            self.hand_out_reads(&mut ready.read_states);
+            self.emit_reads(&mut ready.read_states);
         }
         if !ready.messages.is_empty() {
             self.outputs.extend(ready.messages.drain(..).map(Output::Send));
@@ -540,7 +540,7 @@ impl Node {
         message.entries = Vec::from([Entry::normal(context)]);
         self.raft.step(message)?;
         if let Some(context) = forwarded {
-            self.lose_reads_of_old_leader();
+            self.fail_reads_of_old_leader();
             let ticks = 2 * self.raft.config.election_tick;
             self.reads.forward(context, (self.raft.term, self.raft.lead), ticks);
         }
@@ -744,12 +744,12 @@ impl Node {
 impl Machine for Node {
     const KIND: u8 = b'N';
 
-    fn is_sound(&self) -> bool {
-        self.raft.is_sound()
+    fn is_valid(&self) -> bool {
+        self.raft.is_valid()
             && self.tickets.iter().is_sorted_by(|(one, _), (next, _)| one < next)
             && self.tickets.back().is_none_or(|(last, _)| *last < self.next_ticket)
             && self.next_ticket < super::step::LIMIT
-            && self.reads.is_sound()
+            && self.reads.is_valid()
     }
 
     fn save_later(&self, to: &mut Vec<u8>) {
@@ -773,7 +773,7 @@ saved!(enum Output {
     6 => Fetch { to, previous, end },
     7 => Trace(trace),
 });
-saved!(struct Node { raft, before, outputs, next_ticket, tickets } later {
+saved!(struct Node { raft, previous_state, outputs, next_ticket, tickets } later {
     reads, repeats_reads, group_id, first_write, conf_changes
 });
 

@@ -1,6 +1,7 @@
 //! Entries that the driver is still applying when a leader's snapshot replaces them (rule 36).
 //!
-//! The driver may finish them or skip them. Their membership changes must not be applied on top of the snapshot's members.
+//! The driver may finish them or skip them. Their membership changes must not be applied on top of the snapshot's
+//! members.
 
 use alloc::vec::Vec;
 
@@ -24,8 +25,8 @@ pub(super) struct Overtaken {
 }
 
 impl Overtaken {
-    pub(super) fn is_sound(&self) -> bool {
-        self.members.is_sound() && self.last_applied_change < LIMIT
+    pub(super) fn is_valid(&self) -> bool {
+        self.members.is_valid() && self.last_applied_change < LIMIT
     }
 }
 

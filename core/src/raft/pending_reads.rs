@@ -74,8 +74,8 @@ impl PendingReads {
 
     /// Holds a read until its index is applied.
     pub(super) fn hold(&mut self, read: ReadState) {
-        let place = self.confirmed.partition_point(|(_, other)| other.index <= read.index);
-        self.confirmed.insert(place, (self.next_number, read));
+        let position = self.confirmed.partition_point(|(_, other)| other.index <= read.index);
+        self.confirmed.insert(position, (self.next_number, read));
         self.next_number = self.next_number.wrapping_add(1);
     }
 
@@ -95,7 +95,7 @@ impl PendingReads {
     }
 
     /// A loaded count must not make `expire` allocate without bound.
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         self.forwarded.values().all(|read| read.count <= u64::from(u16::MAX))
     }
 }

@@ -162,7 +162,7 @@ impl Progress {
     }
 
     /// Checks the invariants that the code relies on.
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         let sent = self.inflights.messages.iter();
         let bytes = sent.fold(0u128, |sum, (_, bytes)| sum + u128::from(*bytes));
         self.matched < self.next
@@ -298,7 +298,7 @@ mod tests {
 
     /// etcd: `TestProgressMaybeDecr`.
     #[test]
-    fn rule_16_a_refusal_never_goes_below_what_matches() {
+    fn rule_16_a_rejection_keeps_next_above_the_match_index() {
         use ProgressState::{Probe, Replicate};
         let cases = [
             (Replicate, 5, 10, 5, 5, false, 10),
@@ -313,9 +313,9 @@ mod tests {
             (Probe, 0, 10, 9, 0, true, 1),
             (Probe, 5, 10, 9, 2, true, 6),
         ];
-        for (state, matched, next, rejected, hint, news, expected) in cases {
+        for (state, matched, next, rejected, hint, changed, expected) in cases {
             let mut progress = progress(state, matched, next);
-            assert_eq!(progress.maybe_decrease(rejected, hint), news);
+            assert_eq!(progress.maybe_decrease(rejected, hint), changed);
             assert_eq!(progress.next, expected);
             assert_eq!(progress.matched, matched);
         }
@@ -343,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn after_a_snapshot_the_probe_starts_behind_it() {
+    fn probing_resumes_after_the_snapshot_index() {
         let mut progress = progress(ProgressState::Probe, 1, 2);
         progress.become_snapshot(10);
         progress.become_probe();

@@ -58,7 +58,7 @@ impl Reads {
     }
 
     /// Checks the invariants that the code relies on.
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         self.round < LIMIT && self.waiting.iter().all(|read| read.round <= self.round)
     }
 

@@ -58,18 +58,18 @@ impl Ready {
 
 /// The soft and hard state of the previous [`Ready`], so that only changes are emitted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Before {
+pub(super) struct PreviousState {
     pub(super) soft: SoftState,
     pub(super) hard: HardState,
 }
 
 impl Raft {
     /// Returns whether there is pending work.
-    pub(super) fn has_ready(&self, before: &Before, apply_unstable: bool) -> bool {
+    pub(super) fn has_ready(&self, previous_state: &PreviousState, apply_unstable: bool) -> bool {
         let hard = self.hard_state();
         self.append_pending
-            || self.soft_state() != before.soft
-            || (!hard.is_empty() && hard != before.hard)
+            || self.soft_state() != previous_state.soft
+            || (!hard.is_empty() && hard != previous_state.hard)
             || self.log.next_snapshot().is_some()
             || !self.messages.is_empty()
             || !self.after_append.is_empty()
@@ -79,7 +79,7 @@ impl Raft {
     }
 
     /// Takes all pending work. Messages that must wait for a write stay in `after_append`.
-    pub(super) fn cut(&mut self, before: &mut Before, apply_unstable: bool) -> Ready {
+    pub(super) fn take_ready(&mut self, previous_state: &mut PreviousState, apply_unstable: bool) -> Ready {
         self.flush_appends();
         let (soft, hard) = (self.soft_state(), self.hard_state());
         let entries = self.log.next_unstable();
@@ -87,11 +87,11 @@ impl Raft {
         // Rule 23: a snapshot is acknowledged like entries.
         let must_sync = (snapshot.is_some() && !self.rules.broken(BrokenRule::SnapshotWithoutSync))
             || !entries.is_empty()
-            || hard.term != before.hard.term
-            || hard.vote != before.hard.vote;
+            || hard.term != previous_state.hard.term
+            || hard.vote != previous_state.hard.vote;
         let ready = Ready {
-            soft_state: (soft != before.soft).then_some(soft),
-            hard_state: (hard != before.hard).then_some(hard),
+            soft_state: (soft != previous_state.soft).then_some(soft),
+            hard_state: (hard != previous_state.hard).then_some(hard),
             read_states: core::mem::take(&mut self.read_states),
             entries,
             snapshot,
@@ -99,7 +99,7 @@ impl Raft {
             messages: core::mem::take(&mut self.messages),
             must_sync,
         };
-        *before = Before { soft, hard };
+        *previous_state = PreviousState { soft, hard };
         ready
     }
 
@@ -171,7 +171,7 @@ impl Raft {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReadyNode {
     raft: Raft,
-    before: Before,
+    previous_state: PreviousState,
     async_storage: bool,
     /// The messages that the node delivers to itself when the driver calls `advance`.
     on_advance: Vec<Message>,
@@ -187,13 +187,13 @@ impl ReadyNode {
     /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
     pub fn new(config: Config, stored: Stored, async_storage: bool) -> Result<Self, Error> {
         let raft = Raft::new(config, stored, Rules::default())?;
-        let before = Before {
+        let previous_state = PreviousState {
             soft: raft.soft_state(),
             hard: raft.hard_state(),
         };
         Ok(Self {
             raft,
-            before,
+            previous_state,
             async_storage,
             on_advance: Vec::new(),
             conf_changes: ConfChangeUse::None,
@@ -220,7 +220,7 @@ impl ReadyNode {
 
     /// Returns whether [`ready`](Self::ready) has work to return.
     pub fn has_ready(&self) -> bool {
-        self.raft.has_ready(&self.before, !self.async_storage)
+        self.raft.has_ready(&self.previous_state, !self.async_storage)
     }
 
     /// Takes all pending work as one batch.
@@ -239,7 +239,7 @@ impl ReadyNode {
         let unstable = !self.async_storage;
         // A `Ready` does not report lost reads.
         self.raft.reads.lost.clear();
-        let mut ready = self.raft.cut(&mut self.before, unstable);
+        let mut ready = self.raft.take_ready(&mut self.previous_state, unstable);
         let response = self.raft.append_response(&ready);
         let after_append = core::mem::take(&mut self.raft.after_append);
         if self.async_storage {
@@ -291,8 +291,8 @@ impl ReadyNode {
     /// Call this when the last [`Ready`] has been written, sent and applied. Not used with asynchronous storage.
     ///
     /// # Errors
-    /// [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] as for [`Node::applied`](super::Node::applied): apply the change, and call
-    /// this again.
+    /// [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] as for [`Node::applied`](super::Node::applied): apply the
+    /// change, and call this again.
     pub fn advance(&mut self) -> Result<(), Error> {
         self.on_advance
             .iter()
@@ -471,8 +471,8 @@ impl ReadyNode {
 impl Machine for ReadyNode {
     const KIND: u8 = b'R';
 
-    fn is_sound(&self) -> bool {
-        self.raft.is_sound()
+    fn is_valid(&self) -> bool {
+        self.raft.is_valid()
     }
 
     fn save_later(&self, to: &mut Vec<u8>) {
@@ -486,8 +486,8 @@ impl Machine for ReadyNode {
     }
 }
 
-saved!(struct Before { soft, hard });
-saved!(struct ReadyNode { raft, before, async_storage, on_advance } later { conf_changes });
+saved!(struct PreviousState { soft, hard });
+saved!(struct ReadyNode { raft, previous_state, async_storage, on_advance } later { conf_changes });
 
 #[cfg(feature = "serde")]
 impl serde::Serialize for ReadyNode {

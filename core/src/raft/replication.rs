@@ -37,11 +37,11 @@ impl Raft {
         }
         self.for_each_peer(|raft, peer| {
             let committed = raft.log.committed;
-            let news = raft
+            let has_new_commit = raft
                 .members
                 .get(peer)
                 .is_some_and(|progress| progress.can_bump_commit(committed));
-            let mut sent = raft.maybe_send_append(peer, news);
+            let mut sent = raft.maybe_send_append(peer, has_new_commit);
             while sent {
                 sent = raft.maybe_send_append(peer, false);
             }
@@ -49,12 +49,12 @@ impl Raft {
     }
 
     pub(super) fn for_each_peer(&mut self, mut act: impl FnMut(&mut Self, NodeId)) {
-        let mut place = 0;
-        while let Some(peer) = self.members.id_at(place) {
+        let mut position = 0;
+        while let Some(peer) = self.members.id_at(position) {
             if peer != self.id() {
                 act(self, peer);
             }
-            place += 1;
+            position += 1;
         }
     }
 
@@ -428,10 +428,10 @@ impl Raft {
     /// Sends a member entries from before the window. The first must be the one at its `next - 1`, which supplies the
     /// previous term.
     pub(super) fn entries_fetched(&mut self, to: NodeId, entries: Vec<Entry>) -> Result<(), Error> {
-        let follow = entries
+        let consecutive = entries
             .windows(2)
             .all(|pair| pair[0].index.checked_add(1) == Some(pair[1].index) && pair[0].term <= pair[1].term);
-        if !follow {
+        if !consecutive {
             return Err(Error::InvalidMessage(
                 MessageKind::App,
                 "the entries are not consecutive",
@@ -489,16 +489,13 @@ impl Raft {
         if self.rules.broken(BrokenRule::AppendUnmatched) {
             previous.term = self.log.term(previous.index).unwrap_or(previous.term);
         }
-        let follows = message
+        let consecutive = message
             .entries
             .iter()
             .zip(previous.index + 1..)
             .all(|(entry, index)| entry.index == index);
-        if !follows {
-            return Err(Error::InvalidMessage(
-                message.kind,
-                "its entries are not consecutive",
-            ));
+        if !consecutive {
+            return Err(Error::InvalidMessage(message.kind, "its entries are not consecutive"));
         }
         let last = match self
             .log

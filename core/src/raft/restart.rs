@@ -43,11 +43,11 @@ impl Stored {
     fn drop_covered_entries(&mut self) {
         let metadata = &self.snapshot.metadata;
         let covered = self.entries.iter().take_while(|entry| entry.index <= metadata.index);
-        let Some((place, last)) = covered.enumerate().last().filter(|_| !self.snapshot.is_empty()) else {
+        let Some((position, last)) = covered.enumerate().last().filter(|_| !self.snapshot.is_empty()) else {
             return;
         };
         let conflicts = last.index == metadata.index && last.term != metadata.term;
-        self.entries.drain(..=place);
+        self.entries.drain(..=position);
         // A leader's snapshot replaces a conflicting log entirely (figure 13 of the paper). Only entries of an earlier
         // term are certain to be from the old log: others may have been written since. An old one among those loses
         // every election, and is overwritten.
@@ -91,8 +91,8 @@ impl Stored {
         if self.applied > limit {
             return Err(Error::Stored("the applied index is beyond the committed log"));
         }
-        // Rule 37: every membership change but the last is committed. A node that missed two could count a quorum that does not
-        // overlap the current one.
+        // Rule 37: every membership change but the last is committed. A node that missed two could count a quorum that
+        // does not overlap the current one.
         let mut changes = self.entries.iter().rev().filter(|entry| entry.is_conf_change());
         if let Some(change) = changes.nth(1)
             && one_change_at_a_time

@@ -356,7 +356,7 @@ pub(super) trait Machine: Saved {
     const KIND: u8;
 
     /// Returns whether the machine's invariants hold.
-    fn is_sound(&self) -> bool;
+    fn is_valid(&self) -> bool;
 
     /// Saves the fields that version 1 lacks.
     fn save_later(&self, to: &mut Vec<u8>);
@@ -414,7 +414,7 @@ pub(super) trait Machine: Saved {
         if from.at != end {
             return from.error("the end of the state");
         }
-        match machine.is_sound() {
+        match machine.is_valid() {
             true => Ok(machine),
             false => from.error("a consistent node state"),
         }

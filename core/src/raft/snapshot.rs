@@ -10,7 +10,7 @@ use super::progress::ProgressState;
 use super::rules::BrokenRule;
 use super::saved::saved;
 use super::state::{Raft, Role};
-use super::step::{BEYOND, LIMIT};
+use super::step::{LIMIT, OUT_OF_RANGE};
 use super::trace::{Dropped, Trace};
 
 /// The number of election timeouts after which an unreported snapshot counts as lost. The wait doubles with each
@@ -35,7 +35,7 @@ impl Raft {
 
     /// Like [`maybe_send_snapshot`](Self::maybe_send_snapshot), but only if the snapshot's index is at least
     /// `min_index`.
-    pub(super) fn maybe_send_snapshot_from(&mut self, to: NodeId, least: u64) -> bool {
+    pub(super) fn maybe_send_snapshot_from(&mut self, to: NodeId, min_index: u64) -> bool {
         let Some(progress) = self.members.get_mut(to) else {
             return false;
         };
@@ -46,9 +46,9 @@ impl Raft {
         let snapshot = self
             .log
             .sendable_snapshot()
-            .filter(|snapshot| snapshot.metadata.index >= least)
+            .filter(|snapshot| snapshot.metadata.index >= min_index)
             // A member ignores a snapshot from before it joined, and would be sent it again and again.
-            .filter(|snapshot| snapshot.metadata.conf_state.names(to));
+            .filter(|snapshot| snapshot.metadata.conf_state.contains(to));
         let Some(snapshot) = snapshot else {
             self.tracer.emit(|| Trace::SnapshotUnavailable { to });
             if !self.fetches.contains(&to) {
@@ -179,7 +179,7 @@ impl Raft {
             index: snapshot.metadata.index,
         };
         if id.index >= LIMIT || id.term >= LIMIT {
-            return Err(Error::InvalidMessage(message.kind, BEYOND));
+            return Err(Error::InvalidMessage(message.kind, OUT_OF_RANGE));
         }
         let restored = self.restore(*snapshot)?;
         let committed = self.log.committed;

@@ -230,8 +230,8 @@ impl Raft {
 
     /// Draws a new random election timeout, so that split votes are rare (§5.2).
     fn draw_election_timeout(&mut self) {
-        let least = self.config.election_tick;
-        self.election_timeout = least + self.random.below(least);
+        let min_ticks = self.config.election_tick;
+        self.election_timeout = min_ticks + self.random.below(min_ticks);
     }
 
     pub(super) fn become_follower(&mut self, term: u64, lead: NodeId) {
@@ -288,7 +288,7 @@ impl Raft {
             entry.term = self.term;
             entry.index = index;
         }
-        if !self.take_uncommitted(&entries) {
+        if !self.reserve_uncommitted(&entries) {
             return false;
         }
         for entry in entries {
@@ -312,7 +312,7 @@ impl Raft {
     }
 
     /// Rule 34: an empty proposal is never dropped, and an oversized one is accepted if nothing else is uncommitted.
-    fn take_uncommitted(&mut self, entries: &[Entry]) -> bool {
+    fn reserve_uncommitted(&mut self, entries: &[Entry]) -> bool {
         let size = payload_sizes(entries);
         let limit = self.config.max_uncommitted_size;
         if limit != 0 && self.uncommitted_size > 0 && size > 0 && self.uncommitted_size.saturating_add(size) > limit {
@@ -360,7 +360,7 @@ impl Raft {
     }
 
     /// Checks the invariants that the code relies on.
-    pub(super) fn is_sound(&self) -> bool {
+    pub(super) fn is_valid(&self) -> bool {
         let numbers = [
             self.term,
             self.election_elapsed,
@@ -371,11 +371,11 @@ impl Raft {
         self.config.validate().is_ok()
             && self.tracer.on == self.config.trace
             && numbers.iter().all(|&number| number < LIMIT)
-            && self.log.is_sound()
-            && self.members.is_sound()
-            && self.reads.is_sound()
-            && self.lease.is_sound()
-            && self.overtaken.as_ref().is_none_or(Overtaken::is_sound)
+            && self.log.is_valid()
+            && self.members.is_valid()
+            && self.reads.is_valid()
+            && self.lease.is_valid()
+            && self.overtaken.as_ref().is_none_or(Overtaken::is_valid)
     }
 
     /// Returns whether the node may start an election: it is a voter and is not installing a snapshot (rule 9).

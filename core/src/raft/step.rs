@@ -12,7 +12,7 @@ use super::trace::{Dropped, Trace};
 pub(super) const LIMIT: u64 = 1 << 63;
 
 /// The error text for a message with a term or index of [`LIMIT`] or more.
-pub(super) const BEYOND: &str = "a term or index is 2^63 or more";
+pub(super) const OUT_OF_RANGE: &str = "a term or index is 2^63 or more";
 
 impl Raft {
     /// Processes a message from another member. Rejects local-only kinds.
@@ -39,7 +39,7 @@ impl Raft {
         self.check_fence()?;
         let numbers = [message.term, message.index, message.commit, message.reject_hint];
         if numbers.iter().any(|&number| number >= LIMIT) {
-            return Err(Error::InvalidMessage(message.kind, BEYOND));
+            return Err(Error::InvalidMessage(message.kind, OUT_OF_RANGE));
         }
         if message.term != 0 && !self.accept_term(&message)? {
             return Ok(());
@@ -64,8 +64,8 @@ impl Raft {
         let (kind, from, term) = (message.kind, message.from, self.term);
         let message_term = message.term;
         if message_term > term {
-            let asks = matches!(kind, Kind::Vote | Kind::PreVote);
-            if asks && self.ignores_in_lease(message) {
+            let is_vote_request = matches!(kind, Kind::Vote | Kind::PreVote);
+            if is_vote_request && self.ignores_in_lease(message) {
                 return Ok(false);
             }
             // Rule 7: a pre-vote and its grant carry a future term. Only a rejection shows that a higher term exists.
@@ -85,10 +85,10 @@ impl Raft {
         if message_term == term {
             return Ok(true);
         }
-        let unstick = self.config.check_quorum || self.config.pre_vote;
+        let notify_stale_leader = self.config.check_quorum || self.config.pre_vote;
         match kind {
             // Rule 6: a stale leader must learn the higher term, or neither node would ever give way.
-            Kind::Heartbeat | Kind::App if unstick => self.send(Message::to(Kind::AppResp, from)),
+            Kind::Heartbeat | Kind::App if notify_stale_leader => self.send(Message::to(Kind::AppResp, from)),
             Kind::PreVote => self.refuse_stale_request(message),
             // Rule 39: this node sends nothing else from which the candidate could learn the term.
             Kind::Vote if self.is_non_voter() => self.refuse_stale_request(message),

@@ -42,7 +42,8 @@ impl Raft {
     }
 
     pub(super) fn send_timeout_now(&mut self, to: NodeId) {
-        // Rule 40: the election that this starts overrides the members' promises, and the message may arrive at any later time.
+        // Rule 40: the election that this starts overrides the members' promises, and the message may arrive at any
+        // later time.
         self.lease.revoke();
         self.send(Message::to(MessageKind::TimeoutNow, to));
     }

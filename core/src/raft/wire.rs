@@ -386,7 +386,7 @@ pub fn decode_entry_as(bytes: &[u8], dialect: Dialect) -> Result<Entry, WireErro
         Dialect::RaftRs => renumbered(parts.kind, parts.data, Dialect::Etcd),
     };
     parts.data = &renumbered;
-    Ok(Entry::of_parts(term, index, parts))
+    Ok(Entry::from_parts(term, index, parts))
 }
 
 /// Decodes a hard state.
@@ -563,18 +563,18 @@ fn renumber(part: &[u8], out: &mut [u8], [kind_field, id_field]: [u64; 2], to: D
     };
     // An update keeps its number, and its ID moves to the other field. A change that already looks like a translated
     // update is swapped too, so that every translation is reversible.
-    let is_etcds = (kind == UPDATE_NODE) == (to == Dialect::RaftRs);
-    let (here, there) = if is_etcds {
+    let is_etcd_form = (kind == UPDATE_NODE) == (to == Dialect::RaftRs);
+    let (from_field, to_field) = if is_etcd_form {
         (id_field, UPDATED)
     } else {
         (UPDATED, id_field)
     };
-    if ids.is_empty() || ids.iter().any(|(field, _)| *field != here) {
+    if ids.is_empty() || ids.iter().any(|(field, _)| *field != from_field) {
         overwrite(&mut out[kind_at..], other);
         return;
     }
     for (_, at) in ids {
-        overwrite(&mut out[at..], there << 3);
+        overwrite(&mut out[at..], to_field << 3);
     }
 }
 

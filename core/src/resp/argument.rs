@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_kind_has_its_form() {
+    fn text_bytes_and_numbers_become_arguments() {
         let owned = String::from("b");
         let command = command!["a", owned, b"\xff", [1u8, 2], -5, 0.5, u64::MAX, f64::INFINITY];
         let expected: [&[u8]; 8] = [

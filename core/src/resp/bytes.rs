@@ -244,7 +244,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_kinds_hold_the_same_bytes() {
+    fn inline_and_heap_strings_hold_the_same_bytes() {
         assert_eq!(core::mem::size_of::<Bytes>(), 40);
         for len in 0..64 {
             let source: Vec<u8> = (0..len).collect();

@@ -71,7 +71,7 @@ impl tokio_util::codec::Decoder for Codec {
     }
 }
 
-macro_rules! encodes {
+macro_rules! impl_encoder {
     ($(($($generic:tt)*) $command:ty),+) => {
         $(impl<A: AsRef<[u8]>, $($generic)*> tokio_util::codec::Encoder<$command> for Codec {
             type Error = CodecError;
@@ -87,7 +87,7 @@ macro_rules! encodes {
     };
 }
 
-encodes!(() Vec<A>, () &[A], (const N: usize) [A; N]);
+impl_encoder!(() Vec<A>, () &[A], (const N: usize) [A; N]);
 
 #[cfg(test)]
 mod tests {
@@ -96,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pieces_become_replies_and_what_is_none_an_error() {
+    fn decodes_split_replies_and_rejects_invalid_input() {
         let mut codec = Codec::default();
         let mut source = BytesMut::from("*2\r\n:1\r\n");
         assert!(codec.decode(&mut source).expect("RESP").is_none());

@@ -188,7 +188,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn what_is_encoded_decodes_to_the_same_arguments(
+        fn commands_round_trip(
             args in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..300), 1..8),
             fixed in 0usize..8,
         ) {
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_prefix_takes_what_it_was_made_for() {
+    fn a_prefix_rejects_the_wrong_argument_count() {
         let mut out = Vec::new();
         let refused = PrefixError { expected: 2, found: 1 };
         assert_eq!(Prefix::new(&[b"SET"], 2).encode(&[b"key"], &mut out), Err(refused));

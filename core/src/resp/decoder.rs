@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::error::{CommitError, Error, ErrorKind};
 use super::input::Input;
 use super::limits::Limits;
-use super::push::{Moved, becomes_element, strays};
+use super::push::{Moved, becomes_element, nested_pushes};
 use super::scan::{self, Caps, Item, Scan};
 use super::tape::{Kind, OPEN, RawToken, Tokens, wire_end};
 use super::view::View;
@@ -24,18 +24,18 @@ pub struct Decoder {
     limits: Limits,
     caps: Caps,
     source: Source,
-    given: Given,
+    returned: Returned,
     /// The window offsets of the incomplete reply and of its next token.
     start: usize,
     position: usize,
     /// The window length below which decoding cannot make progress.
-    wanted: usize,
+    needed_len: usize,
     /// The offset up to which the incomplete line at `position` was searched for its end.
     searched: usize,
     /// The open aggregates, outermost first.
     open: Vec<Open>,
     /// The number of values that the incomplete reply has declared so far.
-    announced: u64,
+    declared: u64,
     /// The total size of the chunks of the open streamed string, if there is one.
     streamed_bytes: usize,
     /// The tape length when the last attribute was completed. No aggregate may end at that point.
@@ -59,7 +59,7 @@ pub(super) struct Source {
 
 /// The extent of the replies that the last poll returned. They stay readable until the next input.
 #[derive(Clone, Copy, Debug, Default)]
-struct Given {
+struct Returned {
     replies: usize,
     tokens: usize,
     bytes: usize,
@@ -71,7 +71,7 @@ enum Progress {
     /// A reply is complete.
     Reply,
     /// More bytes are needed.
-    Wanting,
+    Incomplete,
     /// Decoding failed; the reason is in `Decoder::error`.
     Failed,
 }
@@ -104,13 +104,13 @@ impl Decoder {
             caps: Caps::new(&limits),
             limits,
             source: Source::default(),
-            given: Given::default(),
+            returned: Returned::default(),
             start: 0,
             position: 0,
-            wanted: 0,
+            needed_len: 0,
             searched: 0,
             open: Vec::new(),
-            announced: 0,
+            declared: 0,
             streamed_bytes: 0,
             attribute_end: 0,
             push: 0,
@@ -182,10 +182,10 @@ impl Decoder {
             if replies > 0 {
                 let Source { input, tape, .. } = &mut self.source;
                 let before = tape.len();
-                let most = (max - replies).min(BATCH_TOKENS - before);
-                self.position = scan::run(input.window(), None, &self.caps, self.position, most, tape);
+                let max_tokens = (max - replies).min(BATCH_TOKENS - before);
+                self.position = scan::run(input.window(), None, &self.caps, self.position, max_tokens, tape);
                 replies += tape.len() - before;
-                self.give(replies);
+                self.mark_returned(replies);
                 if replies == max {
                     break;
                 }
@@ -193,10 +193,10 @@ impl Decoder {
             match self.scan() {
                 Progress::Reply => {
                     replies += 1;
-                    self.give(replies);
+                    self.mark_returned(replies);
                 }
                 Progress::Failed if replies == 0 => self.failed()?,
-                Progress::Wanting | Progress::Failed => break,
+                Progress::Incomplete | Progress::Failed => break,
             }
         }
         Ok(self.last())
@@ -210,7 +210,7 @@ impl Decoder {
     pub fn poll_leaf(&mut self) -> Option<(RawToken, &[u8])> {
         self.release();
         // A regular poll has already started on this reply, or has failed.
-        if self.wanted > 1 || self.error.is_some() {
+        if self.needed_len > 1 || self.error.is_some() {
             return None;
         }
         let data = self.source.input.window();
@@ -222,10 +222,10 @@ impl Decoder {
     pub fn last(&self) -> Batch<'_> {
         Batch {
             source: &self.source,
-            tokens: self.given.tokens,
-            bytes: self.given.bytes,
+            tokens: self.returned.tokens,
+            bytes: self.returned.bytes,
             index: 0,
-            replies: self.given.replies,
+            replies: self.returned.replies,
         }
     }
 
@@ -235,7 +235,7 @@ impl Decoder {
         self.source.tape.clear();
         self.source.moved = Moved::default();
         self.open.clear();
-        self.given = Given::default();
+        self.returned = Returned::default();
         self.source.input.base = 0;
         self.begin(0);
         self.error = None;
@@ -245,7 +245,7 @@ impl Decoder {
     /// again. For bindings that read ahead.
     #[doc(hidden)]
     pub fn take_back(&mut self, first: usize) {
-        if first >= self.given.tokens {
+        if first >= self.returned.tokens {
             return;
         }
         let replies = self.last().take_while(|view| view.span().end <= first).count();
@@ -254,7 +254,7 @@ impl Decoder {
         self.position = tape.last().map_or(0, |last| wire_end(last, input.window()));
         self.open.clear();
         self.error = None;
-        self.give(replies);
+        self.mark_returned(replies);
     }
 
     /// Returns the declared length and the received part of the top-level bulk string that a poll is waiting for, if
@@ -266,7 +266,7 @@ impl Decoder {
             return None;
         }
         let start = memchr::memchr(b'\n', window)? + 1;
-        let length = self.wanted.checked_sub(start + 2)?;
+        let length = self.needed_len.checked_sub(start + 2)?;
         Some((length, &window[start..window.len().min(start + length)]))
     }
 
@@ -289,24 +289,24 @@ impl Decoder {
     pub fn needed(&self) -> usize {
         match self.error {
             Some(_) => 0,
-            None => self.wanted.saturating_sub(self.source.input.window().len()).max(1),
+            None => self.needed_len.saturating_sub(self.source.input.window().len()).max(1),
         }
     }
 
     /// Returns the number of bytes that were fed and not yet returned as replies.
     pub fn buffered(&self) -> usize {
-        self.source.input.window().len() - self.given.bytes
+        self.source.input.window().len() - self.returned.bytes
     }
 
     /// Returns the bytes that were fed and not yet returned as replies, for example to switch the connection to another
     /// protocol. A push that arrived inside a reply may have been moved in front of it.
     pub fn unread(&self) -> &[u8] {
-        &self.source.input.window()[self.given.bytes..]
+        &self.source.input.window()[self.returned.bytes..]
     }
 
     /// Returns the stream offset of the first byte that was not yet returned as a reply.
     pub fn offset(&self) -> u64 {
-        self.source.input.base + self.given.bytes as u64
+        self.source.input.base + self.returned.bytes as u64
     }
 
     /// Returns the decoder's limits.
@@ -323,8 +323,8 @@ impl Decoder {
     pub fn tokens(&self) -> Tokens<'_> {
         Tokens::new(
             &self.source,
-            self.given.bytes,
-            self.given.tokens..self.source.tape.len(),
+            self.returned.bytes,
+            self.returned.tokens..self.source.tape.len(),
         )
     }
 
@@ -347,7 +347,7 @@ impl Decoder {
         if state.failed {
             // Scanning the bytes reproduces the error. Skip any reply before it, which only a forged state can contain.
             while decoder.scan() == Progress::Reply {
-                decoder.give(1);
+                decoder.mark_returned(1);
                 decoder.release();
             }
         }
@@ -371,8 +371,8 @@ impl Decoder {
 
     /// Marks everything scanned so far, `replies` in total, as returned to the caller.
     #[inline]
-    fn give(&mut self, replies: usize) {
-        self.given = Given {
+    fn mark_returned(&mut self, replies: usize) {
+        self.returned = Returned {
             replies,
             tokens: self.source.tape.len(),
             bytes: self.position,
@@ -385,9 +385,9 @@ impl Decoder {
     fn begin(&mut self, position: usize) {
         self.start = position;
         self.position = position;
-        self.wanted = position + 1;
+        self.needed_len = position + 1;
         self.searched = 0;
-        self.announced = 0;
+        self.declared = 0;
         self.attribute_end = 0;
         self.has_push = false;
     }
@@ -395,11 +395,11 @@ impl Decoder {
     /// Discards the replies that were returned.
     #[inline(always)]
     fn release(&mut self) {
-        let Given { tokens, bytes, .. } = self.given;
+        let Returned { tokens, bytes, .. } = self.returned;
         if bytes == 0 {
             return;
         }
-        self.given = Given::default();
+        self.returned = Returned::default();
         self.source.input.consume(bytes);
         self.source.moved.forget_before(self.source.input.base);
         if tokens == self.source.tape.len() {
@@ -416,7 +416,7 @@ impl Decoder {
     fn move_unfinished(&mut self, bytes: usize, tokens: usize) {
         self.start -= bytes;
         self.position -= bytes;
-        self.wanted -= bytes;
+        self.needed_len -= bytes;
         self.searched = self.searched.saturating_sub(bytes);
         self.attribute_end = self.attribute_end.saturating_sub(tokens);
         self.source.tape.drain(..tokens);
@@ -435,8 +435,8 @@ impl Decoder {
             return Progress::Failed;
         }
         let data = self.source.input.window();
-        if data.len() < self.wanted {
-            return Progress::Wanting;
+        if data.len() < self.needed_len {
+            return Progress::Incomplete;
         }
         // Most replies are a single short token, and need none of the aggregate handling.
         if self.position == self.start
@@ -449,7 +449,7 @@ impl Decoder {
         }
         match self.scan_tokens() {
             Ok(true) => Progress::Reply,
-            Ok(false) => Progress::Wanting,
+            Ok(false) => Progress::Incomplete,
             Err(error) => {
                 self.error = Some(error);
                 Progress::Failed
@@ -463,7 +463,7 @@ impl Decoder {
         self.release();
         let complete = self.scan() == Progress::Reply;
         if complete {
-            self.give(1);
+            self.mark_returned(1);
         }
         complete
     }
@@ -482,7 +482,7 @@ impl Decoder {
             source: Source { input, tape, .. },
             caps,
             open,
-            announced,
+            declared,
             attribute_end,
             push,
             has_push,
@@ -515,30 +515,30 @@ impl Decoder {
                 open.remaining -= (tape.len() - before) as u32;
             }
             let Some(&byte) = data.get(position) else {
-                self.wanted = position + 1;
+                self.needed_len = position + 1;
                 break false;
             };
             let in_stream = matches!(open.last(), Some(open) if open.remaining == STREAM);
             if in_stream || matches!(byte, b'>' | b'.' | b';') {
                 let after_attribute = *attribute_end == tape.len();
                 let in_push = matches!(open.get(*push), Some(open) if open.kind == Kind::Push);
-                check_place(&scan, position, byte, open, after_attribute, in_push)?;
+                check_allowed(&scan, position, byte, open, after_attribute, in_push)?;
             }
             // In a streamed aggregate, each value counts as it arrives. Ends, attributes, chunks and pushes are not
             // values.
-            let announces = u64::from(in_stream && !matches!(byte, b'.' | b'|' | b';' | b'>'));
+            let declares = u64::from(in_stream && !matches!(byte, b'.' | b'|' | b';' | b'>'));
             if in_stream {
-                check_elements(&scan, position, *announced + announces, &[byte])?;
+                check_elements(&scan, position, *declared + declares, &[byte])?;
             }
             let item = match scan::short(data, scan.start, caps, position, byte) {
                 Some((token, next)) => Item::Leaf(token, next),
                 None => scan.token(position)?,
             };
-            if let Item::Incomplete(wanted) = item {
-                self.wanted = wanted;
+            if let Item::Incomplete(needed_len) = item {
+                self.needed_len = needed_len;
                 break false;
             }
-            *announced += announces;
+            *declared += declares;
             match item {
                 Item::Incomplete(_) => {}
                 Item::Leaf(token, next) => {
@@ -563,19 +563,19 @@ impl Decoder {
                         let limit = caps.depth as u64;
                         return Err(scan.over_limit(ErrorKind::DepthLimit, position, limit, &[byte]));
                     }
-                    let stray = kind == Kind::Push && !open.is_empty();
+                    let is_nested_push = kind == Kind::Push && !open.is_empty();
                     // Empty attributes and empty nested pushes count as one, or any number of them would pass the
                     // limit.
-                    let own = u64::from((kind == Kind::Attribute || stray) && elements == 0);
-                    *announced = announced.saturating_add(elements + own);
-                    check_elements(&scan, position, *announced, &data[position + 1..next - 2])?;
+                    let own = u64::from((kind == Kind::Attribute || is_nested_push) && elements == 0);
+                    *declared = declared.saturating_add(elements + own);
+                    check_elements(&scan, position, *declared, &data[position + 1..next - 2])?;
                     let elements = elements as u32; // `Caps::elements` has at most 30 bits
                     let index = tape.len() as u32;
                     tape.push(RawToken::open(kind, next, elements, streamed));
                     position = next;
                     if kind == Kind::Push {
                         *push = open.len();
-                        *has_push |= stray;
+                        *has_push |= is_nested_push;
                     }
                     if streamed || elements > 0 {
                         let remaining = if streamed { STREAM } else { elements };
@@ -593,7 +593,7 @@ impl Decoder {
                         *attribute_end = tape.len();
                         continue;
                     }
-                    if stray {
+                    if is_nested_push {
                         continue;
                     }
                 }
@@ -621,13 +621,13 @@ impl Decoder {
     #[cold]
     fn bring_pushes_forward(&mut self) -> bool {
         let Source { input, tape, moved } = &mut self.source;
-        let first = self.given.tokens;
-        let strays = strays(tape, first, input.window());
-        if strays.is_empty() {
+        let first = self.returned.tokens;
+        let nested_pushes = nested_pushes(tape, first, input.window());
+        if nested_pushes.is_empty() {
             return false;
         }
-        moved.bring_forward(input.base, self.start..self.position, &strays);
-        input.bring_forward(self.start..self.position, &strays);
+        moved.bring_forward(input.base, self.start..self.position, &nested_pushes);
+        input.bring_forward(self.start..self.position, &nested_pushes);
         tape.truncate(first);
         self.begin(self.start);
         true
@@ -681,7 +681,7 @@ fn close(tape: &mut [RawToken], stack: &mut Vec<Open>) -> Option<Kind> {
 
 /// Checks that a token starting with `byte` is allowed at this point.
 #[cold]
-fn check_place(
+fn check_allowed(
     scan: &Scan<'_>,
     position: usize,
     byte: u8,
@@ -708,9 +708,9 @@ fn check_place(
 }
 
 #[inline]
-fn check_elements(scan: &Scan<'_>, position: usize, announced: u64, found: &[u8]) -> Result<(), Error> {
+fn check_elements(scan: &Scan<'_>, position: usize, declared: u64, found: &[u8]) -> Result<(), Error> {
     let limit = scan.caps.elements;
-    if announced > limit {
+    if declared > limit {
         return Err(scan.over_limit(ErrorKind::ElementsLimit, position, limit, found));
     }
     Ok(())

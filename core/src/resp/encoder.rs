@@ -664,7 +664,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn resp2_leaves_out_attributes_with_all_that_is_in_them() {
+    fn resp2_omits_attributes_and_their_contents() {
         let mut encoder = Encoder::new(Protocol::Resp2);
         encoder.array(2).unwrap();
         encoder.attributes(1).unwrap();
@@ -696,7 +696,7 @@ mod tests {
     }
 
     #[test]
-    fn a_double_by_its_text_keeps_it() {
+    fn double_text_is_written_unchanged() {
         let mut encoder = Encoder::default();
         encoder.double_text(b"+1.50e3").unwrap();
         assert_eq!(encoder.double_text(b"0x1"), Err(EncodeError::InvalidDouble));
@@ -707,7 +707,7 @@ mod tests {
     }
 
     #[test]
-    fn attributes_want_their_value() {
+    fn attributes_require_a_value() {
         let mut encoder = Encoder::default();
         encoder.stream_array().unwrap();
         encoder.attributes(0).unwrap();

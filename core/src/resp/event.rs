@@ -33,7 +33,7 @@ impl<L> Step<L> {
 /// Returns the events of a borrowed value.
 pub(super) fn view_events<'a>(view: &View<'a>) -> impl Iterator<Item = Event<'a>> + use<'a> {
     let view = *view;
-    ViewWalk::new(&view).map(move |step| step.map(|index| view.alone(index).data()))
+    ViewWalk::new(&view).map(move |step| step.map(|index| view.value_at(index).data()))
 }
 
 /// Returns the events of an owned value.
@@ -109,7 +109,7 @@ impl<'a> Iterator for ViewWalk<'a> {
                 }
                 _ => {
                     let leaf = self.index;
-                    self.index = self.view.alone(leaf).span().end;
+                    self.index = self.view.value_at(leaf).span().end;
                     return Some(Step::Leaf(leaf));
                 }
             }

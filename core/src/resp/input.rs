@@ -25,7 +25,7 @@ pub(super) struct Input {
 /// A buffer no larger than this is always kept.
 const KEEP: usize = 64 << 10;
 /// The number of consecutive times that a buffer must be four times too large before it is freed.
-const PATIENCE: u8 = 32;
+const SHRINK_AFTER: u8 = 32;
 
 impl Input {
     #[inline]
@@ -106,7 +106,7 @@ impl Input {
         self.used = self.used.max(self.end);
         let live = self.end - self.start;
         if live == 0 {
-            self.rest(len);
+            self.rewind(len);
         } else if self.start / 8 >= live || (self.start >= live && self.buffer.capacity() - self.end < len) {
             self.buffer.copy_within(self.start..self.end, 0);
             self.end -= self.start;
@@ -115,11 +115,11 @@ impl Input {
     }
 
     /// Moves an empty window back to the front, and frees a buffer that has been oversized for a while.
-    fn rest(&mut self, len: usize) {
+    fn rewind(&mut self, len: usize) {
         let capacity = self.buffer.capacity();
-        let much = capacity > KEEP && self.used.max(len) < capacity / 4;
-        self.idle = if much { self.idle + 1 } else { 0 };
-        if self.idle >= PATIENCE {
+        let is_oversized = capacity > KEEP && self.used.max(len) < capacity / 4;
+        self.idle = if is_oversized { self.idle + 1 } else { 0 };
+        if self.idle >= SHRINK_AFTER {
             self.buffer = Vec::new();
             self.idle = 0;
         }
@@ -134,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_consumed_goes_and_what_is_not_stays() {
+    fn the_window_holds_exactly_the_unconsumed_bytes() {
         let mut input = Input::default();
         let mut model: Vec<u8> = Vec::new();
         let mut next = 0u8;
@@ -169,7 +169,7 @@ mod tests {
         let mut input = Input::default();
         input.push(&alloc::vec![0; 1 << 20]);
         input.consume(1 << 20);
-        for _ in 0..=PATIENCE {
+        for _ in 0..=SHRINK_AFTER {
             assert!(input.buffer.capacity() >= 1 << 20);
             input.push(b"+OK\r\n");
             input.consume(5);

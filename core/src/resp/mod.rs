@@ -44,7 +44,8 @@
 //!   replies to commands, except for subscription confirmations ([`View::is_confirmation`]). A push that a server wrote
 //!   inside a reply is returned before that reply.
 //! - *Attributes* belong to the value that follows them ([`View::attributes`]); they are never replies or elements.
-//! - *Maps* keep their order and repeated keys; *strings* are bytes; *big numbers* stay text; *doubles* are read exactly.
+//! - *Maps* keep their order and repeated keys; *strings* are bytes; *big numbers* stay text; *doubles* are read
+//!   exactly.
 //!
 //! # Limits
 //!
@@ -57,6 +58,7 @@
 //! attributes, and the server's `networking.c` for requests. Where the two specifications differ, the decoder accepts
 //! everything that a real server sends: exponents in doubles, a leading plus sign, `-nan`.
 
+mod accessors;
 mod argument;
 mod bytes;
 #[cfg(feature = "codec")]
@@ -72,7 +74,6 @@ mod limits;
 mod links;
 mod number;
 mod push;
-mod questions;
 mod request;
 mod scan;
 mod tape;

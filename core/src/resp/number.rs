@@ -281,7 +281,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_short_way_reads_what_the_careful_way_reads(text in "-?[0-9]{0,20}(\r\n|[ -~])[0-9]{0,2}", pad in 0usize..30) {
+        fn the_fast_path_agrees_with_the_slow_path(text in "-?[0-9]{0,20}(\r\n|[ -~])[0-9]{0,2}", pad in 0usize..30) {
             let mut tail = text.clone().into_bytes();
             tail.resize(tail.len() + pad, b'7');
             let line = tail.iter().position(|&byte| byte == b'\r');
@@ -298,7 +298,7 @@ mod tests {
         }
 
         #[test]
-        fn any_bytes_are_split_at_the_first_that_is_no_digit(text in "[0-9]{0,16}", rest in prop::array::uniform16(any::<u8>())) {
+        fn leading_digits_stops_at_the_first_non_digit(text in "[0-9]{0,16}", rest in prop::array::uniform16(any::<u8>())) {
             let mut bytes = rest;
             bytes[..text.len()].copy_from_slice(text.as_bytes());
             let count = bytes.iter().take_while(|byte| byte.is_ascii_digit()).count();
@@ -314,7 +314,7 @@ mod tests {
         }
 
         #[test]
-        fn doubles_survive(bits in any::<u64>()) {
+        fn doubles_round_trip(bits in any::<u64>()) {
             let value = f64::from_bits(bits);
             let back = double(&written(|out| push_double(out, value))).unwrap();
             prop_assert!(back.to_bits() == value.to_bits() || (back.is_nan() && value.is_nan()));
@@ -322,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn the_short_way_takes_the_common_case() {
+    fn the_fast_path_handles_the_common_case() {
         let tail = b"123456789012345678\r\n+OK\r\n    ";
         assert_eq!(short_integer(tail), Some((123_456_789_012_345_678, 20)));
         assert_eq!(short_integer(b"-7\r\n..........................."), Some((-7, 4)));

@@ -37,8 +37,8 @@ pub(super) fn becomes_element(tape: &mut [RawToken], index: usize, data: &[u8]) 
 
 /// Returns the byte ranges of the pushes nested in the reply whose first token is at `first`. Adjacent ranges are
 /// merged.
-pub(super) fn strays(tape: &[RawToken], first: usize, data: &[u8]) -> Vec<Range<usize>> {
-    let mut strays: Vec<Range<usize>> = Vec::new();
+pub(super) fn nested_pushes(tape: &[RawToken], first: usize, data: &[u8]) -> Vec<Range<usize>> {
+    let mut nested_pushes: Vec<Range<usize>> = Vec::new();
     let mut index = first;
     while tape.get(index).is_some_and(|token| token.kind() == Kind::Attribute) {
         index = next_sibling(tape, index);
@@ -53,13 +53,13 @@ pub(super) fn strays(tape: &[RawToken], first: usize, data: &[u8]) -> Vec<Range<
         }
         let end = next_sibling(tape, index);
         let piece = wire_end(&tape[index - 1], data)..wire_end(&tape[end - 1], data);
-        match strays.last_mut() {
+        match nested_pushes.last_mut() {
             Some(last) if last.end == piece.start => last.end = piece.end,
-            _ => strays.push(piece),
+            _ => nested_pushes.push(piece),
         }
         index = end;
     }
-    strays
+    nested_pushes
 }
 
 /// The original stream offsets of bytes that were reordered, so that reported offsets match the wire.

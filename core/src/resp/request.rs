@@ -153,13 +153,13 @@ pub struct RequestDecoder {
     unquoted: Vec<u8>,
     is_inline: bool,
     /// The size in bytes of the request that was last returned.
-    given: usize,
+    returned: usize,
     /// The window offset at which scanning continues.
     position: usize,
     /// The number of arguments still to come in the current multibulk request, once its header is read.
     remaining: Option<u64>,
     /// The window length below which decoding cannot make progress.
-    wanted: usize,
+    needed_len: usize,
     /// The offset up to which the incomplete line at `position` was searched for its end.
     searched: usize,
     error: Option<RequestError>,
@@ -180,10 +180,10 @@ impl RequestDecoder {
             args: Vec::new(),
             unquoted: Vec::new(),
             is_inline: false,
-            given: 0,
+            returned: 0,
             position: 0,
             remaining: None,
-            wanted: 1,
+            needed_len: 1,
             searched: 0,
             error: None,
         }
@@ -231,7 +231,7 @@ impl RequestDecoder {
         }
         match self.scan() {
             Ok(true) => {
-                self.given = self.position;
+                self.returned = self.position;
                 Ok(Some(Request { decoder: self }))
             }
             Ok(false) => Ok(None),
@@ -245,7 +245,7 @@ impl RequestDecoder {
     /// Discards all state except the limits, as for a new connection. Offsets restart at 0.
     pub fn reset(&mut self) {
         self.input.clear();
-        self.given = 0;
+        self.returned = 0;
         self.consume(0);
         self.input.base = 0;
         self.error = None;
@@ -255,18 +255,18 @@ impl RequestDecoder {
     pub fn needed(&self) -> usize {
         match self.error {
             Some(_) => 0,
-            None => self.wanted.saturating_sub(self.input.window().len()).max(1),
+            None => self.needed_len.saturating_sub(self.input.window().len()).max(1),
         }
     }
 
     /// Returns the number of bytes that were fed and not yet returned as requests.
     pub fn buffered(&self) -> usize {
-        self.input.window().len() - self.given
+        self.input.window().len() - self.returned
     }
 
     /// Returns the stream offset of the first byte that was not yet returned as a request.
     pub fn offset(&self) -> u64 {
-        self.input.base + self.given as u64
+        self.input.base + self.returned as u64
     }
 
     /// Returns the decoder's limits, including whether the client is currently authenticated.
@@ -284,7 +284,7 @@ impl RequestDecoder {
         RequestState {
             limits: self.limits.clone(),
             offset: self.offset(),
-            pending: self.input.window()[self.given..].to_vec(),
+            pending: self.input.window()[self.returned..].to_vec(),
             error: self.error,
         }
     }
@@ -306,14 +306,14 @@ impl RequestDecoder {
         hasher.option(self.limits.max_line);
         hasher.u64(u64::from(self.limits.authenticated));
         hasher.u64(self.offset());
-        hasher.bytes(&self.input.window()[self.given..]);
+        hasher.bytes(&self.input.window()[self.returned..]);
         hasher.bytes(self.error.map_or("", |error| error.code()).as_bytes());
         hasher.option(self.error.map(|error| error.offset));
         hasher.finish()
     }
 
     fn release(&mut self) {
-        let bytes = core::mem::take(&mut self.given);
+        let bytes = core::mem::take(&mut self.returned);
         if bytes > 0 {
             self.consume(bytes);
         }
@@ -324,7 +324,7 @@ impl RequestDecoder {
         self.input.consume(bytes);
         self.position = 0;
         self.remaining = None;
-        self.wanted = 1;
+        self.needed_len = 1;
         self.searched = 0;
         self.args.clear();
         self.unquoted.clear();
@@ -340,12 +340,12 @@ impl RequestDecoder {
     /// Scans until a request is complete (`true`) or the input runs out (`false`).
     fn scan(&mut self) -> Result<bool, RequestError> {
         loop {
-            if self.input.window().len() < self.wanted {
+            if self.input.window().len() < self.needed_len {
                 return Ok(false);
             }
             let complete = match (self.remaining, self.input.window().get(self.position)) {
                 (_, None) => {
-                    self.wanted = self.position + 1;
+                    self.needed_len = self.position + 1;
                     return Ok(false);
                 }
                 (Some(_), Some(_)) => self.scan_argument()?,
@@ -369,19 +369,19 @@ impl RequestDecoder {
             return Ok(None);
         };
         let count = strict_integer(&self.input.window()[start + 1..cr]);
-        let most = self
+        let limit = self
             .limits
             .max_args
-            .map_or(i32::MAX as u64, |most| most.min(i32::MAX as u64));
+            .map_or(i32::MAX as u64, |limit| limit.min(i32::MAX as u64));
         let count = match count {
-            Some(count) if count <= most as i64 => u64::try_from(count).unwrap_or(0),
+            Some(count) if count <= limit as i64 => u64::try_from(count).unwrap_or(0),
             _ => return Err(self.error_at(RequestErrorKind::InvalidMultibulkLength, start + 1)),
         };
         if count > UNAUTHENTICATED_ARGS && !self.limits.authenticated {
             return Err(self.error_at(RequestErrorKind::UnauthenticatedMultibulkLength, start));
         }
         self.position = cr + 2;
-        self.wanted = self.position + 1;
+        self.needed_len = self.position + 1;
         self.remaining = Some(count);
         self.is_inline = false;
         Ok(Some(count == 0))
@@ -397,10 +397,10 @@ impl RequestDecoder {
         if window[start] != b'$' {
             return Err(self.error_at(RequestErrorKind::ExpectedBulk(window[start]), start));
         }
-        let most = self.limits.max_bulk.unwrap_or(u64::MAX);
+        let limit = self.limits.max_bulk.unwrap_or(u64::MAX);
         let length = strict_integer(&window[start + 1..cr])
             .and_then(|length| u64::try_from(length).ok())
-            .filter(|&length| length <= most);
+            .filter(|&length| length <= limit);
         if length.is_some_and(|length| length > UNAUTHENTICATED_BULK) && !self.limits.authenticated {
             return Err(self.error_at(RequestErrorKind::UnauthenticatedBulkLength, start));
         }
@@ -414,7 +414,7 @@ impl RequestDecoder {
             return Err(self.error_at(RequestErrorKind::InvalidBulkLength, start + 1));
         };
         let Some(terminator) = window.get(end..end + 2) else {
-            self.wanted = end + 2;
+            self.needed_len = end + 2;
             return Ok(None);
         };
         if terminator != b"\r\n" {
@@ -423,7 +423,7 @@ impl RequestDecoder {
         }
         self.args.push(payload..end);
         self.position = end + 2;
-        self.wanted = self.position + 1;
+        self.needed_len = self.position + 1;
         self.searched = 0;
         let remaining = self.remaining.unwrap_or(1) - 1;
         self.remaining = Some(remaining);
@@ -436,17 +436,17 @@ impl RequestDecoder {
         let window = self.input.window();
         let from = self.searched.max(start);
         let newline = memchr::memchr(b'\n', &window[from..]).map(|at| from + at);
-        let most = self
+        let limit = self
             .limits
             .max_line
-            .and_then(|most| usize::try_from(most).ok())
+            .and_then(|limit| usize::try_from(limit).ok())
             .unwrap_or(usize::MAX);
-        if newline.unwrap_or(window.len()) - start > most {
+        if newline.unwrap_or(window.len()) - start > limit {
             return Err(self.error_at(RequestErrorKind::TooBigInlineRequest, start));
         }
         let Some(newline) = newline else {
             self.searched = window.len();
-            self.wanted = window.len() + 1;
+            self.needed_len = window.len() + 1;
             return Ok(None);
         };
         let line = &window[start..newline];
@@ -471,23 +471,23 @@ impl RequestDecoder {
         let window = self.input.window();
         let from = self.searched.max(start);
         let found = memchr::memchr(b'\r', window.get(from..).unwrap_or(&[])).map(|at| from + at);
-        let most = self
+        let limit = self
             .limits
             .max_line
-            .and_then(|most| usize::try_from(most).ok())
+            .and_then(|limit| usize::try_from(limit).ok())
             .unwrap_or(usize::MAX);
-        if found.unwrap_or(window.len()) - start > most {
+        if found.unwrap_or(window.len()) - start > limit {
             return Err(self.error_at(too_big, start));
         }
         let Some(cr) = found else {
             self.searched = window.len();
-            self.wanted = window.len() + 1;
+            self.needed_len = window.len() + 1;
             return Ok(None);
         };
         match window.get(cr + 1) {
             None => {
                 self.searched = cr;
-                self.wanted = cr + 2;
+                self.needed_len = cr + 2;
                 Ok(None)
             }
             Some(b'\n') => Ok(Some(cr)),
@@ -552,7 +552,7 @@ impl<'a> Request<'a> {
 
     /// Returns the request's encoded bytes as they were received.
     pub fn raw(&self) -> &'a [u8] {
-        &self.decoder.input.window()[..self.decoder.given]
+        &self.decoder.input.window()[..self.decoder.returned]
     }
 }
 

@@ -25,15 +25,15 @@ pub(super) struct Caps {
 }
 
 /// The tape's indices have 32 bits, and a value takes at most two tokens.
-const MOST_ELEMENTS: u64 = 1 << 30;
+const MAX_ELEMENTS: u64 = 1 << 30;
 
 impl Caps {
     pub(super) fn new(limits: &Limits) -> Self {
         // Leaves headroom for adding a header and a two-byte terminator without overflow.
-        const MOST_BYTES: usize = usize::MAX / 4;
+        const MAX_BYTES: usize = usize::MAX / 4;
         let bytes = |limit: Option<u64>| {
-            limit.map_or(MOST_BYTES, |limit| {
-                usize::try_from(limit).unwrap_or(MOST_BYTES).min(MOST_BYTES)
+            limit.map_or(MAX_BYTES, |limit| {
+                usize::try_from(limit).unwrap_or(MAX_BYTES).min(MAX_BYTES)
             })
         };
         Self {
@@ -41,7 +41,7 @@ impl Caps {
             bulk: bytes(limits.max_bulk),
             line: bytes(limits.max_header()),
             text: bytes(limits.max_text()),
-            elements: limits.max_elements.unwrap_or(MOST_ELEMENTS).min(MOST_ELEMENTS),
+            elements: limits.max_elements.unwrap_or(MAX_ELEMENTS).min(MAX_ELEMENTS),
             reply: bytes(limits.max_reply),
         }
     }
@@ -86,7 +86,7 @@ macro_rules! complete {
     ($line:expr) => {
         match $line? {
             Ok(found) => found,
-            Err(wanted) => return Ok(Item::Incomplete(wanted)),
+            Err(needed_len) => return Ok(Item::Incomplete(needed_len)),
         }
     };
 }
@@ -269,24 +269,24 @@ impl<'a> Scan<'a> {
     }
 }
 
-/// Reads up to `max` tokens onto the tape on the fast path, and returns the position of the next one. They belong to
-/// the reply that begins at `start`; if that is `None`, each is a reply of its own.
+/// Reads up to `max_tokens` tokens onto the tape on the fast path, and returns the position of the next one. They
+/// belong to the reply that begins at `start`; if that is `None`, each is a reply of its own.
 #[inline(always)]
 pub(super) fn run(
     data: &[u8],
     start: Option<usize>,
     caps: &Caps,
     mut position: usize,
-    mut most: usize,
+    mut max_tokens: usize,
     tape: &mut Vec<RawToken>,
 ) -> usize {
-    while most > 0
+    while max_tokens > 0
         && let Some(&byte) = data.get(position)
         && let Some((token, next)) = short(data, start.unwrap_or(position), caps, position, byte)
     {
         tape.push(token);
         position = next;
-        most -= 1;
+        max_tokens -= 1;
     }
     position
 }

@@ -70,11 +70,11 @@ impl<'a> Reply<'a> {
         }
     }
 
-    fn is(&self) -> Unexpected<'a> {
+    fn unexpected(&self) -> Unexpected<'a> {
         match self.0 {
             Value::Integer(number) => Unexpected::Signed(*number),
             Value::Double(number) => Unexpected::Float(*number),
-            Value::Boolean(is) => Unexpected::Bool(*is),
+            Value::Boolean(flag) => Unexpected::Bool(*flag),
             Value::Null | Value::NullArray => Unexpected::Other("null"),
             Value::Map(_) => Unexpected::Map,
             Value::Array(_) | Value::Set(_) | Value::Push(_) => Unexpected::Seq,
@@ -92,7 +92,7 @@ impl<'a> Reply<'a> {
             value => value.as_str().map(Into::into),
         };
         let number = text.and_then(|text| text.parse().ok());
-        number.ok_or_else(|| TypeError(format!("expected {expected}, found {}", self.is())))
+        number.ok_or_else(|| TypeError(format!("expected {expected}, found {}", self.unexpected())))
     }
 }
 
@@ -120,7 +120,7 @@ impl<'de> de::Deserializer<'de> for Reply<'de> {
         match value {
             Value::Integer(number) => visitor.visit_i64(*number),
             Value::Double(number) => visitor.visit_f64(*number),
-            Value::Boolean(is) => visitor.visit_bool(*is),
+            Value::Boolean(flag) => visitor.visit_bool(*flag),
             Value::Null | Value::NullArray => visitor.visit_unit(),
             Value::Map(pairs) => {
                 let pairs = pairs
@@ -157,12 +157,12 @@ impl<'de> de::Deserializer<'de> for Reply<'de> {
     fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, TypeError> {
         let reply = Reply::new(self.0, self.1)?;
         visitor.visit_bool(match reply.0 {
-            Value::Boolean(is) => *is,
+            Value::Boolean(flag) => *flag,
             Value::Integer(0) | Value::Null => false,
             Value::Integer(1) => true,
             text if ["1", "true", "OK"].iter().any(|yes| text == yes) => true,
             text if ["0", "false"].iter().any(|no| text == no) => false,
-            _ => return Err(TypeError(format!("expected a boolean, found {}", reply.is()))),
+            _ => return Err(TypeError(format!("expected a boolean, found {}", reply.unexpected()))),
         })
     }
 
@@ -242,7 +242,7 @@ impl<'de> de::Deserializer<'de> for Reply<'de> {
             ),
             None => Err(TypeError(format!(
                 "expected the name of a {name}, found {}",
-                reply.is()
+                reply.unexpected()
             ))),
         }
     }
@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn replies_become_what_is_wanted() {
+    fn replies_deserialize_to_the_requested_type() {
         assert_eq!(read(b"$2\r\n17\r\n"), Ok(17u8));
         assert_eq!(read(b":17\r\n"), Ok(String::from("17")));
         assert_eq!(read(b"$3\r\n1.5\r\n"), Ok(1.5));
@@ -297,7 +297,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_something_else_says_what_it_is() {
+    fn type_errors_describe_the_actual_reply() {
         assert_eq!(
             read::<i64>(b"$3\r\nten\r\n"),
             Err("expected a number, found string \"ten\"".into())

@@ -218,10 +218,10 @@ impl Value {
 
     fn from_parent(view: &View<'_>) -> Self {
         if view.has_attributes() || !view.is_flat() || view.kind() == Kind::Map {
-            return build(ViewWalk::new(view), |index| Self::from_leaf(&view.alone(index)));
+            return build(ViewWalk::new(view), |index| Self::from_leaf(&view.value_at(index)));
         }
         // In the common case without nesting, the elements are simply the following tokens.
-        let leaves = view.span().skip(1).map(|index| Self::from_leaf(&view.alone(index)));
+        let leaves = view.span().skip(1).map(|index| Self::from_leaf(&view.value_at(index)));
         let list = List(leaves.collect());
         match view.kind() {
             Kind::Set => Self::Set(list),

@@ -114,7 +114,7 @@ impl<'a> View<'a> {
 
     /// Returns the value at `index`, and ignores any attributes before it.
     #[inline]
-    pub(super) fn alone(&self, index: usize) -> Self {
+    pub(super) fn value_at(&self, index: usize) -> Self {
         Self {
             first: index as u32,
             index: index as u32,
@@ -489,7 +489,7 @@ impl<'a> Iterator for Attributes<'a> {
             if self.next >= self.value.index() {
                 return None;
             }
-            self.pairs = self.value.alone(self.next).pairs();
+            self.pairs = self.value.value_at(self.next).pairs();
             self.next = next_sibling(self.value.tape(), self.next);
         }
     }

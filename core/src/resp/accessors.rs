@@ -104,7 +104,7 @@ impl PartialEq<&str> for Value {
     }
 }
 
-macro_rules! becomes {
+macro_rules! impl_from {
     ($($from:ty => $make:expr),+ $(,)?) => {
         $(impl From<$from> for Value {
             fn from(value: $from) -> Self {
@@ -114,7 +114,7 @@ macro_rules! becomes {
     };
 }
 
-becomes! {
+impl_from! {
     &str => Self::bulk,
     String => Self::bulk,
     &[u8] => Self::bulk,
@@ -133,11 +133,11 @@ mod tests {
     use crate::resp::{Attributed, Decoder};
 
     fn hash(value: &Value) -> u64 {
-        foldhash_of(value)
+        fnv_hash(value)
     }
 
     /// Hashes with FNV-1a, which needs no dependency.
-    fn foldhash_of(value: &Value) -> u64 {
+    fn fnv_hash(value: &Value) -> u64 {
         struct Fnv(u64);
         impl Hasher for Fnv {
             fn finish(&self) -> u64 {
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_answers_as_a_view_does() {
+    fn value_accessors_match_those_of_a_view() {
         let wires: [&[u8]; 8] = [
             b":5\r\n",
             b",1.5\r\n",
