@@ -1,4 +1,4 @@
-//! What can be done to a world from outside. As text it is a line of a script.
+//! Actions: faults and commands that are applied to a world from outside. An action's text is a line of a script.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -15,31 +15,31 @@ use crate::revision::action::RevisionAction;
 use crate::sentinel::action::SentinelAction;
 use crate::time::{Time, parse_time, print_time};
 
-/// What can be done to a world from outside, whatever its machines. `Display` and [`Action::parse`] are the text of scripts:
+/// A fault or command that is applied to a world of any kind. `Display` and [`Action::parse`] use the script syntax:
 ///
-/// | text | what it does |
+/// | Text | Effect |
 /// |---|---|
-/// | `crash 3` | the machine stops, and loses what was not durable |
-/// | `restart 3` | it starts again from its disk |
-/// | `wipe 3` | a machine that is down loses its disk: what Raft relies on not to happen |
-/// | `pause 3`, `resume 3` | it stands still, and takes everything in when it goes on |
-/// | `ask c1 x? 3` | a client asks that machine; without one, the one that answered last |
-/// | `cut 1 2`, `mend 1 2` | nothing gets from the first to the second any more, or does again |
-/// | `partition 1 2 c1 \| 3 4` | the parts do not reach each other; who is not named reaches all |
-/// | `heal` | all links work, and no rule holds and nobody is slow any more |
-/// | `slow 3 50ms`, `slow-disk 3 50ms` | its messages, or its writes, take so much longer |
-/// | `drift 3 20000` | its clock is so many parts in a million too fast; with `-`, too slow |
-/// | `drop #17`, `hold`, `deliver`, `duplicate`, `delay #17 50ms` | what becomes of messages in flight: of one, or of all of a kind on some links, as in `drop App 1 3,4` or, of the one sent first, `drop first App 1 3`; `*` is any |
-/// | `rule hold App 1 3`, `rule drop`, `rule delay 50ms App 1 3` | from here on, it is done to all of a kind on a link |
-/// | `release App 1 3` | the rule ends, and what was held arrives |
-/// | `guest 1 write PING%0d%0a` | a program from outside does something with its connection: [`GuestAction`](crate::GuestAction) |
-/// | `stop-clients` | no client asks anything new of itself |
-/// | `set loss 5%` | a setting of the network or of clients changes |
+/// | `crash 3` | stops the machine, which loses all state that was not durable |
+/// | `restart 3` | starts it again from its disk |
+/// | `wipe 3` | erases the disk of a machine that is down; Raft assumes that this never happens |
+/// | `pause 3`, `resume 3` | suspends the machine; on resuming, it processes the inputs that queued up |
+/// | `ask c1 x? 3` | a client sends an operation to that machine; if none is given, to the one that replied last |
+/// | `cut 1 2`, `mend 1 2` | cuts or restores the link from the first address to the second |
+/// | `partition 1 2 c1 \| 3 4` | cuts all links between the groups; addresses that are not listed reach all groups |
+/// | `heal` | restores all links, and removes all rules and slowdowns |
+/// | `slow 3 50ms`, `slow-disk 3 50ms` | adds a delay to the machine's messages, or to its disk writes |
+/// | `drift 3 20000` | makes its clock run fast by that many parts per million; slow if negative |
+/// | `drop #17`, `hold`, `deliver`, `duplicate`, `delay #17 50ms` | acts on messages in flight: one by number, all of a kind on some links (`drop App 1 3,4`), or the oldest of those (`drop first App 1 3`); `*` matches any |
+/// | `rule hold App 1 3`, `rule drop`, `rule delay 50ms App 1 3` | applies to all future messages of a kind on a link |
+/// | `release App 1 3` | removes the rule and delivers the held messages |
+/// | `guest 1 write PING%0d%0a` | an external program uses its connection: see [`GuestAction`](crate::GuestAction) |
+/// | `stop-clients` | stops the clients from starting new operations on their own |
+/// | `set loss 5%` | changes a setting of the network, the disks or the clients |
 ///
-/// What can be done to machines of one kind is in [`Deed`].
+/// [`Deed`] has the actions that are specific to one kind of world.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "the table above says what each does")]
+#[allow(missing_docs, reason = "the table above documents each variant")]
 pub enum Action {
     Crash(u64),
     Restart(u64),
@@ -101,17 +101,17 @@ pub enum Action {
     Guest(u64, crate::GuestAction),
 }
 
-/// What can be done to machines of one kind.
+/// An action that is specific to one kind of world.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Deed {
-    /// To members of a Raft group.
+    /// An action on a member of a Raft group.
     Raft(RaftAction),
-    /// To servers and sentinels.
+    /// An action on a Redis server or a sentinel.
     Sentinel(SentinelAction),
-    /// To a cluster.
+    /// An action on a Redis Cluster.
     Cluster(ClusterAction),
-    /// To members of etcd and their clients.
+    /// An action on an etcd member or one of its clients.
     Revision(RevisionAction),
 }
 
@@ -126,7 +126,7 @@ impl Deed {
         }
     }
 
-    /// To whom it is done; none if it is a matter of the last client, who orders machines about.
+    /// Returns the action's target, or `None` if it goes to the last client, which acts as the administrator.
     pub(crate) fn address(&self) -> Option<Address> {
         match self {
             Self::Raft(action) => Some(Address::Node(action.node())),
@@ -150,14 +150,14 @@ impl fmt::Display for Deed {
 }
 
 impl Action {
-    /// Reads the text of an action in a world of that kind.
+    /// Parses an action for a world of the given kind.
     ///
     /// # Errors
-    /// What was expected and found.
+    /// A message that names the expected and the actual text.
     pub fn parse(kind: Kind, text: &str) -> Result<Self, String> {
         let words: Vec<&str> = text.split_ascii_whitespace().collect();
         let (name, rest) = words.split_first().ok_or("expected an action, found nothing")?;
-        let wrong = || format!("cannot read the action {text:?}");
+        let wrong = || format!("cannot parse the action {text:?}");
         Ok(match (*name, rest) {
             ("guest", [link, words @ ..]) => {
                 Self::Guest(link.parse().map_err(|_| wrong())?, crate::GuestAction::parse(words)?)
@@ -230,7 +230,7 @@ impl Action {
     }
 }
 
-/// Reads the number of a machine.
+/// Parses a machine number.
 pub(crate) fn node(word: &str) -> Result<u64, String> {
     word.parse().map_err(|_| format!("expected a node, found {word:?}"))
 }
@@ -239,13 +239,13 @@ fn time(word: &str) -> Result<Time, String> {
     parse_time(word).ok_or_else(|| format!("expected a time, found {word:?}"))
 }
 
-/// Reads an operation.
+/// Parses a client operation.
 pub(crate) fn op(word: &str) -> Result<Op, String> {
     Op::parse(word).ok_or_else(|| format!("expected x=1, x+=1 or x?, found {word:?}"))
 }
 
 fn address(word: &str) -> Result<Address, String> {
-    Address::parse(word).ok_or_else(|| format!("expected a node as 3 or a client as c3, found {word:?}"))
+    Address::parse(word).ok_or_else(|| format!("expected a node such as 3 or a client such as c3, found {word:?}"))
 }
 
 fn addresses(word: &str) -> Result<Vec<Address>, String> {
@@ -260,7 +260,7 @@ type Matching = (Option<MessageKind>, Vec<Address>, Vec<Address>);
 fn matching(words: &[&str]) -> Result<Matching, String> {
     let [kind, from, to] = words else {
         return Err(format!(
-            "expected a kind, from whom and to whom, found {:?}",
+            "expected a message kind, a sender and a receiver, found {:?}",
             words.join(" ")
         ));
     };

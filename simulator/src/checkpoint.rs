@@ -1,4 +1,4 @@
-//! Moments that are kept, so that going back is restoring one and going on from there.
+//! Checkpoints of a world. Seeking backwards restores one and replays from there.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -6,25 +6,27 @@ use alloc::vec::Vec;
 use crate::engine::Engine;
 use crate::world::Moment;
 
-/// How many events lie between two checkpoints at first, at the least.
+/// The minimum number of events between two checkpoints.
 const INTERVAL: u64 = 128;
 
-/// How many events cost twenty times as much as copying one part of a world does. So copies take little of the time.
+/// The number of events that cost twenty times as much as copying one part of a world. This keeps copying a small share
+/// of the run time.
 const EVENTS_A_PART: u64 = 32;
 
-/// How many times more often a moment is kept where somebody watches, who will want to go back: at the cost of a fifth of the time.
+/// How many times more often a watched world takes checkpoints, because its user is likely to seek backwards. This
+/// costs a fifth of the run time.
 const WATCHED: u64 = 4;
 
-/// How many are kept at the most.
+/// The maximum number of checkpoints.
 const MOST: u64 = 256;
 
-/// How many parts all that are kept may have together.
+/// The maximum number of parts in all checkpoints together.
 const MOST_PARTS: u64 = 1 << 18;
 
 #[derive(Clone)]
 pub(crate) struct Checkpoints {
     interval: u64,
-    /// Above it every second one is dropped, and twice as many events lie between them from there on.
+    /// The maximum number of checkpoints. Above it, every second one is dropped and the interval doubles.
     most: usize,
     kept: Vec<Checkpoint>,
 }
@@ -32,14 +34,14 @@ pub(crate) struct Checkpoints {
 #[derive(Clone)]
 struct Checkpoint {
     moment: Moment,
-    /// Branches share it.
+    /// Shared between branches.
     engine: Arc<Engine>,
-    /// How many events had been seen.
+    /// The number of recorded events at that moment.
     seen: usize,
 }
 
 impl Checkpoints {
-    /// Of a world that has about so many parts to copy, and that somebody watches or not.
+    /// Creates an empty list for a world whose state has about `parts` parts to copy.
     pub(crate) fn new(parts: u64, watched: bool) -> Self {
         let interval = parts * EVENTS_A_PART / if watched { WATCHED } else { 1 };
         Self {
@@ -49,7 +51,7 @@ impl Checkpoints {
         }
     }
 
-    /// Whether a checkpoint is due.
+    /// Returns whether a checkpoint is due.
     pub(crate) fn wants(&self, events: u64) -> bool {
         self.kept
             .last()
@@ -76,13 +78,13 @@ impl Checkpoints {
         }
     }
 
-    /// The latest that is wanted.
+    /// Returns the latest checkpoint whose moment satisfies `wanted`.
     pub(crate) fn latest(&self, wanted: impl Fn(&Moment) -> bool) -> Option<(Moment, &Engine, usize)> {
         let latest = self.kept.iter().rev().find(|checkpoint| wanted(&checkpoint.moment))?;
         Some((latest.moment, &latest.engine, latest.seen))
     }
 
-    /// Those behind so many events are of a future that will not be.
+    /// Drops the checkpoints taken after `events` events, which belong to a discarded future.
     pub(crate) fn forget_after(&mut self, events: u64) {
         self.kept.retain(|checkpoint| checkpoint.moment.events <= events);
     }

@@ -1,4 +1,4 @@
-//! What a world is made with: settings that any kind of world has, and those of its machines.
+//! The configuration of a world: the settings common to all kinds, and those of its machines.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,57 +12,57 @@ use crate::settings::{number, settings, share, switch, time};
 use crate::time::{MILLISECOND, Time};
 
 settings! {
-    /// Settings of a world: those of any kind of world here, those of its machines in [`setup`](Self::setup). Each has a name, by
-    /// which scripts set it.
+    /// The settings of a world. Those common to all kinds of world are here, and those of its machines are in
+    /// [`setup`](Self::setup). Scripts set each by its name. Times are in microseconds.
     ///
-    /// [`Config::default`] gives a Raft group of five on a local network, all of whose parts work.
+    /// [`Config::default`] is a Raft group of five on a local network without faults.
     Config {
-        /// Where all randomness comes from.
+        /// The seed of all randomness in the run.
         "seed" seed: u64, number = 1;
         /// The time between two ticks of a machine's clock.
         "tick" tick: Time, time = 10 * MILLISECOND;
-        /// The least time that a message takes.
+        /// The minimum time for a message to arrive.
         "latency" latency: Time, time = 5 * MILLISECOND;
-        /// How much more it may take.
+        /// The maximum random delay that is added to a message's latency.
         "jitter" jitter: Time, time = 10 * MILLISECOND;
-        /// How many messages are lost.
+        /// The share of messages that are lost, in parts per million.
         "loss" loss: u64, share = 0;
-        /// How many messages arrive twice.
+        /// The share of messages that arrive twice, in parts per million.
         "duplicates" duplicates: u64, share = 0;
-        /// How many messages are held up, so that others overtake them.
+        /// The share of messages that are delayed so that others overtake them, in parts per million.
         "reordering" reordering: u64, share = 0;
-        /// By how much at the most.
+        /// The maximum extra delay of a reordered message.
         "reordering-delay" reordering_delay: Time, time = 100 * MILLISECOND;
-        /// How long a write takes to be durable.
+        /// The minimum time for a disk write to become durable.
         "disk" disk: Time, time = MILLISECOND;
-        /// How much longer it may take.
+        /// The maximum random delay that is added to a disk write.
         "disk-jitter" disk_jitter: Time, time = 0;
-        /// A crash in the middle of writes may leave any first part of them; off, it leaves none.
+        /// Whether a crash may keep any prefix of the writes in flight. If off, it loses all of them.
         "torn-writes" torn_writes: bool, switch = true;
-        /// How many clients put, append and get of themselves, all the time.
+        /// The number of clients that continuously issue puts, appends and gets on their own.
         "clients" clients: u64, number = 0;
-        /// How many keys they share.
+        /// The number of keys that those clients share.
         "keys" keys: u64, number = 2;
-        /// How long a client waits between two operations, at the most.
+        /// The maximum time that a client waits between two operations.
         "think" think: Time, time = 50 * MILLISECOND;
-        /// How long a client waits for an answer.
+        /// The time that a client waits for a reply.
         "client-timeout" timeout: Time, time = 300 * MILLISECOND;
-        /// How often a client tries again, elsewhere, before it gives up.
+        /// The number of times that a client retries, on another machine, before it gives up.
         "retries" retries: u64, number = 3;
     }
     and {
-        /// What kind of machines there are, and their settings.
+        /// The kind of the machines, and their settings.
         setup: Setup = Setup::Raft(RaftConfig::default());
     }
 }
 
 impl Config {
-    /// A world of that kind, with the settings that it has of itself.
+    /// Returns the default settings for a world of the given kind.
     pub fn of(kind: Kind) -> Self {
         kind.config()
     }
 
-    /// A Raft group of so many.
+    /// Returns the settings for a Raft group with `nodes` members.
     pub fn raft(nodes: u64) -> Self {
         RaftConfig {
             nodes,
@@ -71,7 +71,8 @@ impl Config {
         .into()
     }
 
-    /// So many groups of so many servers each, and so many sentinels.
+    /// Returns the settings for `groups` replication groups of `servers` servers each, monitored by `sentinels`
+    /// sentinels.
     pub fn sentinel(groups: u64, servers: u64, sentinels: u64) -> Self {
         SentinelConfig {
             groups,
@@ -82,7 +83,7 @@ impl Config {
         .into()
     }
 
-    /// A cluster of so many masters, with so many replicas each.
+    /// Returns the settings for a Redis Cluster of `masters` masters with `replicas` replicas each.
     pub fn cluster(masters: u64, replicas: u64) -> Self {
         ClusterConfig {
             masters,
@@ -92,17 +93,17 @@ impl Config {
         .into()
     }
 
-    /// The clients that do something of themselves.
+    /// Returns the number of clients that act on their own.
     pub(crate) fn busy_clients(&self) -> u64 {
         self.clients + self.setup.companions()
     }
 
-    /// The kind of its machines.
+    /// Returns the kind of world.
     pub fn kind(&self) -> Kind {
         self.setup.kind()
     }
 
-    /// Sets the setting of that name, of the world or of its machines.
+    /// Sets a setting of the world or of its machines by name. `value` is written as in a script.
     ///
     /// # Errors
     /// [`Error::UnknownSetting`], [`Error::InvalidValue`].
@@ -113,14 +114,15 @@ impl Config {
         }
     }
 
-    /// All settings, by name, as [`set`](Self::set) reads them: of the world, then of its machines.
+    /// Returns the name and value of every setting, in the form that [`set`](Self::set) accepts: first the world's,
+    /// then its machines'.
     pub fn all(&self) -> Vec<(&'static str, String)> {
         let mut all = self.own();
         all.extend(self.setup.all());
         all
     }
 
-    /// The settings that are not as worlds of this kind have them of themselves.
+    /// Returns the settings that differ from the defaults for this kind of world.
     pub fn changes(&self) -> Vec<(&'static str, String)> {
         let changes = self.all().into_iter().zip(Self::of(self.kind()).all());
         changes
@@ -129,7 +131,7 @@ impl Config {
             .collect()
     }
 
-    /// Says what is wrong, if anything is.
+    /// Checks that the settings are in range and consistent.
     ///
     /// # Errors
     /// [`Error::InvalidConfig`].
@@ -148,24 +150,24 @@ impl Config {
         Err(Error::InvalidConfig(reason))
     }
 
-    /// Breaks the rule of that name.
+    /// Disables the protocol rule with the given name, to show what it protects against.
     ///
     /// # Errors
-    /// [`Error::UnknownRule`]; [`Error::BrokenRulesAbsent`] where none can be broken.
+    /// [`Error::UnknownRule`]; [`Error::BrokenRulesAbsent`] without the feature `broken-rules`.
     pub fn break_rule(&mut self, name: &str) -> Result<(), Error> {
         self.setup.break_rule(name)
     }
 
-    /// The names of the rules that are broken.
+    /// Returns the names of the rules that are broken.
     pub fn broken_rules(&self) -> Vec<&'static str> {
         self.setup.broken_rules()
     }
 }
 
-/// The most clients of a world.
+/// The maximum number of clients.
 const MAX_CLIENTS: u64 = 64;
 
-/// Above it, sums of times could overflow in some world that runs for long.
+/// The maximum of a time setting. Above it, sums of times could overflow in a long run.
 pub(crate) const MAX_TIME: Time = 3_600 * 1_000 * MILLISECOND;
 
 const TIMES: [fn(&Config) -> Time; 8] = [

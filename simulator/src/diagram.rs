@@ -10,10 +10,10 @@ use crate::kind::Drawing;
 use crate::network::Address;
 use crate::time::Time;
 
-/// The width of a lane.
+/// The width of a lane, in columns.
 const LANE: usize = 18;
 
-/// The width of the times on the left.
+/// The width of the time column on the left.
 const TIMES: usize = 11;
 
 pub(crate) fn draw(drawing: &'static Drawing, nodes: u64, events: &[Event], from: Time, to: Time) -> String {
@@ -34,10 +34,10 @@ pub(crate) fn draw(drawing: &'static Drawing, nodes: u64, events: &[Event], from
 
 struct Diagram {
     drawing: &'static Drawing,
-    /// How each machine's lane is drawn: by its role.
+    /// The character for each machine's lane, which shows its role.
     lanes: Vec<char>,
     text: String,
-    /// Messages since the last row that are counted and not drawn.
+    /// The number of messages since the last row that were counted but not drawn.
     quiet: u64,
 }
 
@@ -51,7 +51,7 @@ impl Diagram {
     }
 
     fn event(&mut self, event: &Event, visible: bool) {
-        // Lanes are kept up to date from the beginning.
+        // Events before the visible range update the lanes too.
         let before = self.lanes.clone();
         match &event.what {
             What::Role { node, role, .. } => self.set(*node, (self.drawing.lane)(role)),
@@ -67,7 +67,7 @@ impl Diagram {
         let mark = |row: &mut Row, node: u64, text: &str| row.put(column(node) + 2, text);
         match &event.what {
             What::Role { node, role, term, .. } => {
-                // A new term alone shows in the messages.
+                // A change of term alone needs no row: the messages show it.
                 if before == self.lanes {
                     return;
                 }
@@ -161,7 +161,7 @@ impl Row {
         }
     }
 
-    /// An arrow from lane to lane; one from or to a client is a note.
+    /// Draws an arrow between two lanes. A message from or to a client becomes a note.
     fn arrow(&mut self, from: Address, to: Address, label: &str, head: char, took: Time) {
         let (Address::Node(one), Address::Node(two)) = (from, to) else {
             let arrow = if head == 'x' { "-x" } else { "->" };
@@ -184,7 +184,7 @@ impl Row {
             String::new()
         };
         let label: String = format!(" {label}{took} ").chars().take(LANE - 3).collect();
-        // Near where it comes from, where no other lane is crossed.
+        // The label goes next to the sender, where it covers no other lane.
         let at = if start < end {
             low + 1
         } else {

@@ -1,4 +1,4 @@
-//! The world at one moment, and how it goes on. All of it is a plain value, so that a moment can be kept and gone back to.
+//! The state of a world and its event loop. The state is a plain value, so that a checkpoint is a clone.
 
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
@@ -23,18 +23,18 @@ use crate::time::Time;
 use crate::view::MachineView;
 use crate::watch::Watch;
 
-/// What is done to a machine, and what it has of the world.
+/// The simulated host of one machine: its faults, its disk timing and its random stream.
 #[derive(Clone, Debug)]
 struct Host {
-    /// Changes with each start, so that what is due for an earlier life is not for this one.
+    /// Incremented by each start and crash, so that tasks scheduled for an earlier incarnation are ignored.
     life: u64,
     paused: bool,
-    /// What came while it stood still.
+    /// The inputs that arrived while the machine was paused.
     backlog: VecDeque<Due>,
-    /// By how many parts in a million its clock is too fast.
+    /// How fast its clock runs, in parts per million above the nominal rate.
     drift: i64,
     slow_disk: Time,
-    /// When its latest write will be durable: writes do not overtake each other.
+    /// The time at which its latest write becomes durable. Writes complete in order.
     disk_free: Time,
     random: Random,
 }
@@ -43,7 +43,7 @@ struct Host {
 pub(crate) struct Engine {
     pub(crate) config: Config,
     pub(crate) now: Time,
-    /// How many events were processed.
+    /// The number of events processed.
     pub(crate) events: u64,
     queue: Queue,
     pub(crate) network: Network,
@@ -52,11 +52,11 @@ pub(crate) struct Engine {
     pub(crate) scene: Box<dyn Scene>,
     #[cfg(feature = "all-kinds")]
     pub(crate) guests: crate::guest::lobby::Lobby,
-    /// How many violations were shown to those who watch.
+    /// The number of violations that were already recorded as events.
     shown: usize,
 }
 
-/// What machines and clients may know, while they are told something.
+/// Builds the context that machines and clients get with each input. A macro borrows only the fields that it uses.
 macro_rules! here {
     ($engine:ident) => {
         Here {
@@ -102,12 +102,12 @@ impl Engine {
         Ok(engine)
     }
 
-    /// When something will happen next, if anything will.
+    /// Returns the time of the next scheduled task, if there is one.
     pub(crate) fn next_time(&self) -> Option<Time> {
         self.queue.next_time()
     }
 
-    /// Lets the next thing happen that is due by then. Says whether there was one: what is due first may be for nobody any more.
+    /// Processes the next event that is due by `by`, skipping stale tasks. Returns whether there was one.
     pub(crate) fn step(&mut self, by: Time, watch: &mut Watch) -> bool {
         while let Some((at, due)) = self.queue.pop_by(by) {
             self.now = self.now.max(at);
@@ -119,11 +119,12 @@ impl Engine {
         false
     }
 
-    /// Says whether it counts: what was meant for somebody who is gone does not.
+    /// Runs a task. Returns whether it counts as an event; one that is stale or deferred does not.
     fn happen(&mut self, due: Due, watch: &mut Watch) -> bool {
         if let Some(node) = self.paused_receiver(due) {
             let backlog = &mut self.hosts[node as usize - 1].backlog;
-            // However long it stands still, one tick is all that it is late for: one of this life, for another's is for nobody.
+            // However long the pause, the machine catches up on one tick only. The comparison includes the incarnation,
+            // because an earlier one's tick is ignored.
             if !(matches!(due, Due::Tick { .. }) && backlog.contains(&due)) {
                 backlog.push_back(due);
             }
@@ -195,7 +196,7 @@ impl Engine {
         self.hosts.get((node as usize).checked_sub(1)?)?.paused.then_some(node)
     }
 
-    /// Lets the guests of a machine see what became of it.
+    /// Notifies the guests of a machine that it has ticked or crashed.
     #[cfg(feature = "all-kinds")]
     fn follow(&mut self, node: u64, watch: &mut Watch) {
         self.guests.follow(node, &*self.scene, here!(self), &mut watch.effects);
@@ -212,7 +213,7 @@ impl Engine {
         self.host(node).is_some() && self.scene.is_up(node)
     }
 
-    /// Whether it is up, and has not been restarted since.
+    /// Returns whether the machine is up and has not restarted since the given incarnation.
     fn lives(&self, node: u64, life: u64) -> bool {
         self.host(node).is_some_and(|host| host.life == life) && self.scene.is_up(node)
     }
@@ -228,7 +229,7 @@ impl Engine {
         host.disk_free = now;
         host.backlog.clear();
         let life = host.life;
-        // Clocks do not tick at the same moment.
+        // A random offset keeps the clocks from ticking at the same moment.
         let first = now + 1 + host.random.below(tick);
         self.queue.push(first, Due::Tick { node, life });
         self.settle(Address::Node(node), watch);
@@ -251,7 +252,7 @@ impl Engine {
         self.scene.crash(node, &mut host.random, torn, &mut watch.effects);
         host.life += 1;
         host.paused = false;
-        // Messages that had come and were not taken in are lost with it.
+        // Messages that arrived during a pause are lost with the machine.
         let backlog = core::mem::take(&mut host.backlog);
         self.settle(Address::Node(node), watch);
         #[cfg(feature = "all-kinds")]
@@ -263,7 +264,7 @@ impl Engine {
         }
     }
 
-    /// Carries out what came of an input to a machine or a client, and looks whether everything still holds.
+    /// Applies the effects of an input to a machine or a client, and checks the invariants.
     fn settle(&mut self, who: Address, watch: &mut Watch) {
         let mut effects = core::mem::take(&mut watch.effects);
         watch.take(&mut effects, self.events, self.now);
@@ -287,7 +288,7 @@ impl Engine {
         watch.put_back(effects);
     }
 
-    /// Schedules a crash for about when a write that begins now ends: before it or after it.
+    /// Schedules a crash shortly before or after the time at which a write started now would complete.
     fn schedule_crash(&mut self, node: u64) {
         let host = &mut self.hosts[node as usize - 1];
         let write = self.config.disk + self.config.disk_jitter + host.slow_disk;
@@ -369,7 +370,7 @@ impl Engine {
     }
 
     fn arrive(&mut self, id: u64, watch: &mut Watch) -> bool {
-        // It may have been dropped, held or delayed since it was due.
+        // The message may have been dropped, held or delayed since this delivery was scheduled.
         let Some(flight) = self.network.get(id) else {
             return false;
         };
@@ -379,7 +380,7 @@ impl Engine {
         let (from, to) = (flight.from, flight.to);
         if self.network.is_cut(from, to) {
             if flight.payload.connection().is_some() {
-                // It is sent again until it gets through.
+                // TCP retransmits it until the link is restored.
                 return false;
             }
             self.lose(id, Loss::Cut, watch);
@@ -418,7 +419,7 @@ impl Engine {
         true
     }
 
-    /// What stood behind the first of a line may have been due before.
+    /// Schedules the next message of the connection if it was only waiting for `taken`.
     fn move_up(&mut self, taken: &Flight) {
         if let Some(next) = self.network.first_after(taken)
             && self.network.get(next).is_some_and(|flight| flight.arrives <= self.now)
@@ -427,7 +428,7 @@ impl Engine {
         }
     }
 
-    /// What waited for a link gets through when it is mended.
+    /// Reschedules the messages that were waiting for a cut link which is now restored.
     fn send_late(&mut self) {
         for id in self.network.late(self.now) {
             self.arrive_at(id, self.now + self.config.latency);
@@ -453,13 +454,13 @@ impl Engine {
             );
             self.report(reported, from, to, false);
             if let Some(reset) = reset {
-                // Its host answers in its place.
+                // The host of a stopped process replies with a reset.
                 self.send(to, from, reset, watch);
             }
         }
     }
 
-    /// Who sends what is reported learns a while later what became of it.
+    /// Schedules a delivery report to the sender, if the message is of a kind that gets one.
     fn report(&mut self, reported: bool, from: Address, to: Address, ok: bool) {
         if let (true, Address::Node(node), Address::Node(peer)) = (reported, from, to) {
             let after = if ok { self.config.latency } else { self.config.timeout };
@@ -469,7 +470,8 @@ impl Engine {
 
     // ---- actions
 
-    /// Does something to the world. Nothing happened if it is refused, but for [`Error::Refused`], which a machine says.
+    /// Applies an action. On error nothing has changed, except for [`Error::Refused`], which comes from a machine that
+    /// processed the action.
     pub(crate) fn act(&mut self, action: &Action, watch: &mut Watch) -> Result<(), Error> {
         self.check_action(action)?;
         #[cfg(feature = "all-kinds")]
@@ -532,7 +534,7 @@ impl Engine {
                         .get(id)
                         .map(|flight| (flight.payload.connection(), flight.arrives))
                     {
-                        // What is lost of a connection is sent again.
+                        // TCP retransmits a lost segment.
                         Some((Some(_), arrives)) => self.arrive_at(id, arrives.max(self.now) + RETRANSMISSION),
                         _ => self.lose(id, Loss::Dropped, watch),
                     }
@@ -555,7 +557,7 @@ impl Engine {
                     let Some(flight) = self.network.get(id) else {
                         continue;
                     };
-                    // Who receives the same bytes of a connection twice throws them away.
+                    // TCP discards duplicate segments.
                     if flight.payload.connection().is_some() {
                         continue;
                     }
@@ -589,7 +591,7 @@ impl Engine {
                     }
                 }
             }
-            // Its messages tell of it.
+            // Handled above, without an event: its messages show it.
             Action::Guest(..) => {}
             Action::StopClients => self.scene.stop_clients(),
             Action::Deed(deed) => {
@@ -608,7 +610,7 @@ impl Engine {
         Ok(())
     }
 
-    /// Whether everybody that is named is there, and in the state that the action needs.
+    /// Checks that every machine, client and message that the action names exists and is in the required state.
     pub(crate) fn check_action(&self, action: &Action) -> Result<(), Error> {
         let host = |node: u64| self.host(node).ok_or(Error::UnknownNode(node));
         let up = |node: u64| match host(node).map(|_| self.scene.is_up(node))? {
@@ -666,7 +668,7 @@ impl Engine {
             #[cfg(feature = "all-kinds")]
             Action::Guest(link, action) => self.guests.check(*link, action, &self.config),
             #[cfg(not(feature = "all-kinds"))]
-            Action::Guest(..) => Err(Error::InvalidAction("a world of Raft has no guests".into())),
+            Action::Guest(..) => Err(Error::InvalidAction("a Raft world has no guests".into())),
         }
     }
 
@@ -733,7 +735,7 @@ impl Engine {
         self.schedule_arrival(id);
     }
 
-    // ---- questions
+    // ---- queries
 
     pub(crate) fn node_count(&self) -> u64 {
         self.hosts.len() as u64
@@ -741,7 +743,7 @@ impl Engine {
 
     pub(crate) fn machine_views(&self) -> Vec<MachineView> {
         let mut views: Vec<MachineView> = (1..=self.node_count()).map(|node| self.machine_view(node)).collect();
-        // What is due for an earlier life is for nobody.
+        // Tasks of an earlier incarnation are stale.
         for (at, due) in self.queue.iter() {
             match due {
                 Due::Tick { node, life } if self.lives(node, life) => views[node as usize - 1].next_tick = Some(at),
@@ -771,7 +773,7 @@ impl Engine {
         self.host(node).map(|host| host.paused)
     }
 
-    /// A hash of what can be seen from outside: time, machines, disks, messages, and what clients know.
+    /// Returns a hash of the observable state: time, machines, disks, messages and the clients' history.
     pub(crate) fn state_hash(&self) -> u64 {
         let mut text = String::new();
         let _ = writeln!(text, "{} {}", self.now, self.events);
@@ -788,7 +790,8 @@ impl Engine {
         crate::hash::hash(text.as_bytes())
     }
 
-    /// A hash of all that there is. It differs wherever two states do, and is no one's business but tests'.
+    /// Returns a hash of the engine's `Debug` text, for tests. It covers the queue, the network and the hosts, but not
+    /// the scene, whose `Debug` prints only its name.
     pub(crate) fn fingerprint(&self) -> u64 {
         let mut hasher = Hasher::new();
         let _ = write!(hasher, "{self:?}");
@@ -796,13 +799,13 @@ impl Engine {
     }
 }
 
-/// How long it takes until what was lost of a connection is sent again.
+/// The time until a dropped message of a connection is retransmitted.
 const RETRANSMISSION: Time = 200_000;
 
-/// The longest that a machine is down after a crash that its disk chose.
+/// The maximum downtime after a crash that was timed to hit a disk write.
 const QUICK_RESTART: Time = 20_000;
 
-/// The settings that can change while the world goes on.
+/// The settings that the `set` action can change during a run.
 const DIALS: [&str; 11] = [
     "latency",
     "jitter",

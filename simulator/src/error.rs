@@ -1,91 +1,92 @@
-//! Why something was refused.
+//! The simulator's errors.
 
 use alloc::string::String;
 
 use crate::kind::Kind;
 
-/// Why something was refused. The world is as it was.
+/// The reason why the simulator rejected a call. The world is unchanged, except that an action which a machine refused
+/// is still recorded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
-    /// There is no kind of world of that name.
+    /// No kind of world has this name.
     #[error("there is no kind of world {0:?}, only {names}", names = Kind::names())]
     UnknownKind(String),
-    /// There is no setting of that name.
+    /// No setting has this name.
     #[error("there is no setting {0}")]
     UnknownSetting(String),
-    /// A setting was given something that it cannot be.
+    /// A setting was given an invalid value.
     #[error("{name} cannot be {value}")]
     InvalidValue {
-        /// The setting.
+        /// The name of the setting.
         name: String,
-        /// What it was given.
+        /// The rejected value.
         value: String,
     },
-    /// Settings that do not go together, or are out of range.
+    /// The settings are inconsistent or out of range.
     #[error("{0}")]
     InvalidConfig(&'static str),
-    /// There is no rule of that name.
+    /// No breakable rule has this name.
     #[error("there is no rule {0}")]
     UnknownRule(String),
-    /// This build keeps all rules.
-    #[error("rule {0} cannot be broken: this build keeps all rules")]
+    /// Rules cannot be broken, because this build lacks the feature `broken-rules`.
+    #[error("rule {0} cannot be broken: built without broken-rules")]
     BrokenRulesAbsent(String),
-    /// There is no machine of that number.
+    /// No machine has this number.
     #[error("there is no node {0}")]
     UnknownNode(u64),
-    /// There is no client of that number.
+    /// No client has this number.
     #[error("there is no client {0}")]
     UnknownClient(u64),
-    /// The machine must run for that, and does not.
+    /// The machine is down, and the call needs it to be running.
     #[error("node {0} is down")]
     Down(u64),
-    /// The machine must be down for that, and runs.
+    /// The machine is running, and the action needs it to be down.
     #[error("node {0} is up")]
     Up(u64),
-    /// The client waits for an answer.
-    #[error("client {0} waits for an answer")]
+    /// The client is still waiting for the reply to its previous operation.
+    #[error("client {0} is still waiting for a reply")]
     Busy(u64),
-    /// No message in flight is meant.
-    #[error("no message in flight is {0}")]
+    /// No message in flight matches the selector.
+    #[error("no message in flight matches {0}")]
     NoSuchMessage(String),
-    /// The machine refused it.
+    /// A machine refused the action.
     #[error("node {node} refused: {reason}")]
     Refused {
-        /// Which machine.
+        /// The machine's number.
         node: u64,
-        /// Why.
+        /// The machine's error message.
         reason: String,
     },
-    /// The machine found on its disk what cannot be.
+    /// A machine cannot start, because the state on its disk is invalid.
     #[error("node {node} cannot start: {reason}")]
     CannotStart {
-        /// Which machine.
+        /// The machine's number.
         node: u64,
-        /// Why.
+        /// The machine's error message.
         reason: String,
     },
-    /// A line of a script cannot be read.
+    /// A line of a script cannot be parsed.
     #[error("line {line}: {reason}")]
     Script {
-        /// The line, from 1 on.
+        /// The line number, starting at 1.
         line: usize,
-        /// What was expected and found.
+        /// A message that names the expected and the actual text.
         reason: String,
     },
-    /// The text of an action cannot be read: [`Script`](Self::Script), of which there is one line.
+    /// An action cannot be parsed, or does not apply to this world. It has the same code as [`Script`](Self::Script).
     #[error("{0}")]
     InvalidAction(String),
-    /// Nothing is called so that a world could be asked about.
+    /// A question or predicate is unknown or malformed, or refers to something that does not exist.
     #[error("{0}")]
     InvalidQuestion(String),
-    /// A time before the world began, or in the future of an action.
+    /// The moment is not on this world's timeline: it has more actions than were ever applied here.
     #[error("there is no such moment: {0}")]
     NoSuchMoment(String),
 }
 
 impl Error {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::UnknownKind(_) => "unknown_kind",

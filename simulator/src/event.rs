@@ -1,4 +1,4 @@
-//! What happened, for those who watch: diagrams, feeds, logs.
+//! The events that a watched world records, for diagrams, feeds and logs.
 
 use alloc::string::String;
 
@@ -6,30 +6,30 @@ use crate::network::{Address, Loss};
 use crate::payload::MessageKind;
 use crate::time::Time;
 
-/// Something that happened.
+/// An event that a watched world has recorded.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct Event {
-    /// How many events the world had processed before, this one not counted.
+    /// The number of events that the world had processed before this one.
     pub number: u64,
-    /// When.
+    /// The time of the event, in microseconds since the world began.
     pub at: Time,
-    /// What.
+    /// The kind of event and its details.
     #[cfg_attr(feature = "serde", serde(flatten))]
     pub what: What,
 }
 
-/// What happened.
+/// The kind of a recorded event, and its details.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[allow(
     missing_docs,
-    reason = "fields are named after what they hold; each variant says what happened"
+    reason = "the field names are self-explanatory; each variant is documented"
 )]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[cfg_attr(feature = "serde", serde(tag = "what", rename_all = "kebab-case"))]
 pub enum What {
-    /// A message left.
+    /// A message was sent.
     Sent {
         message: u64,
         kind: MessageKind,
@@ -37,7 +37,7 @@ pub enum What {
         to: Address,
         text: String,
     },
-    /// A message was lost; it has no number if it never left.
+    /// A message was lost. It has no number if it was lost as it was sent.
     Lost {
         message: Option<u64>,
         kind: MessageKind,
@@ -54,7 +54,7 @@ pub enum What {
         sent: Time,
         text: String,
     },
-    /// A machine's write is durable.
+    /// A machine's disk write became durable.
     Durable { node: u64 },
     /// A machine's role, term or leader changed.
     Role {
@@ -63,43 +63,48 @@ pub enum What {
         term: u64,
         lead: u64,
     },
-    /// A machine's log is committed up to there.
+    /// A machine's commit index changed to `index`.
     Committed { node: u64, index: u64 },
-    /// A machine applied what is at that index.
+    /// A machine applied the log entry at `index`.
     Applied { node: u64, index: u64, text: String },
     /// A machine took or installed a snapshot.
     Snapshot { node: u64, index: u64 },
-    /// A machine knows of other members.
+    /// A machine applied a membership change.
     Configured { node: u64, index: u64, text: String },
     /// A machine refused an input.
     Refused { node: u64, reason: String },
-    /// A machine stopped, and lost what was not durable.
+    /// A machine crashed and lost all state that was not durable.
     Crashed { node: u64 },
     /// A machine started.
     Started { node: u64 },
-    /// A machine stands still, or goes on.
+    /// A machine was paused or resumed.
     Paused { node: u64, paused: bool },
-    /// A machine says what it does, or why not. A sentinel what it publishes on that channel; a member of a cluster `pfail`, `fail`, `votes`,
-    /// `wins`...; a node of Raft `votes`, `refuses`, `ignores`, `rejects`, `drops`...; a member of etcd also `lease ended`. A server of Redis
-    /// `loses` acknowledged writes when it had the last copy of them, and has it no more.
+    /// A machine reported a decision or its reason. The `channel` depends on the machine:
+    ///
+    /// - A sentinel: the Pub/Sub channel on which it publishes the event.
+    /// - A cluster node: `pfail`, `fail`, `votes`, `wins` and others.
+    /// - A Raft node: `votes`, `refuses`, `ignores`, `rejects`, `drops` and others. An etcd member also has
+    ///   `lease ended`.
+    /// - A Redis server: `loses`, when it has lost the last copy of acknowledged writes.
     Told {
         node: u64,
         channel: &'static str,
         text: String,
     },
-    /// A client learned something. One of etcd: `queues`, `holds`, `leads`, `releases`, `loses`, `watched` or `relists`; one of a cluster that
-    /// it has to ask elsewhere, or later: `redirected`.
+    /// A client's state changed. For an etcd client, `channel` is `queues`, `holds`, `leads`, `releases`, `loses`,
+    /// `watched` or `relists`. For a cluster client it is `redirected`: the client must retry on another node, or
+    /// later.
     Learned {
         client: u64,
         channel: &'static str,
         text: String,
     },
-    /// A client asked for something.
+    /// A client sent a request.
     Asked { client: u64, serial: u64, text: String },
     /// A client's operation ended.
     Answered { client: u64, serial: u64, text: String },
-    /// Somebody did something to the world.
+    /// An action was applied to the world.
     Acted { text: String },
-    /// An invariant does not hold any more.
+    /// An invariant was violated.
     Violated { invariant: &'static str, text: String },
 }

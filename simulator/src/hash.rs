@@ -1,4 +1,4 @@
-//! FNV-1a of 64 bits, as the core's state hashes: the same everywhere, and no defence against an adversary.
+//! 64-bit FNV-1a, as in the core's state hashes. It is the same on every platform, and not cryptographic.
 
 use alloc::format;
 use alloc::string::String;
@@ -19,7 +19,7 @@ impl Hasher {
         self.raw(&value.to_le_bytes());
     }
 
-    /// The length goes in first, so that two fields cannot trade bytes.
+    /// Hashes the length first, so that the boundary between two fields affects the hash.
     pub(crate) fn bytes(&mut self, bytes: &[u8]) {
         self.u64(bytes.len() as u64);
         self.raw(bytes);
@@ -36,7 +36,7 @@ impl Hasher {
     }
 }
 
-/// What is written as text.
+/// Hashes formatted text.
 impl fmt::Write for Hasher {
     fn write_str(&mut self, text: &str) -> fmt::Result {
         self.raw(text.as_bytes());
@@ -55,7 +55,7 @@ pub(crate) fn quoted_list(strings: &[String]) -> String {
     format!("[{}]", quoted.join(", "))
 }
 
-/// The hash of some bytes.
+/// Returns the hash of `bytes`.
 pub(crate) fn hash(bytes: &[u8]) -> u64 {
     let mut hasher = Hasher::new();
     hasher.bytes(bytes);

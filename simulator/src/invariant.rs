@@ -1,9 +1,9 @@
-//! What must hold of a world after every event, and what shows that it does not.
+//! The invariants that are checked after every event, and their violations.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
-/// What must hold.
+/// A property that the simulator checks during a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Invariant {
@@ -11,67 +11,68 @@ pub enum Invariant {
     ElectionSafety,
     /// A leader never overwrites or removes entries of its log.
     LeaderAppendOnly,
-    /// Logs that have an entry of the same index and term are the same up to there.
+    /// If two logs have an entry with the same index and term, they are identical up to that entry.
     LogMatching,
-    /// What was committed is in the log of every leader of a later term.
+    /// A committed entry is in the log of every leader of a later term.
     LeaderCompleteness,
     /// No two nodes apply different entries at the same index.
     StateMachineSafety,
-    /// A node's commit index never goes back while it runs, and never beyond its log.
+    /// A node's commit index never decreases while the node runs, and never exceeds its last index.
     CommitMonotone,
-    /// A node votes for one candidate in a term, across restarts too.
+    /// A node or sentinel votes for at most one candidate in a term or epoch, even across restarts.
     OneVote,
-    /// What clients were answered is what one register would have answered, one after the other.
+    /// The clients' replies are consistent with a single register that executes one operation at a time, in real-time
+    /// order.
     Linearizable,
-    /// All nodes go through the same memberships, and any two quorums of one and the next meet.
+    /// All nodes go through the same sequence of memberships, and any two quorums of consecutive memberships intersect.
     ConfigurationSafety,
-    /// No node is told what cannot be, and what is written is what is read.
+    /// No node receives input that contradicts its state, and all data reads back as it was written.
     Fence,
     /// At most one sentinel is elected to lead the failover of a master in an epoch.
     OneLeader,
-    /// No two sentinels hold different servers for the master of a group as of the same epoch.
+    /// No two sentinels record different masters for a group with the same configuration epoch.
     ConfigAgreement,
-    /// Every write that the ledger says is lost was acknowledged and is gone, and every such write it says is lost.
+    /// The ledger of lost writes is exact: it lists all writes that were acknowledged and are gone, and no others.
     LedgerTruth,
-    /// A server that must have replicas takes no write when it has long heard of too few; and a replica of a cluster that takes its
-    /// master's place by itself lacks no write that is too old.
+    /// Write loss is bounded. A server that requires replicas accepts no write after hearing from too few for too long,
+    /// and a cluster replica that fails over automatically is missing only recent writes.
     BoundedLoss,
-    /// No two masters have the same slot since the same epoch.
+    /// No two masters own the same slot with the same configuration epoch.
     OneOwner,
     /// At most one node of a cluster is elected in an epoch.
     OneWinner,
-    /// A master that hears of no majority of the masters soon takes no writes any more.
+    /// A master that cannot reach a majority of the masters soon stops accepting writes.
     NoLateWrites,
-    /// A client finds the server that has its key before it has followed too many redirects.
+    /// A client reaches the server that owns its key within the redirect limit.
     ReachesOwner,
-    /// A client that watches is told of revisions in their order.
+    /// A watch delivers events in revision order.
     Ordered,
-    /// It is told of each change once.
+    /// A watch delivers each event at most once.
     Unique,
-    /// It is told of every revision, and of nothing that was not.
+    /// A watch skips no revision, and delivers no event that did not happen.
     Reliable,
-    /// It is told of all changes of a revision at once.
+    /// A watch delivers all events of a revision together.
     Atomic,
-    /// After its watch was lost it goes on where it was.
+    /// A lost watch resumes where it stopped.
     Resumable,
-    /// When it is told that it knows all up to a revision, nothing up to there comes later.
+    /// After a progress notification for a revision, a watch delivers no event up to that revision.
     Bookmarkable,
-    /// A lock's token is one client's alone, and nobody gets the lock while another may act on it.
+    /// A lock's fencing token belongs to one client, and no client acquires the lock while another may still act on it.
     OneHolder,
-    /// Nobody writes by a lock that another has had since.
+    /// No client writes under a lock that another client has acquired since.
     NoStaleWrites,
-    /// Who is told that it has a lock, or leads, has a key for it; and if that is taken away, it soon knows.
+    /// A client that is granted a lock or leadership has a key for it, and soon notices if that key is deleted.
     HoldsByKey,
-    /// A session lasts as long as its lease, whatever a member refuses.
+    /// A session lasts as long as its lease, even if a member rejects requests.
     SessionLasts,
-    /// Who waits in a queue is served soon after all faults have ended.
+    /// A client that waits in a queue is served soon after all faults have ended.
     Served,
-    /// By then no key is left in a queue for which nobody has a use.
+    /// Soon after all faults have ended, no abandoned key is left in a queue.
     CleanedUp,
 }
 
 impl Invariant {
-    /// A stable name, the same in every binding.
+    /// Returns the invariant's stable name, which is the same in every binding.
     pub fn name(self) -> &'static str {
         match self {
             Self::ElectionSafety => "election-safety",
@@ -108,18 +109,18 @@ impl Invariant {
     }
 }
 
-/// Something that does not hold, and who and what shows it.
+/// A violation of an invariant, with the evidence for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct Violation {
-    /// What does not hold.
+    /// The violated invariant.
     pub invariant: Invariant,
-    /// The nodes that show it.
+    /// The numbers of the nodes involved.
     pub nodes: Vec<u64>,
-    /// The term that it is about, or 0.
+    /// The term or epoch involved, or 0.
     pub term: u64,
-    /// The index that it is about, or 0.
+    /// The Raft log index involved, or 0.
     pub index: u64,
-    /// In words.
+    /// A description of the violation.
     pub text: String,
 }

@@ -1,8 +1,9 @@
-//! The kinds of worlds. A kind is a folder like `raft`, a variant of each enum in this file, and of those of what is passed around:
-//! [`Payload`](crate::payload::Payload), [`Action`](crate::Action), [`StateView`](crate::StateView). All else is the same for all.
+//! The kinds of world. Each kind has a folder such as `raft`, a variant in each enum of this file, and variants in
+//! [`Payload`](crate::payload::Payload), [`Action`](crate::Action) and [`StateView`](crate::StateView). All other code
+//! is shared.
 //!
-//! What a kind weighs hangs on its [`Scene`]: where the feature `all-kinds` is off, only that of Raft is ever made, and a linker drops the
-//! others with their machines.
+//! Most of a kind's code is reachable only through its [`Scene`]. Without the feature `all-kinds`, only Raft's scene is
+//! constructed, so the linker drops the others and their machines.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -23,7 +24,8 @@ use crate::sentinel::config::SentinelConfig;
 use crate::storm::Storm;
 use crate::time::Time;
 
-/// Does the same with what any kind has of its own. Where `all-kinds` is off there is only Raft, and `otherwise` for what nobody made.
+/// Evaluates one expression for whichever kind `$value` holds. Without `all-kinds`, kinds other than Raft are never
+/// constructed, and give `otherwise`.
 macro_rules! of_any_kind {
     ($value:expr, $own:ident => $does:expr, otherwise $otherwise:expr) => {
         match $value {
@@ -41,31 +43,31 @@ macro_rules! of_any_kind {
 }
 pub(crate) use of_any_kind;
 
-/// What kind of machines a world has.
+/// The kind of a world: the system that it simulates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Kind {
-    /// Members of a Raft group, and clients of the registers that it keeps.
+    /// A Raft group, and clients of the registers that it replicates.
     Raft,
-    /// Servers that replicate, the sentinels that watch them, and clients that ask those where to write.
+    /// Replicating Redis servers, the sentinels that monitor them, and clients that ask the sentinels for the master.
     Sentinel,
-    /// Servers that share the slots of a cluster, and clients that know more or less which has what.
+    /// The nodes of a Redis Cluster, and clients whose slot maps may be stale.
     Cluster,
-    /// Members of etcd, and clients that write, queue for a lock, or watch.
+    /// The members of an etcd cluster, and clients that write, queue for a lock, or watch.
     Revision,
 }
 
 impl Kind {
-    /// All of them.
+    /// All kinds of world.
     pub const ALL: [Self; 4] = [Self::Raft, Self::Sentinel, Self::Cluster, Self::Revision];
 
-    /// Those that this build has: `raft` alone without the feature `all-kinds`.
+    /// Returns the kinds in this build: only `raft` without the feature `all-kinds`.
     fn built() -> impl Iterator<Item = Self> {
         let is_built = |kind: &Self| cfg!(feature = "all-kinds") || *kind == Self::Raft;
         Self::ALL.into_iter().filter(is_built)
     }
 
-    /// A stable name, the same in every binding: the first line of a script.
+    /// Returns the kind's stable name, which is the same in every binding and is the first line of a script.
     pub fn name(self) -> &'static str {
         match self {
             Self::Raft => "raft",
@@ -75,26 +77,26 @@ impl Kind {
         }
     }
 
-    /// The kind of that name.
+    /// Returns the kind with the given name, or `None` if this build has no such kind.
     pub fn named(name: &str) -> Option<Self> {
         Self::built().find(|kind| kind.name() == name)
     }
 
-    /// The names of all, for people.
+    /// Returns the names of the kinds in this build, for error messages.
     pub(crate) fn names() -> String {
         let names: Vec<_> = Self::built().map(Self::name).collect();
         names.join(", ")
     }
 
-    /// The kind of that name.
+    /// Returns the kind with the given name.
     ///
     /// # Errors
-    /// [`Error::UnknownKind`], which names those that there are.
+    /// [`Error::UnknownKind`], whose message lists the valid names.
     pub fn find(name: &str) -> Result<Self, Error> {
         Self::named(name).ok_or_else(|| Error::UnknownKind(name.into()))
     }
 
-    /// What must hold in a world of this kind.
+    /// Returns the invariants that are checked in a world of this kind.
     pub fn invariants(self) -> &'static [Invariant] {
         match self {
             Self::Raft => &raft::invariants::ALL,
@@ -113,7 +115,7 @@ impl Kind {
         }
     }
 
-    /// What can be asked beside what can be asked of any world, and how many arguments it takes.
+    /// Returns the questions specific to this kind, each with its number of arguments.
     pub(crate) fn questions(self) -> impl Iterator<Item = &'static (&'static str, usize)> {
         let (own, shared): (&[_], &[_]) = match self {
             Self::Raft => (&raft::questions::QUESTIONS, &[]),
@@ -124,7 +126,7 @@ impl Kind {
         own.iter().chain(shared)
     }
 
-    /// How things look in diagrams.
+    /// Returns the style of this kind's diagrams.
     pub(crate) fn drawing(self) -> &'static Drawing {
         match self {
             Self::Raft => &raft::drawing::DRAWING,
@@ -134,7 +136,7 @@ impl Kind {
         }
     }
 
-    /// The storm of a seed.
+    /// Generates the storm for a seed.
     pub(crate) fn storm(self, seed: u64) -> Storm {
         match self {
             Self::Raft => raft::storm::draw(seed),
@@ -144,7 +146,7 @@ impl Kind {
         }
     }
 
-    /// How long a storm lasts.
+    /// Returns the duration of a storm.
     pub(crate) fn storm_lasts(self) -> Time {
         match self {
             Self::Raft => raft::storm::LASTS,
@@ -154,7 +156,7 @@ impl Kind {
         }
     }
 
-    /// How long it may take in the calm behind it until everything is right.
+    /// Returns the time allowed for recovery after a storm.
     pub(crate) fn patience(self) -> Time {
         match self {
             Self::Raft => raft::storm::PATIENCE,
@@ -165,41 +167,41 @@ impl Kind {
     }
 }
 
-/// How things look in diagrams.
+/// The style of a kind's diagrams.
 pub(crate) struct Drawing {
-    /// How the lane of a machine is drawn, by its role; by `""` when it has just started.
+    /// Returns the character for a machine's lane, given its role. The role is `""` right after a start.
     pub(crate) lane: fn(&str) -> char,
-    /// What an arrow says of a message, by its kind and text.
+    /// Returns the label of an arrow, given the message's kind and text.
     pub(crate) label: fn(&str, &str) -> String,
-    /// Whether a message is one of those that are counted and not drawn.
+    /// Returns whether messages of a kind are counted instead of drawn.
     pub(crate) is_quiet: fn(&str) -> bool,
-    /// What those are.
+    /// The caption for the count of such messages.
     pub(crate) quiet: &'static str,
-    /// Whether what a machine tells of is marked in its lane: not where its answers say the same.
+    /// Returns whether a machine's reports on a channel are marked in its lane. Those that repeat its replies are not.
     pub(crate) is_marked: fn(&str) -> bool,
 }
 
-/// What kind of machines a world has, and their settings.
+/// The kind of a world's machines, and their settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Setup {
     /// A Raft group.
     Raft(RaftConfig),
-    /// Servers and sentinels.
+    /// Redis servers and sentinels.
     Sentinel(SentinelConfig),
-    /// Members of a cluster.
+    /// A Redis Cluster.
     Cluster(ClusterConfig),
-    /// Members of etcd.
+    /// An etcd cluster.
     Revision(RevisionConfig),
-    /// The same with more settings.
+    /// An etcd cluster with additional settings.
     RevisionExtras(RevisionExtras),
-    /// One of those with servers, whose clients are whole ones: the setting `client`.
+    /// A Sentinel or Cluster setup whose clients are complete Redis clients: the setting `client whole`.
     WholeClients(Box<Setup>),
-    /// Any other, whose machines delay and lose all that their contract allows: `driver worst`.
+    /// Any other setup, with drivers that delay and lose as much as their contract allows: the setting `driver worst`.
     WorstDriver(Box<Setup>),
 }
 
-/// The same for settings, of which one kind has more.
+/// Like `of_any_kind`, but for [`Setup`], which has more variants than there are kinds.
 macro_rules! of_any_setup {
     ($value:expr, $own:ident => $does:expr, otherwise $otherwise:expr) => {
         match $value {
@@ -221,8 +223,8 @@ macro_rules! of_any_setup {
     };
 }
 
-/// The setting that says what clients of servers are: `parts`, a router or a discovery with connections of the world's own, as in the first worlds; or
-/// `whole`, a [`quorate::client::Client`].
+/// The setting that chooses the Redis clients: `parts` is a router or a discovery whose connections the simulator
+/// manages, and `whole` is a [`quorate::client::Client`].
 const CLIENT: &str = "client";
 
 /// The setting that chooses between a prompt driver and the worst one that its contract allows.
@@ -328,7 +330,7 @@ impl Setup {
         of_any_setup!(self, config => config.validate(), otherwise Ok(()))
     }
 
-    /// How many machines there are.
+    /// Returns the number of machines.
     pub(crate) fn machines(&self) -> u64 {
         match self {
             Self::Raft(config) => config.machines(),
@@ -340,7 +342,7 @@ impl Setup {
         }
     }
 
-    /// How many clients do something of themselves, beside those that write and read.
+    /// Returns the number of clients that act on their own, not counting those that only write and read.
     pub(crate) fn companions(&self) -> u64 {
         match self {
             Self::Revision(config) => config.consumers + config.watchers,
@@ -359,7 +361,7 @@ impl Setup {
     }
 }
 
-/// The machines and clients of a world. `setup` is valid, so that its kind is one that this build has.
+/// Creates the machines and clients of a world. `config` must be valid, so that this build has its kind.
 pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
     match config.setup.without_worst_driver() {
         Setup::Raft(group) => Box::new(raft::Group::new(config, group)),
@@ -375,7 +377,7 @@ pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
         Setup::WholeClients(setup) => match &**setup {
             Setup::Sentinel(settings) => Box::new(sentinel::Site::new(config, settings, true)),
             Setup::Cluster(settings) => Box::new(cluster::Site::new(config, settings, true)),
-            // Others have no such clients.
+            // The other kinds have no Redis clients.
             other => scene(&Config {
                 setup: other.clone(),
                 ..config.clone()

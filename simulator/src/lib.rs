@@ -1,13 +1,14 @@
 //! A seeded world of many machines: a virtual clock and network, faults, invariants, scenario scripts.
 //!
-//! A [`World`] holds machines of [`quorate`] (Raft nodes; servers and sentinels; members of a cluster; or members of etcd), their disks, a network, and clients. Nothing in it is left to chance
-//! but what a seed decides: the same version, seed, settings and actions give the same run everywhere, event for event. So a run can
-//! be written down as a script, gone through backwards, branched, and compared across languages by a hash.
+//! A [`World`] holds machines of [`quorate`] (Raft nodes, Redis servers and sentinels, cluster nodes, or etcd members),
+//! their disks, a network, and clients. All randomness comes from a seed: the same version, seed, settings and actions
+//! give the same run on every platform, event for event. So a run can be saved as a script, rewound, branched, and
+//! compared across languages by its hash.
 //!
 //! # Contract
 //!
-//! Make a world (1), let time pass (2), do things to it (3), and ask (4). After every event the world looks whether the
-//! [`Invariant`]s of its machines hold; [`World::violations`] says what does not, and who shows it.
+//! Create a world (1), advance time (2), apply actions (3), and query it (4). After every event the world checks the
+//! [`Invariant`]s of its machines; [`World::violations`] returns those that were violated, with the nodes involved.
 //!
 //! ```
 //! use quorate_simulator::{Config, MILLISECOND, SECOND, World};
@@ -20,15 +21,15 @@
 //! assert_ne!(world.leader(), Some(leader));                                           // 4
 //! assert!(world.violations().is_empty());
 //!
-//! world.seek(500 * MILLISECOND);                                                      // back, and on as it was
+//! world.seek(500 * MILLISECOND);                                                      // rewind
 //! assert_eq!(world.leader(), Some(leader));
 //! # Ok::<(), quorate_simulator::Error>(())
 //! ```
 //!
 //! # Scripts
 //!
-//! A script is a world, what is done to it and what is expected of it, as text: see [`World::from_script`] and, for the format,
-//! `tests/corpus/raft/README.md`.
+//! A script describes a world, the actions on it and the expected results, as text. See [`World::from_script`] and, for
+//! the format, `tests/corpus/raft/README.md`.
 //!
 //! ```
 //! use quorate_simulator::World;
@@ -49,32 +50,34 @@
 //! # Ok::<(), quorate_simulator::Error>(())
 //! ```
 //!
-//! # What a world can do to its machines
+//! # Simulated faults
 //!
-//! - **Network**: latency, jitter, loss, duplication, reordering, links that are cut one way or both, partitions, and rules that hold,
-//!   drop or delay messages of one kind. Each message in flight can be dropped, delayed, duplicated, delivered now or held.
-//! - **Machines**: crashes, restarts, pauses, slow disks, clocks that drift. A crash loses what was not acknowledged as durable; with
-//!   torn writes it may leave any first part of it. What was acknowledged stays, unless the disk is wiped.
-//! - **Clients** try again elsewhere until they know that an operation is done, or give up and know nothing.
+//! - **Network**: latency, jitter, loss, duplication, reordering, links that are cut in one or both directions,
+//!   partitions, and rules that hold, drop or delay messages of one kind. Each message in flight can be dropped,
+//!   delayed, duplicated, delivered at once or held.
+//! - **Machines**: crashes, restarts, pauses, slow disks and clock drift. A crash loses the writes that were not
+//!   acknowledged as durable; with torn writes it may keep any prefix of them. Acknowledged writes survive unless the
+//!   disk is wiped.
+//! - **Clients** retry on other machines until an operation succeeds, or give up with its outcome unknown.
 //!
-//! # Other ways in
+//! # Random and exhaustive testing
 //!
-//! [`Storm`] draws a world and its faults from a seed, for soak tests, and makes what goes wrong as short as it can be.
-//! [`Exploration`] goes through every run of a small world.
+//! [`Storm`] generates a world and its faults from a seed, for soak tests, and shrinks a failing run. [`Exploration`]
+//! checks every run of a small world.
 //!
 //! # Features
-//! - `all-kinds`, on by default: worlds of Sentinel, Redis Cluster and etcd beside those of Raft.
-//! - `serde`: `Serialize` on what a world shows: [`View`], [`Event`], [`Report`], [`Violation`], [`Operation`].
-//! - `broken-rules`: rules of the machines can be broken, to see what each is good for. Never in what is shipped.
+//! - `all-kinds`, on by default: worlds of Sentinel, Redis Cluster and etcd in addition to Raft.
+//! - `serde`: `Serialize` for [`View`], [`Event`], [`Report`], [`Violation`] and [`Operation`].
+//! - `broken-rules`: lets you disable protocol rules, to see what each protects against. No released artifact has it.
 #![cfg_attr(
     not(feature = "broken-rules"),
-    allow(clippy::needless_update, reason = "settings that break rules are not there")
+    allow(clippy::needless_update, reason = "the fields for broken rules are absent")
 )]
 #![no_std]
 #![forbid(unsafe_code)]
 #![cfg_attr(
     not(feature = "all-kinds"),
-    allow(dead_code, unused_imports, reason = "what is only of the other kinds")
+    allow(dead_code, unused_imports, reason = "code that only the other kinds use")
 )]
 
 extern crate alloc;

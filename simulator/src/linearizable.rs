@@ -1,8 +1,9 @@
-//! Whether what clients were answered could have come from one register that does one thing at a time (Herlihy and Wing, 1990).
+//! A linearizability checker: could the clients' replies have come from one register that executes one operation at a
+//! time (Herlihy and Wing, 1990)?
 //!
-//! The search is that of Wing and Gong (1993) with Lowe's memory of what was tried (2017), a register at a time, for
-//! linearizability is local. Where no operation is under way, everything before is summed up by the values that the register may
-//! have, so that histories stay short.
+//! The search is that of Wing and Gong (1993) with Lowe's memoization (2017). It checks each register separately,
+//! because linearizability is local. Whenever no operation is in flight, the earlier history is replaced by the set of
+//! values that the register may have, so that searches stay short.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -17,15 +18,16 @@ use crate::time::Time;
 
 #[derive(Clone, Debug, Default)]
 struct Register {
-    /// Operations since the register's values were last summed up.
+    /// The indices of the operations since `values` was last computed.
     window: Vec<usize>,
-    /// What its value may have been then.
+    /// The values that the register may have had at the start of the window.
     values: BTreeSet<String>,
-    /// So much was asked at once that no search came to an end. It is not looked at any more: each further search would take as long.
+    /// Whether a search hit its limit because of too many concurrent operations. The register is then no longer
+    /// checked, since every later search would take as long.
     given_up: bool,
 }
 
-/// What clients asked and were answered.
+/// The clients' operations and their results.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
     operations: Vec<Operation>,
@@ -33,7 +35,8 @@ pub(crate) struct History {
     stamp: u64,
 }
 
-/// How many operations a search may look at, steps together, until it is given up, and the register with it.
+/// The maximum number of operations that a search examines, summed over its steps, before the checker gives up on the
+/// register.
 const MOST: usize = 4_000_000;
 
 impl History {
@@ -41,7 +44,7 @@ impl History {
         &self.operations
     }
 
-    /// An operation begins. Answers its place.
+    /// Records the start of an operation. Returns its index.
     pub(crate) fn ask(&mut self, client: u64, serial: u64, op: Op, now: Time) -> usize {
         self.stamp += 1;
         let place = self.operations.len();
@@ -66,7 +69,7 @@ impl History {
         place
     }
 
-    /// An operation ends. Says what is wrong with that, if anything is.
+    /// Records the end of an operation. Returns a violation if the history is no longer linearizable.
     pub(crate) fn end(&mut self, place: usize, fate: Fate, now: Time) -> Option<Violation> {
         self.stamp += 1;
         let operation = self.operations.get_mut(place)?;
@@ -107,14 +110,14 @@ impl History {
                 .max_by_key(|operation| if operation.end == u64::MAX { 0 } else { operation.end });
             let text = last.map_or(String::new(), |last| {
                 format!(
-                    "no order of operations on {key} explains that c{}#{} {} was answered {:?}",
+                    "no order of operations on {key} explains why c{}#{} {} returned {:?}",
                     last.client,
                     last.serial,
                     last.op,
                     answer(last)
                 )
             });
-            // Go on from whatever it may be, so that later operations are judged by themselves.
+            // The window is kept, so later checks of this register may fail too. Only the first violation is shown.
             return Some(Violation {
                 invariant: Invariant::Linearizable,
                 nodes: Vec::new(),
@@ -130,7 +133,7 @@ impl History {
         None
     }
 
-    /// The last operation of a client.
+    /// Returns a client's last operation.
     pub(crate) fn last_of(&self, client: u64) -> Option<&Operation> {
         self.operations
             .iter()
@@ -168,8 +171,9 @@ fn answer(operation: &Operation) -> &str {
     }
 }
 
-/// An operation that nobody was answered, and whose value nobody saw, may as well never have taken place: without it the search is
-/// short. Values are unique in worlds that ask by themselves; where they are not, it is kept.
+/// Removes the operations that got no reply and whose value no reply contains. They can be treated as never executed,
+/// which shortens the search. Generated values are unique; a value that is not may count as seen, and its operation is
+/// kept.
 fn without_unseen<'a>(window: &[&'a Operation]) -> Vec<&'a Operation> {
     let seen = |value: &str| window.iter().any(|other| answer(other).contains(value));
     let kept = window
@@ -185,7 +189,7 @@ fn without_unseen<'a>(window: &[&'a Operation]) -> Vec<&'a Operation> {
 
 struct Search<'a> {
     window: &'a [&'a Operation],
-    /// Whether every value that the register may have at the end is wanted.
+    /// Whether to collect every possible final value, instead of stopping at the first valid order.
     all: bool,
     values: BTreeSet<String>,
     tried: BTreeSet<(Vec<u64>, String)>,
@@ -205,7 +209,7 @@ impl<'a> Search<'a> {
         }
     }
 
-    /// Whether an order of the operations explains the answers, from that value on.
+    /// Returns whether some order of the operations, starting from `value`, explains the replies.
     fn run(&mut self, value: &str) -> bool {
         let mut found = false;
         let mut open = vec![(vec![0u64; self.window.len().div_ceil(64)], value.to_string())];
@@ -217,7 +221,7 @@ impl<'a> Search<'a> {
             }
             let is_done = |place: usize| done[place / 64] >> (place % 64) & 1 == 1;
             let left = || self.window.iter().enumerate().filter(|(place, _)| !is_done(*place));
-            // What ended must come before whatever was asked for after that.
+            // A completed operation must precede every operation that started after it completed.
             let first_end = left().map(|(_, operation)| operation.end).min().unwrap_or(u64::MAX);
             if first_end == u64::MAX {
                 found = true;
@@ -235,7 +239,7 @@ impl<'a> Search<'a> {
                     next.push((done, after));
                 }
             }
-            // In the order of their calls, which is mostly right.
+            // Try the order of invocation first, which is usually right.
             for state in next.into_iter().rev() {
                 if self.tried.insert(state.clone()) {
                     open.push(state);
@@ -246,7 +250,7 @@ impl<'a> Search<'a> {
     }
 }
 
-/// The register's value after an operation, if its answer was right.
+/// Returns the register's value after an operation, or `None` if its reply contradicts `value`.
 fn after(operation: &Operation, value: &str) -> Option<String> {
     let answered = match &operation.fate {
         Fate::Done(answer) => Some(answer.as_str()),
@@ -318,7 +322,7 @@ mod tests {
         }
     }
 
-    /// Random histories of three clients, against all orders of their operations.
+    /// Compares the checker with a brute-force search on random histories of six operations.
     #[test]
     fn it_agrees_with_trying_every_order() {
         let mut random = crate::random::Random::new(7, 0);
@@ -352,10 +356,11 @@ mod tests {
             assert_eq!(verdict, expected, "{:#?}", history.operations());
             wrong += usize::from(!expected);
         }
-        assert!((500..2_500).contains(&wrong), "both verdicts come about: {wrong}");
+        assert!((500..2_500).contains(&wrong), "both verdicts should occur: {wrong}");
     }
 
-    /// The definition: an order of all that ended, and of some that did not, which keeps to real time and explains the answers.
+    /// The definition of linearizability: some order of all completed operations, and any of the others, respects real
+    /// time and explains the replies.
     fn every_order(left: &[&Operation], value: &str) -> bool {
         if left.iter().all(|operation| operation.end == u64::MAX) {
             return true;

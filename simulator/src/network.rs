@@ -1,9 +1,10 @@
-//! The network: what is on its way, and what becomes of it.
+//! The simulated network: messages in flight, and the faults that affect them.
 //!
-//! Messages travel alone, as datagrams do, or in the line of a connection, as bytes of TCP do. What goes over a connection arrives in
-//! order, once, and is never lost while both ends live: where the link is cut it waits, and goes on when it is mended.
+//! A message is either a datagram or part of a connection, as with TCP. The messages of a connection arrive in order
+//! and exactly once, and are never lost while both ends are up. On a cut link they wait until it is restored.
 //!
-//! Whatever its settings, each message draws the same number of times, so that turning a dial changes as little as it can.
+//! Every message consumes the same number of random draws whatever the settings, so that changing a setting disturbs
+//! the run as little as possible.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -17,20 +18,20 @@ use crate::random::Random;
 use crate::time::{Time, print_time};
 use crate::view::{RuleView, Slow};
 
-/// Who sends and receives.
+/// The sender or receiver of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Address {
-    /// A machine, from 1 on.
+    /// A machine, numbered from 1.
     Node(u64),
-    /// A client, from 1 on.
+    /// A client, numbered from 1.
     Client(u64),
 }
 
-/// Where all programs from outside stand: behind the world's own clients, however many those are.
+/// The address that all guests (external programs) share. It is above that of any simulated client.
 pub(crate) const GUESTS: Address = Address::Client(200);
 
 impl Address {
-    /// Reads `3`, a machine, or `c3`, a client.
+    /// Parses `3` as a machine and `c3` as a client.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         match text.strip_prefix('c') {
             Some(client) => client.parse().ok().map(Self::Client),
@@ -48,10 +49,10 @@ impl fmt::Display for Address {
     }
 }
 
-/// Numbers of connections: each end that opens some has its own.
+/// An allocator of connection IDs. Each endpoint that opens connections has its own range.
 #[derive(Clone, Debug)]
 pub(crate) struct Numbers {
-    /// The last that was given.
+    /// The last ID that was allocated.
     pub(crate) last: u64,
 }
 
@@ -64,7 +65,7 @@ impl Numbers {
         Self { last: owner << 32 }
     }
 
-    /// Who opened the connection of that number.
+    /// Returns the endpoint that opened the connection with this ID.
     pub(crate) fn owner(number: u64) -> Address {
         let owner = number >> 32;
         owner
@@ -72,7 +73,7 @@ impl Numbers {
             .map_or(Address::Node(owner), Address::Client)
     }
 
-    /// Others of the same end, for another part of it.
+    /// Returns an allocator with a separate range, for another component of the same endpoint.
     pub(crate) fn others(self) -> Self {
         Self {
             last: self.last + (1 << 31),
@@ -85,17 +86,17 @@ impl Numbers {
     }
 }
 
-/// A message on its way.
+/// A message in flight.
 #[derive(Clone, Debug)]
 pub(crate) struct Flight {
     pub(crate) from: Address,
     pub(crate) to: Address,
     pub(crate) sent: Time,
     pub(crate) arrives: Time,
-    /// It stays where it is until it is released.
+    /// Whether the message is held back until it is released.
     pub(crate) held: bool,
     pub(crate) payload: Payload,
-    /// What is next to it in the line of its connection.
+    /// The adjacent messages of the same connection and direction.
     line: Neighbours,
 }
 
@@ -105,14 +106,14 @@ struct Neighbours {
     behind: Option<u64>,
 }
 
-/// What happens to messages of a kind on a link.
+/// A standing fault for all messages of a kind on a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
-    /// They are lost.
+    /// The messages are lost.
     Drop,
-    /// They stay in flight until they are released.
+    /// The messages stay in flight until they are released.
     Hold,
-    /// They take so much longer.
+    /// The messages are delayed by this many microseconds.
     Delay(Time),
 }
 
@@ -126,35 +127,35 @@ impl fmt::Display for Rule {
     }
 }
 
-/// Why a message was lost.
+/// The reason why a message was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "kebab-case"))]
 pub enum Loss {
-    /// By chance.
+    /// Random loss, from the setting `loss`.
     Chance,
-    /// The link is cut.
+    /// The link was cut.
     Cut,
-    /// A rule or an action said so.
+    /// A rule or an action dropped the message.
     Dropped,
-    /// Nobody was there.
+    /// The receiver was down.
     Down,
 }
 
-/// Which messages are meant: one by its number, or all of a kind between some places.
+/// A selection of messages in flight: one by its number, or all of a kind between some addresses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Selector {
-    /// The message of that number.
+    /// The message with this number.
     Number(u64),
-    /// All that match. An empty list, or no kind, matches all.
+    /// All messages that match. An empty list of addresses, or no kind, matches any.
     Matching {
-        /// Of which kind.
+        /// The kind of message.
         kind: Option<MessageKind>,
-        /// From whom.
+        /// The senders.
         from: Vec<Address>,
-        /// To whom.
+        /// The receivers.
         to: Vec<Address>,
-        /// Only the one that was sent first.
+        /// Whether to select only the match that was sent first.
         first: bool,
     },
 }
@@ -180,25 +181,25 @@ pub(crate) struct Network {
     cuts: BTreeSet<(Address, Address)>,
     slow: BTreeMap<Address, Time>,
     rules: BTreeMap<(Option<MessageKind>, Address, Address), Rule>,
-    /// Whether any message ever came twice: then a refusal of one copy says nothing of the other.
+    /// Whether any message was ever duplicated. If so, the refusal of one copy proves nothing about the other.
     duplicated: bool,
-    /// How many of each kind, by its number.
+    /// The number of messages sent, indexed by kind.
     sent: Vec<u64>,
-    /// The last that is on its way over each connection, from each of its ends.
+    /// The last message in flight for each direction of each connection.
     lines: BTreeMap<Line, u64>,
 }
 
-/// One direction of a connection: its number, doubled, and one more where the greater of both ends sends.
+/// One direction of a connection: twice its ID, plus one if the sender has the greater address.
 type Line = u64;
 
-/// What became of a message that was sent: the numbers of its flights, or why there are none.
+/// The result of sending a message: the numbers of its copies in flight, or the reason why it was lost.
 pub(crate) struct Sent {
     pub(crate) flights: [Option<u64>; 2],
     pub(crate) loss: Option<Loss>,
 }
 
 impl Flight {
-    /// Whether nothing that must arrive before it is still on its way.
+    /// Returns whether no earlier message of its connection is still in flight.
     pub(crate) fn is_first_in_line(&self) -> bool {
         self.line.before.is_none()
     }
@@ -245,7 +246,7 @@ impl Network {
             .get(&(Some(kind), from, to))
             .or_else(|| self.rules.get(&(None, from, to)));
         match rule {
-            // What is dropped of a connection is sent again and again, for as long as it is.
+            // TCP keeps retransmitting for as long as the rule drops the message, which amounts to holding it.
             Some(Rule::Drop | Rule::Hold) if line.is_some() => held = true,
             Some(Rule::Drop) => return Sent::lost(Loss::Dropped),
             Some(Rule::Hold) => held = true,
@@ -254,7 +255,7 @@ impl Network {
             None => {}
         }
         if let Some(line) = line {
-            // It does not overtake what was sent before.
+            // It must not overtake earlier messages of the connection.
             let before = self.lines.insert(line, self.next);
             let last = before.and_then(|id| self.flights.get_mut(id)).map(|flight| {
                 flight.line.behind = Some(self.next);
@@ -308,7 +309,7 @@ impl Network {
         id
     }
 
-    /// A second copy of a message in flight, which arrives at `arrives`.
+    /// Duplicates a message in flight. Returns the number of the copy, which arrives at `arrives`.
     pub(crate) fn duplicate(&mut self, id: u64, arrives: Time) -> Option<u64> {
         let copy = Flight {
             arrives,
@@ -327,7 +328,7 @@ impl Network {
         self.flights.get_mut(id)
     }
 
-    /// Takes it from the network: it arrived, or was lost.
+    /// Removes a message that has arrived or was lost.
     pub(crate) fn take(&mut self, id: u64) -> Option<Flight> {
         let flight = self.flights.take(id)?;
         if let Some(connection) = flight.payload.connection() {
@@ -345,7 +346,7 @@ impl Network {
         Some(flight)
     }
 
-    /// What arrives first now in the line in which that one was.
+    /// Returns the oldest message that remains in the connection and direction of `taken`.
     pub(crate) fn first_after(&self, taken: &Flight) -> Option<u64> {
         let Some(mut first) = taken.line.before else {
             return taken.line.behind;
@@ -356,7 +357,7 @@ impl Network {
         Some(first)
     }
 
-    /// What should have arrived over connections, and waits for nothing any more.
+    /// Returns the messages of connections that are overdue and no longer blocked.
     pub(crate) fn late(&self, now: Time) -> Vec<u64> {
         let late = self.flights().filter_map(|(id, flight)| {
             let connection = flight.payload.connection()?;
@@ -375,7 +376,7 @@ impl Network {
         self.flights.iter()
     }
 
-    /// The numbers of the messages in flight that are meant, in the order in which they were sent.
+    /// Returns the numbers of the selected messages, in the order in which they were sent.
     pub(crate) fn select(&self, selector: &Selector) -> Vec<u64> {
         let meant = self.flights().filter(|(id, flight)| selector.matches(*id, flight));
         let most = match selector {
@@ -431,7 +432,7 @@ impl Network {
         }
     }
 
-    /// No rule holds from here on.
+    /// Removes all rules and slowdowns.
     pub(crate) fn clear_rules(&mut self) {
         self.rules.clear();
         self.slow.clear();
@@ -441,7 +442,7 @@ impl Network {
         self.duplicated
     }
 
-    /// How many messages of a kind were sent, or of all.
+    /// Returns the number of messages sent, of one kind or in total.
     pub(crate) fn sent(&self, kind: Option<MessageKind>) -> u64 {
         match kind {
             Some(kind) => self.sent.get(usize::from(kind.0)).copied().unwrap_or(0),
@@ -449,7 +450,7 @@ impl Network {
         }
     }
 
-    /// What is on its way, as text, for state hashes.
+    /// Writes the messages in flight and the cut links as text, for state hashes.
     pub(crate) fn describe(&self, into: &mut String) {
         use fmt::Write;
         for (id, flight) in self.flights() {

@@ -1,18 +1,18 @@
-//! Things by number, where each new number is above all before: messages, connections.
+//! A map whose keys only increase, for messages and connections.
 
 use alloc::collections::VecDeque;
 use core::fmt;
 
-/// Keeps things in the order of their numbers. Most of them live for about as long, so that one is nearly always found where its
-/// number says.
+/// A map that stores its values in key order. Most values have similar lifetimes, so a value's position nearly always
+/// follows from its key, without a search.
 #[derive(Clone)]
 pub(crate) struct Numbered<T> {
-    /// Those that were taken leave a gap for a while.
+    /// A removed value leaves a gap until the next compaction.
     entries: VecDeque<(u64, Option<T>)>,
     count: usize,
 }
 
-/// So many gaps do no harm.
+/// The number of gaps that never triggers a compaction.
 const GAPS: usize = 32;
 
 impl<T> Numbered<T> {
@@ -23,7 +23,7 @@ impl<T> Numbered<T> {
         }
     }
 
-    /// Adds one whose number is above all before.
+    /// Adds a value. `number` must be greater than all earlier keys.
     pub(crate) fn push(&mut self, number: u64, thing: T) {
         self.entries.push_back((number, Some(thing)));
         self.count += 1;
@@ -90,7 +90,7 @@ mod tests {
                 numbered.push(next, next * 7);
                 map.insert(next, next * 7);
             } else {
-                // Mostly an old one, now and then one that is not there.
+                // Usually an old key, sometimes one that is absent.
                 let number = map.keys().nth(random.below(3) as usize).copied();
                 let number = number.unwrap_or(random.below(next + 2));
                 assert_eq!(numbered.take(number), map.remove(&number));

@@ -1,4 +1,4 @@
-//! What clients ask of registers, whoever keeps those, and what becomes of it.
+//! The clients' operations on registers, and their outcomes, for every kind of world.
 
 use alloc::string::{String, ToString};
 use core::fmt;
@@ -10,32 +10,33 @@ use crate::hash::optional;
 use crate::random::Random;
 use crate::time::Time;
 
-/// What can be done to a register. As text: `x=1` puts, `x+=1` appends, `x?` gets.
+/// An operation on a register. As text: `x=1` puts, `x+=1` appends, `x?` gets.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Op {
-    /// Sets it.
+    /// Sets the register's value.
     Put {
-        /// Which register.
+        /// The register's key.
         key: String,
-        /// To what.
+        /// The new value.
         value: String,
     },
-    /// Adds to its end, and answers what it is then: twice is not the same as once.
+    /// Appends to the register's value and returns the result. It is not idempotent, so a repeated execution shows.
     Append {
-        /// Which register.
+        /// The register's key.
         key: String,
-        /// What is added.
+        /// The text to append.
         value: String,
     },
-    /// Answers what it is.
+    /// Returns the register's value.
     Get {
-        /// Which register.
+        /// The register's key.
         key: String,
     },
 }
 
 impl Op {
-    /// Reads an operation. Keys and values are ASCII letters, digits, `.`, `,`, `-`, `_`, `:`, and the braces of hash tags.
+    /// Parses an operation. Keys and values consist of ASCII letters, digits, `.`, `,`, `-`, `_`, `:`, and the braces
+    /// of hash tags.
     pub fn parse(text: &str) -> Option<Self> {
         let plain = |text: &str| {
             let allowed = |c: char| c.is_ascii_alphanumeric() || ".,-_:{}".contains(c);
@@ -58,7 +59,7 @@ impl Op {
         })
     }
 
-    /// What a client asks of itself. Each value is unlike any other, so that reads tell who wrote.
+    /// Generates a random operation for a client. Each value is unique, so that a read identifies its writers.
     pub(crate) fn draw(random: &mut Random, config: &Config, client: u64, serial: u64) -> Self {
         let key = alloc::format!("k{}", random.below(config.keys) + 1);
         let value = alloc::format!("{client}.{serial},");
@@ -69,14 +70,14 @@ impl Op {
         }
     }
 
-    /// Which register it is about.
+    /// Returns the key of the register.
     pub fn key(&self) -> &str {
         match self {
             Self::Put { key, .. } | Self::Append { key, .. } | Self::Get { key } => key,
         }
     }
 
-    /// Whether it changes nothing.
+    /// Returns whether the operation is a read.
     pub fn is_get(&self) -> bool {
         matches!(self, Self::Get { .. })
     }
@@ -92,16 +93,16 @@ impl fmt::Display for Op {
     }
 }
 
-/// What became of an operation.
+/// The outcome of a client's operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// It waits for an answer.
+    /// The client is waiting for a reply.
     Pending,
-    /// It took place, and was answered with that.
+    /// The operation was executed, and returned this value.
     Done(String),
-    /// It was refused and never takes place.
+    /// The operation was refused and will never be executed.
     Refused,
-    /// Nobody knows: the client gave up.
+    /// The client gave up. The operation may or may not have been executed.
     Unknown,
 }
 
@@ -119,25 +120,25 @@ impl fmt::Display for Fate {
 /// One operation of a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Operation {
-    /// Whose.
+    /// The client's number.
     pub client: u64,
-    /// Its number among the client's operations, from 1 on.
+    /// The sequence number among the client's operations, starting at 1.
     pub serial: u64,
-    /// What was asked.
+    /// The requested operation.
     pub op: Op,
-    /// When.
+    /// The time at which it started, in microseconds.
     pub asked: Time,
-    /// When it ended, if it did.
+    /// The time at which it ended, in microseconds, if it has.
     pub ended: Option<Time>,
-    /// How.
+    /// The outcome.
     pub fate: Fate,
-    /// The order of beginnings and ends.
+    /// The positions of its start and end in the order of all starts and ends.
     pub(crate) call: u64,
     pub(crate) end: u64,
 }
 
 impl Operation {
-    /// That it ended, for those who watch.
+    /// Returns the event that reports the end of the operation.
     pub(crate) fn answered(&self) -> What {
         let Self {
             client,
@@ -158,7 +159,7 @@ impl Operation {
     }
 }
 
-/// What is worth comparing of them, as text.
+/// Writes a history as text, for state hashes.
 pub(crate) fn describe(history: &[Operation], into: &mut String) {
     for operation in history {
         let Operation {

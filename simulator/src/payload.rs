@@ -1,4 +1,4 @@
-//! What is in a message, and what comes of an input.
+//! The contents of messages, and the effects of an input.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -12,21 +12,22 @@ use crate::revision;
 use crate::sentinel;
 use crate::time::Time;
 
-/// What kind of message it is. `Display` gives its name, by which scripts know it.
+/// The kind of a message. `Display` gives the name that scripts use.
 ///
-/// In worlds of Raft those are the names of `raftpb`, `Request` and `Reply`; in those of servers, `Connect`, `Accept`, `Close`, and what
-/// commands and replies are about: `Ping`, `Pong`, `Hello`, `Ask`, `Stream`... Nodes of a cluster also say `Meet`, `Fail`, `VoteRequest`,
-/// `Vote`, `Update` and `Takeover`. Clients of etcd have `Call`, `Answer`, `Refusal`, `Watch`, `Progress`, `News` and `End`.
+/// Raft worlds have the names of `raftpb`, and `Request` and `Reply`. Redis worlds have `Connect`, `Accept`, `Close`,
+/// and names for the purpose of a command or reply: `Ping`, `Pong`, `Hello`, `Ask`, `Stream` and others. Cluster nodes
+/// also send `Meet`, `Fail`, `VoteRequest`, `Vote`, `Update` and `Takeover`. etcd clients have `Call`, `Answer`,
+/// `Refusal`, `Watch`, `Progress`, `News` and `End`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct MessageKind(pub(crate) u8);
 
 impl MessageKind {
-    /// The kind of that name.
+    /// Returns the message kind with the given name, if there is one.
     pub fn named(name: &str) -> Option<Self> {
         (0..u8::MAX).map(Self).find(|kind| kind.name() == Some(name))
     }
 
-    /// No two kinds have the same name, nor the same number: each kind of world has some of its own.
+    /// Returns the kind's name. Names and numbers are unique across all kinds of world.
     fn name(self) -> Option<&'static str> {
         raft::payload::name(self)
             .or_else(|| revision::payload::name(self))
@@ -46,7 +47,7 @@ impl fmt::Display for MessageKind {
     }
 }
 
-/// What a message holds.
+/// The contents of a message.
 #[derive(Clone, Debug)]
 pub(crate) enum Payload {
     Raft(raft::payload::Payload),
@@ -63,7 +64,7 @@ impl Payload {
         }
     }
 
-    /// Whether who sends it learns what became of it, as from a transport that sends large messages by themselves.
+    /// Returns whether the sender gets a delivery report, as from a transport that sends large messages separately.
     pub(crate) fn is_reported(&self) -> bool {
         match self {
             Self::Raft(payload) => payload.is_reported(),
@@ -71,7 +72,7 @@ impl Payload {
         }
     }
 
-    /// The connection that it goes over, if it does not travel alone.
+    /// Returns the ID of the message's connection, or `None` for a datagram.
     pub(crate) fn connection(&self) -> Option<u64> {
         match self {
             Self::Raft(_) => None,
@@ -80,7 +81,7 @@ impl Payload {
         }
     }
 
-    /// What is answered where nobody is there.
+    /// Returns the reply that the sender gets if the receiver is down.
     pub(crate) fn reset(&self) -> Option<Self> {
         match self {
             Self::Raft(_) => None,
@@ -101,32 +102,32 @@ impl fmt::Display for Payload {
     }
 }
 
-/// What came of one input to a machine or a client.
+/// The effects of one input to a machine or a client.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Effects {
-    /// Whether anybody wants to see what happens.
+    /// Whether the world records events.
     pub(crate) watched: bool,
-    /// Whether what happens is known already, for the world was further: then it is only counted.
+    /// Whether the world is replaying events that it has already recorded. They are then only counted.
     pub(crate) is_known: bool,
     pub(crate) known: usize,
     pub(crate) sends: Vec<(Address, Payload)>,
-    /// How many writes were begun.
+    /// The number of disk writes that were started.
     pub(crate) writes: usize,
     /// Whether the machine is to crash in a moment, and restart quickly.
     pub(crate) crash_soon: bool,
-    /// That the client looks again, with this token, after so long.
+    /// A wake-up that the client requests: its token and the delay.
     pub(crate) wake: Option<(u64, Time)>,
-    /// What a reader of the run wants to see.
+    /// The events to record.
     pub(crate) seen: Vec<What>,
-    /// What invariants of Raft look at.
+    /// Facts for the Raft invariants.
     pub(crate) raft: Vec<raft::Fact>,
-    /// What invariants look at of servers.
+    /// Facts for the invariants of Redis servers.
     pub(crate) redis: Vec<redis::Fact>,
-    /// What invariants of Sentinel look at.
+    /// Facts for the Sentinel invariants.
     pub(crate) sentinel: Vec<sentinel::Fact>,
-    /// What invariants of Redis Cluster look at.
+    /// Facts for the Redis Cluster invariants.
     pub(crate) cluster: Vec<cluster::Fact>,
-    /// What invariants of etcd look at.
+    /// Facts for the etcd invariants.
     pub(crate) revision: Vec<revision::Fact>,
 }
 
@@ -144,7 +145,7 @@ impl Effects {
         self.revision.clear();
     }
 
-    /// Shows something to whoever watches.
+    /// Records an event, if the world is watched.
     pub(crate) fn see(&mut self, what: impl FnOnce() -> What) {
         match (self.watched, self.is_known) {
             (false, _) => {}

@@ -1,4 +1,5 @@
-//! What scripts ask of a world: `leader == 2`, `commit 1 >= 3`, `value 3 x == 1`.
+//! Questions about a world, and the predicates that scripts build from them: `leader == 2`, `commit 1 >= 3`,
+//! `value 3 x == 1`.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -10,7 +11,7 @@ use crate::operation::Fate;
 use crate::payload::MessageKind;
 use crate::world::World;
 
-/// A question and what its answer should be.
+/// A question, compared with an expected answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Predicate {
     question: Vec<String>,
@@ -42,9 +43,9 @@ impl Predicate {
         let sign = |word: &str| COMPARISONS.iter().find(|(sign, _)| *sign == word).map(|(_, it)| *it);
         let place = words.iter().position(|word| sign(word).is_some());
         let place =
-            place.ok_or_else(|| format!("expected a comparison as in leader == 2, found {:?}", words.join(" ")))?;
+            place.ok_or_else(|| format!("expected a comparison such as leader == 2, found {:?}", words.join(" ")))?;
         let comparison = sign(words[place]).unwrap_or(Comparison::Equal);
-        // A question that cannot be answered is found when the script is read.
+        // Report an invalid question when the script is parsed, not when it runs.
         check(kind, &words[..place])?;
         Ok(Self {
             question: words[..place].iter().map(ToString::to_string).collect(),
@@ -53,7 +54,7 @@ impl Predicate {
         })
     }
 
-    /// Whether it holds, and the answer.
+    /// Returns whether the predicate holds, and the actual answer.
     pub(crate) fn ask(&self, world: &World) -> (bool, String) {
         let words: Vec<&str> = self.question.iter().map(String::as_str).collect();
         let found = answer(world, &words).unwrap_or_else(|| "?".to_string());
@@ -83,10 +84,10 @@ impl core::fmt::Display for Predicate {
     }
 }
 
-/// Answers a question, or says what is wrong with it.
+/// Answers a question, or returns an error message.
 pub(crate) fn ask(world: &World, words: &[&str]) -> Result<String, String> {
     check(world.kind(), words)?;
-    answer(world, words).ok_or_else(|| format!("there is nothing that is called so in {:?}", words.join(" ")))
+    answer(world, words).ok_or_else(|| format!("invalid argument in the question {:?}", words.join(" ")))
 }
 
 fn check(kind: Kind, words: &[&str]) -> Result<(), String> {
@@ -103,7 +104,7 @@ fn check(kind: Kind, words: &[&str]) -> Result<(), String> {
     }
 }
 
-/// What can be asked of any world, and how many arguments it takes.
+/// The questions common to all kinds of world, each with its number of arguments.
 const QUESTIONS: [(&str, usize); 10] = [
     ("violations", 0),
     ("converged", 0),
@@ -179,12 +180,12 @@ pub(crate) fn yes_or_no(yes: bool) -> String {
     if yes { "yes" } else { "no" }.to_string()
 }
 
-/// It as text, or `none`.
+/// Formats an answer, or returns `none`.
 pub(crate) fn or_none(answer: Option<impl ToString>) -> String {
     answer.map_or_else(|| "none".to_string(), |answer| answer.to_string())
 }
 
-/// Words with spaces between them, or `none`.
+/// Joins the items with spaces, or returns `none` if there are no items.
 pub(crate) fn list(items: impl Iterator<Item = String>) -> String {
     let items: Vec<String> = items.collect();
     match items.as_slice() {

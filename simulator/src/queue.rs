@@ -1,4 +1,4 @@
-//! What is due, in a total order: by time, then by when it was put there.
+//! The queue of scheduled tasks, in a total order: by time, then by insertion.
 
 use alloc::collections::BinaryHeap;
 use alloc::collections::binary_heap::PeekMut;
@@ -8,22 +8,22 @@ use core::fmt;
 
 use crate::time::Time;
 
-/// Something that will happen.
+/// A scheduled task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Due {
     /// A machine's clock ticks.
     Tick { node: u64, life: u64 },
-    /// A message arrives, if it is still on its way and due then.
+    /// A message arrives, if it is still in flight and due at that time.
     Deliver { flight: u64 },
-    /// A machine's oldest write is durable.
+    /// A machine's oldest write becomes durable.
     Durable { node: u64, life: u64 },
-    /// A machine crashes at a moment that its disk chose.
+    /// A machine crashes, at a time chosen to hit a disk write.
     Crash { node: u64, life: u64 },
     /// A machine restarts after such a crash, unless it was restarted since.
     Restart { node: u64, life: u64 },
     /// A machine learns whether a large message arrived.
     Report { node: u64, peer: u64, ok: bool },
-    /// A client has waited long enough. Only its latest token counts.
+    /// A client's timer expires. Only its latest token counts.
     Wake { client: u64, token: u64 },
 }
 
@@ -34,7 +34,7 @@ struct Entry {
     due: Due,
 }
 
-/// The greatest comes first out of a heap: what is due first.
+/// Reversed, so that the max-heap yields the earliest entry first.
 impl Ord for Entry {
     fn cmp(&self, other: &Self) -> Ordering {
         (other.at, other.number).cmp(&(self.at, self.number))
@@ -64,14 +64,14 @@ impl Queue {
         self.due.peek().map(|entry| entry.at)
     }
 
-    /// All that is due, in order.
+    /// Returns all tasks in order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (Time, Due)> {
         let mut entries: Vec<Entry> = self.due.iter().copied().collect();
         entries.sort_unstable_by(|one, other| other.cmp(one));
         entries.into_iter().map(|entry| (entry.at, entry.due))
     }
 
-    /// What is due first, if it is due by then.
+    /// Removes and returns the earliest task, if it is due by `by`.
     pub(crate) fn pop_by(&mut self, by: Time) -> Option<(Time, Due)> {
         let first = self.due.peek_mut().filter(|entry| entry.at <= by)?;
         let Entry { at, due, .. } = PeekMut::pop(first);
@@ -79,7 +79,7 @@ impl Queue {
     }
 }
 
-/// In order, and not as they lie.
+/// Lists the tasks in order, so that the text does not depend on the heap's layout.
 impl fmt::Debug for Queue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_list().entries(self.iter()).finish()

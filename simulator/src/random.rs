@@ -4,7 +4,7 @@
 pub(crate) struct Random(u64);
 
 impl Random {
-    /// A stream of its own for each `(seed, stream)`.
+    /// Creates a generator. Each `(seed, stream)` pair gives its own sequence.
     pub(crate) fn new(seed: u64, stream: u64) -> Self {
         let mut random = Self(seed ^ stream.wrapping_mul(0xd6e8_feb8_6659_fd93));
         random.next();
@@ -18,12 +18,12 @@ impl Random {
         mixed ^ (mixed >> 31)
     }
 
-    /// A number below `bound`; 0 if that is 0. One draw, whatever the bound.
+    /// Returns a number below `bound`, or 0 if `bound` is 0. Always consumes one draw.
     pub(crate) fn below(&mut self, bound: u64) -> u64 {
         ((u128::from(self.next()) * u128::from(bound)) >> 64) as u64
     }
 
-    /// Whether something that happens so many times in a million happens. One draw.
+    /// Returns true with the given probability. Always consumes one draw.
     pub(crate) fn chance(&mut self, parts_per_million: u64) -> bool {
         self.below(1_000_000) < parts_per_million
     }

@@ -1,8 +1,8 @@
-//! The seam between a world and what stands in it.
+//! The interface between the engine and the simulated system.
 //!
-//! The world knows time, a network, faults, checkpoints and scripts. What a machine is, what its clients want, what must hold of
-//! both and what can be asked about them is the scene's. Nothing here knows more of one kind than of another, but for
-//! the questions about logs and values that the world of a Raft group answers itself.
+//! The world provides time, a network, faults, checkpoints and scripts. The scene defines the machines, their clients,
+//! the invariants and the questions. The interface is the same for all kinds, except for the accessors that `World`'s
+//! Raft methods and the guests need.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -21,29 +21,28 @@ use crate::random::Random;
 use crate::time::Time;
 use crate::view::{ClientView, StateView};
 
-/// What of the world around them machines and clients may know.
+/// The context that machines and clients get with each input.
 #[derive(Clone, Copy)]
 pub(crate) struct Here<'a> {
     pub(crate) now: Time,
     pub(crate) config: &'a Config,
-    /// Whether any message ever came twice.
+    /// Whether any message was ever duplicated.
     pub(crate) duplicated: bool,
 }
 
-/// The machines and clients of a world. Machines are numbered from 1 on, and so are clients; the world names only those that
-/// there are.
+/// The machines and clients of a world. Both are numbered from 1, and the engine passes only valid numbers.
 pub(crate) trait Scene: Copied + Send + Sync {
-    /// The Raft group, if it is one.
+    /// Returns the Raft group, in a Raft world.
     fn raft(&self) -> Option<&raft::Group> {
         None
     }
 
-    /// Its `redis-server`s.
+    /// Returns the Redis servers, if there are any.
     fn servers(&self) -> &[crate::redis::Redis] {
         &[]
     }
 
-    /// The store of a member of etcd, and whom it takes for the leader.
+    /// Returns an etcd member's store, and the leader that the member knows.
     fn store(&self, _node: u64) -> Option<(&quorate::revision::Store, u64)> {
         None
     }
@@ -52,94 +51,95 @@ pub(crate) trait Scene: Copied + Send + Sync {
 
     fn is_up(&self, node: u64) -> bool;
 
-    /// A machine that is down starts from its disk.
+    /// Starts a machine that is down, from its disk.
     fn start(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) -> Result<(), Error>;
 
-    /// It stops, and loses what was not durable. With `torn`, a first part of it may remain.
+    /// Crashes a machine, which loses the writes that were not durable. With `torn`, a prefix of them may survive.
     fn crash(&mut self, node: u64, random: &mut Random, torn: bool, effects: &mut Effects);
 
-    /// The disk of a machine that is down is as before it first started.
+    /// Resets the disk of a machine that is down to its state before the first start.
     fn wipe(&mut self, node: u64);
 
-    /// After how long its clock ticks next; None where all clocks tick alike.
+    /// Returns the time until the machine's next tick, or `None` to use the setting `tick`.
     fn tick_after(&self, node: u64, here: Here<'_>) -> Option<Time>;
 
     fn tick(&mut self, node: u64, here: Here<'_>, effects: &mut Effects);
 
     fn deliver(&mut self, node: u64, from: Address, payload: Payload, here: Here<'_>, effects: &mut Effects);
 
-    /// Its oldest write is durable.
+    /// Called when the machine's oldest write has become durable.
     fn durable(&mut self, node: u64, here: Here<'_>, effects: &mut Effects);
 
-    /// What it sent to `peer`, and wants to know of, arrived or was lost.
+    /// Called with the delivery report for a message that the machine sent to `peer`.
     fn report(&mut self, node: u64, peer: u64, ok: bool, here: Here<'_>, effects: &mut Effects);
 
     // ---- clients
 
     fn clients(&self) -> u64;
 
-    /// A client that asks of itself begins.
+    /// Starts a client that acts on its own.
     fn begin(&mut self, client: u64, here: Here<'_>, effects: &mut Effects);
 
     fn is_waiting(&self, client: u64) -> bool;
 
-    /// A client asks for something, of that machine if one is named.
+    /// Makes a client start an operation, on `node` if one is given.
     fn ask(&mut self, client: u64, op: &Op, node: Option<u64>, here: Here<'_>, effects: &mut Effects);
 
-    /// A message to a client arrives.
+    /// Delivers a message to a client.
     fn answer(&mut self, client: u64, payload: Payload, here: Here<'_>, effects: &mut Effects);
 
-    /// A client has waited long enough. Says whether anything came of it.
+    /// Called when a client's timer expires. Returns whether the client did anything.
     fn wake(&mut self, client: u64, token: u64, here: Here<'_>, effects: &mut Effects) -> bool;
 
-    /// No client asks anything new of itself.
+    /// Stops the clients from starting new operations on their own.
     fn stop_clients(&mut self);
 
     // ---- actions of this kind of world
 
-    /// Whether it can be done, by who it is about and the state that they are in.
+    /// Checks that the action applies to its targets in their current state.
     fn check(&self, deed: &Deed) -> Result<(), Error>;
 
-    /// Does it. [`Error::Refused`] is what a machine says of it.
+    /// Applies the action. Returns [`Error::Refused`] if a machine rejects it.
     fn act(&mut self, deed: &Deed, here: Here<'_>, effects: &mut Effects) -> Result<(), Error>;
 
-    // ---- what must hold
+    // ---- invariants
 
-    /// Looks whether everything still holds, after something happened to somebody, and shows what came of it for all.
+    /// Checks the invariants after an input to a machine or a client, and records any events that concern the whole
+    /// system.
     fn look(&mut self, who: Address, effects: &mut Effects);
 
-    /// What does not: the first violation of each invariant.
+    /// Returns the first violation of each invariant.
     fn violations(&self) -> &[Violation];
 
-    // ---- questions
+    // ---- queries
 
-    /// About how many parts there are to copy where a moment is kept, if they are more than a few.
+    /// Returns a rough measure of the state's size, which sets the interval between checkpoints.
     fn parts(&self) -> u64 {
         1
     }
 
-    /// Whether everything came right: what storms wait for in the calm.
+    /// Returns whether the system has recovered. A storm waits for this after its faults end.
     fn converged(&self) -> bool;
 
-    /// Answers a question of this kind of world; None if it is about what is not there.
+    /// Answers a question specific to this kind of world. Returns `None` if it refers to something that does not exist.
     fn answer_question(&self, words: &[&str]) -> Option<String>;
 
-    /// What clients asked, and how it ended.
+    /// Returns the clients' operations and their outcomes.
     fn history(&self) -> &[Operation];
 
     fn view(&self, node: u64) -> StateView;
 
-    /// The clients that ask of themselves, or ever asked.
+    /// Returns the views of the clients that act on their own or have ever started an operation.
     fn client_views(&self) -> Vec<ClientView>;
 
-    /// What is worth comparing of a machine, as text, for state hashes.
+    /// Writes a machine's state as text, for state hashes.
     fn describe(&self, node: u64, into: &mut String);
 
-    /// What is worth comparing of what clients know.
+    /// Writes the clients' history as text, for state hashes.
     fn describe_history(&self, into: &mut String);
 }
 
-/// A scene is a value, whichever it is.
+/// Cloning for boxed scenes.
 pub(crate) trait Copied {
     fn copied(&self) -> Box<dyn Scene>;
 }
@@ -156,7 +156,7 @@ impl Clone for Box<dyn Scene> {
     }
 }
 
-/// What a scene holds, [`Scene::view`] shows.
+/// Prints only the name. [`Scene::view`] shows the contents.
 impl fmt::Debug for dyn Scene {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Scene")

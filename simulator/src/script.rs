@@ -1,4 +1,4 @@
-//! Scenario scripts: a world, what is done to it, and what is expected of it, as text of one step a line.
+//! Scenario scripts: a world, the actions on it and the expected results, as text with one step per line.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -16,33 +16,33 @@ use crate::stamp::{Checksum, Stamp, hash_mismatch};
 use crate::time::{Time, parse_time, print_time};
 use crate::world::{Moment, World};
 
-/// How long a script waits for what it expects, where it does not say.
+/// The timeout of an `until` line that has none of its own.
 const PATIENCE: Time = 10_000_000;
 
 /// One step of a script.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
-    /// Go on for so long.
+    /// Runs for a duration.
     Run(Time),
-    /// Go on until a time, and further until so many events were processed.
+    /// Runs until a time, or until the given total number of events has been processed.
     At(Time, Option<u64>),
-    /// Let so many events happen.
+    /// Processes this many more events.
     Events(u64),
     Act(Action),
-    /// As it may be: a machine that refuses it is no failure.
+    /// Applies an action and ignores any error.
     Try(Action),
-    /// The action is refused, with this code.
+    /// Expects the action to fail with this error code.
     Refused(String, Action),
-    /// It holds, at the latest after so long, or by a time.
+    /// Expects the predicate to hold by the deadline.
     Expect(Predicate, Patience),
-    /// It does not hold at any moment of that time.
+    /// Expects the predicate to stay false for a duration.
     Never(Predicate, Time),
     Mark(String),
     Back(String),
     Hash(Option<u64>),
     /// The end of a saved run.
     Stamp(Stamp),
-    /// For those who watch: a title, a line of the story, a question, one of its answers, which of them is right.
+    /// Text for the visualizer: a title, a line of narration, a quiz question, one of its options, or the right answer.
     Text {
         what: &'static str,
         language: String,
@@ -61,13 +61,13 @@ pub(crate) enum Patience {
 pub(crate) struct Script {
     pub(crate) config: Config,
     text: Arc<str>,
-    /// Each with its line, from 1 on.
+    /// The steps, each with its line number, starting at 1.
     steps: Vec<(usize, Step)>,
-    /// Whether the first line was there, which says the kind of world.
+    /// Whether the first line, which names the kind of world, has been parsed.
     begun: bool,
-    /// Whether the script says itself what may be violated.
+    /// Whether the script has its own expectation about violations. If not, every violation is a failure.
     judges: bool,
-    /// Of the lines that were parsed so far.
+    /// The checksum of the lines parsed so far.
     checksum: Checksum,
 }
 
@@ -136,7 +136,7 @@ impl Script {
                 self.only_first(number)?;
                 return self.config.set(name, value);
             }
-            // A moment, and what is done then.
+            // A moment, followed by the step to run at that moment.
             ["at", moment, _, ..] => {
                 let at = parse_step(kind, line, &words[..2]).map_err(wrong)?;
                 self.steps.push((number, at));
@@ -157,7 +157,7 @@ impl Script {
         Ok(())
     }
 
-    /// The first line is the kind of world.
+    /// Parses the first line, which names the kind of world.
     fn begin(&mut self, line: &str) -> Result<(), String> {
         let name = line.split(" #").next().unwrap_or(line).trim().to_ascii_lowercase();
         let kind = Kind::find(&name).map_err(|error| error.to_string())?;
@@ -170,7 +170,7 @@ impl Script {
         let told = self.steps.iter().all(|(_, step)| matches!(step, Step::Text { .. }));
         told.then_some(()).ok_or_else(|| Error::Script {
             line,
-            reason: "settings come before the first step".to_string(),
+            reason: "settings must come before the first step".to_string(),
         })
     }
 }
@@ -180,7 +180,7 @@ fn words_of(line: &str) -> Vec<&str> {
 }
 
 fn parse_step(kind: Kind, line: &str, words: &[&str]) -> Result<Step, String> {
-    let time = |word: &str| parse_time(word).ok_or_else(|| format!("expected a time as 150ms, found {word:?}"));
+    let time = |word: &str| parse_time(word).ok_or_else(|| format!("expected a time such as 150ms, found {word:?}"));
     Ok(match words {
         ["run", duration] => Step::Run(time(duration)?),
         ["events", count] => Step::Events(
@@ -226,8 +226,8 @@ fn parse_step(kind: Kind, line: &str, words: &[&str]) -> Result<Step, String> {
 }
 
 fn expectation(kind: Kind, words: &[&str], otherwise: Patience) -> Result<Step, String> {
-    let time = |word: &str| parse_time(word).ok_or_else(|| format!("expected a time as 150ms, found {word:?}"));
-    // What is expected is any text, so that a comment behind it has to be told by its sign.
+    let time = |word: &str| parse_time(word).ok_or_else(|| format!("expected a time such as 150ms, found {word:?}"));
+    // The expected value can be any text, so a trailing comment starts at a `#` that does not follow the operator.
     let is_comment = |pair: &[&str]| pair[1] == "#" && !pair[0].ends_with(['=', '<', '>']);
     let end = words.windows(2).position(is_comment);
     let words = end.map_or(words, |end| &words[..=end]);
@@ -245,35 +245,35 @@ fn expectation(kind: Kind, words: &[&str], otherwise: Patience) -> Result<Step, 
     Ok(Step::Expect(Predicate::parse(kind, predicate)?, patience))
 }
 
-/// How a script went.
+/// The result of running a script.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
-    /// What was not as expected.
+    /// The steps and expectations that failed.
     pub failures: Vec<Failure>,
-    /// How many expectations were looked at.
+    /// The number of expectations that were checked.
     pub expectations: u64,
-    /// The hashes that were asked for, by line.
+    /// The line number and the actual state hash for each `hash` line.
     pub hashes: Vec<(usize, u64)>,
-    /// The hash of the state at the end.
+    /// The state hash at the end.
     pub hash: u64,
-    /// When that is.
+    /// The time at the end, in microseconds.
     pub at: Time,
-    /// After how many events.
+    /// The number of events processed by the end.
     pub events: u64,
 }
 
-/// What was not as expected.
+/// A failed step or expectation of a script.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct Failure {
-    /// The line of the script; 0 if it is about the whole.
+    /// The line number in the script, or 0 for a failure of the run as a whole.
     pub line: usize,
-    /// What was expected, and what was found.
+    /// A message that gives the expected and the actual result.
     pub text: String,
 }
 
 impl Report {
-    /// Whether all was as expected.
+    /// Returns whether the script ran without failures.
     pub fn is_ok(&self) -> bool {
         self.failures.is_empty()
     }
@@ -291,13 +291,13 @@ impl fmt::Display for Report {
         let at = print_time(self.at);
         write!(
             f,
-            "{passed} as expected, {failed} not; {} events in {at}; hash {:016x}",
+            "{passed} passed, {failed} failed; {} events in {at}; hash {:016x}",
             self.events, self.hash
         )
     }
 }
 
-/// A script that is carried out.
+/// The execution state of a script.
 #[derive(Clone)]
 pub(crate) struct Run {
     script: Script,
@@ -320,7 +320,7 @@ impl Run {
         }
     }
 
-    /// Carries out the next step, and says in which line it stands.
+    /// Runs the next step and returns its line number.
     pub(crate) fn step(&mut self, world: &mut World) -> Option<usize> {
         let (line, step) = self.script.steps.get(self.place).cloned()?;
         self.place += 1;
@@ -352,7 +352,7 @@ impl Run {
             }
             Step::Refused(code, action) => {
                 self.expectations += 1;
-                let found = world.apply(action).err().map_or("nothing wrong", |error| error.code());
+                let found = world.apply(action).err().map_or("no error", |error| error.code());
                 if found != code {
                     return Err(format!("expected the action to be refused with {code}, found {found}"));
                 }
@@ -367,7 +367,7 @@ impl Run {
                 let holds = wait(world, until, |world| predicate.ask(world).0);
                 if holds {
                     return Err(format!(
-                        "expected never {predicate}, and it is so at {}",
+                        "expected never {predicate}, but it holds at {}",
                         print_time(world.now())
                     ));
                 }
@@ -412,7 +412,7 @@ impl Run {
         &self.script.text
     }
 
-    /// Where the next step stands.
+    /// Returns the line number of the next step.
     pub(crate) fn next_line(&self) -> Option<usize> {
         self.script.steps.get(self.place).map(|(line, _)| *line)
     }
@@ -456,7 +456,7 @@ fn expect(predicate: &Predicate, patience: Patience, world: &mut World) -> Resul
     ))
 }
 
-/// Goes on until something holds, or until that time. Says whether it holds.
+/// Runs until the condition holds or the time `until` is reached. Returns whether it holds.
 pub(crate) fn wait(world: &mut World, until: Time, holds: impl Fn(&World) -> bool) -> bool {
     loop {
         if holds(world) {

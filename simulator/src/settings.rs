@@ -1,10 +1,11 @@
-//! Settings: fields with a name, by which scripts set them, and a way to read and print them.
+//! Settings: fields that scripts set by name, with their parsers and printers.
 
 use alloc::string::{String, ToString};
 
 use crate::time::{Time, parse_time, print_time};
 
-/// A struct of settings, and what is not set by name behind `and`. `$kind` is a module that reads and prints.
+/// Defines a struct of settings. Fields after `and` cannot be set by name. `$kind` is a module with `parse` and
+/// `print`.
 macro_rules! settings {
     (
         $(#[$about:meta])+
@@ -32,7 +33,7 @@ macro_rules! settings {
         }
 
         impl $Config {
-            /// The names of its own settings.
+            /// The names of the settings in this struct, without those of nested ones.
             pub const NAMES: &'static [&'static str] = &[$($name),+];
 
             fn set_own(&mut self, name: &str, value: &str) -> Result<(), $crate::Error> {
@@ -44,7 +45,7 @@ macro_rules! settings {
                 Ok(())
             }
 
-            /// The settings, by name, as they are read.
+            /// Returns the name and value of each setting, in the form that `set_own` accepts.
             fn own(&self) -> alloc::vec::Vec<(&'static str, alloc::string::String)> {
                 alloc::vec::Vec::from([$(($name, $kind::print(&self.$field))),+])
             }
@@ -78,7 +79,7 @@ pub(crate) mod time {
     }
 }
 
-/// `2%` or `500ppm`, kept in parts per million.
+/// A probability, written as `2%` or `500ppm` and stored in parts per million.
 pub(crate) mod share {
     use super::*;
 

@@ -1,6 +1,8 @@
-//! The stamp on the last line of a saved run. It records what made the run, so that a replay can report that the run has changed.
+//! The stamp on the last line of a saved run. It records the rules version and the final hash, so that a replay can
+//! report that the run has changed.
 //!
-//! `at 2s;rules=2;hash=531875e8f8e696d2;script=9f3c…` has no blank after the time, because tools take `at TIME WORD` for an action.
+//! `at 2s;rules=2;hash=531875e8f8e696d2;script=9f3c…` has no space after the time, because tools parse `at TIME WORD`
+//! as an action.
 
 use alloc::format;
 use alloc::string::String;
@@ -8,15 +10,16 @@ use core::fmt;
 
 use crate::hash::Hasher;
 
-/// The version of the simulation's rules. It rises when a corrected rule or a new default changes the run that a script describes.
+/// The version of the simulation's rules. It increases when a corrected rule or a new default changes the run that a
+/// script describes.
 pub const RULES_VERSION: u32 = 3;
 
-/// What a saved run was made with, and how it ended.
+/// The rules version and the final state hash of a saved run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Stamp {
     rules: u32,
     state_hash: u64,
-    /// Tells an edited script, which may end as it likes, from a changed run.
+    /// Distinguishes an edited script, which may end in any state, from a changed run.
     checksum: u64,
 }
 
@@ -92,7 +95,8 @@ impl Default for Checksum {
     }
 }
 
-/// Returns the failure of a `hash` line. Such a line does not say which rules made it, so both causes are named.
+/// Returns the failure message for a `hash` line. Such a line has no rules version, so the message names both possible
+/// causes.
 pub(crate) fn hash_mismatch(expected: u64, found: u64) -> String {
     format!(
         "expected the hash {expected:016x}, found {found:016x}: this run has changed. Unless the script was edited, a rule was \

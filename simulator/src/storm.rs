@@ -1,4 +1,4 @@
-//! Storms: a world and faults for it, drawn from a seed, and the calm in which everything must come right again.
+//! Storms: a world and its faults, generated from a seed, followed by a period without faults in which it must recover.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -14,20 +14,20 @@ use crate::random::Random;
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 use crate::world::World;
 
-/// A world and what will be done to it, all of it drawn from a seed.
+/// A randomized fault test: a world and a schedule of faults, both generated from a seed.
 ///
-/// While the storm lasts anything may fail, and only safety is asked for. Then all faults end, and within [`Storm::patience`]
-/// everything must come right: a Raft group has a leader whose log every member has applied, sentinels agree on one master of each
-/// group, whom all replicas follow.
+/// During the storm anything may fail, and only safety is checked. Then all faults end, and the system must recover
+/// within [`Storm::patience`]. For example, a Raft group must have a leader whose log every member has applied, and the
+/// sentinels must agree on one master per group, which all replicas follow.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storm {
-    /// What the world is made with.
+    /// The settings of the world.
     pub config: Config,
-    /// What is done to it, in order of time. What cannot be done then is left out.
+    /// The actions with their times, in order. An action that is not possible at its time is skipped.
     pub actions: Vec<(Time, Action)>,
 }
 
-/// Lets the storm of that seed happen, over a world of the kind of that name.
+/// Runs the storm for a seed, on the kind of world with the given name.
 ///
 /// # Errors
 /// [`Error::UnknownKind`].
@@ -41,32 +41,32 @@ pub fn storm(kind: &str, seed: u64) -> Result<Outcome, Error> {
     Storm::new(Kind::find(kind)?, seed).run()
 }
 
-/// How a storm ended.
+/// The result of a storm.
 #[derive(Clone, Debug)]
 pub struct Outcome {
-    /// What did not hold.
+    /// The first violation of each invariant.
     pub violations: Vec<Violation>,
-    /// Whether everything came right in the calm.
+    /// Whether the system recovered after the faults ended. Also true if a violation ended the run first.
     pub recovered: bool,
-    /// How long it was given for that.
+    /// The time allowed for recovery, in microseconds.
     pub patience: Time,
-    /// How many events there were.
+    /// The number of events processed.
     pub events: u64,
-    /// How many operations of clients were answered.
+    /// The number of client operations that ended, whatever their outcome.
     pub answered: u64,
-    /// The script that does all of it again.
+    /// A script that reproduces the run.
     pub script: String,
-    /// The hash of the state at the end.
+    /// The state hash at the end.
     pub hash: u64,
 }
 
 impl Outcome {
-    /// Whether everything held and came right.
+    /// Returns whether no invariant was violated and the system recovered.
     pub fn is_ok(&self) -> bool {
         self.violations.is_empty() && self.recovered
     }
 
-    /// What was wrong, in words.
+    /// Returns a description of the failures, one per line. It is empty if there were none.
     pub fn text(&self) -> String {
         let mut text: Vec<String> = self
             .violations
@@ -75,7 +75,7 @@ impl Outcome {
             .collect();
         if !self.recovered {
             text.push(format!(
-                "in the calm, not everything came right within {}",
+                "no recovery within {} after the faults ended",
                 print_time(self.patience)
             ));
         }
@@ -84,22 +84,22 @@ impl Outcome {
 }
 
 impl Storm {
-    /// How long it storms.
+    /// Returns the duration of the storm's faults, in microseconds.
     pub fn lasts(&self) -> Time {
         self.config.kind().storm_lasts()
     }
 
-    /// How long it may take in the calm until everything is right.
+    /// Returns the time allowed for recovery after the faults end, in microseconds.
     pub fn patience(&self) -> Time {
         self.config.kind().patience()
     }
 
-    /// The storm of that seed, over a world of that kind.
+    /// Generates the storm for a seed and a kind of world.
     pub fn new(kind: Kind, seed: u64) -> Self {
         kind.storm(seed)
     }
 
-    /// Lets it happen.
+    /// Runs the storm, ends its faults, and waits for recovery.
     ///
     /// # Errors
     /// [`Error::InvalidConfig`].
@@ -108,7 +108,7 @@ impl Storm {
         world.keep_no_checkpoints();
         for (at, action) in &self.actions {
             world.run_while_right(*at);
-            // A machine that is down cannot crash, and so on: what cannot be done is left out.
+            // Skip impossible actions, such as crashing a machine that is down.
             let _ = world.apply(action.clone());
             if !world.violations().is_empty() {
                 break;
@@ -138,8 +138,8 @@ impl Storm {
         })
     }
 
-    /// The same storm with as few actions as still go wrong in the same way: one invariant that `outcome` shows is violated, or the
-    /// group does not recover.
+    /// Returns this storm without the actions that are not needed to fail like `outcome`: by violating its first
+    /// invariant or, if it has no violation, by not recovering.
     ///
     /// # Errors
     /// [`Error::InvalidConfig`].
@@ -173,7 +173,7 @@ impl Storm {
     }
 }
 
-/// Ends all faults, and waits for the group to come right. Says whether it did, or something worse is wrong.
+/// Ends all faults and waits for recovery. Returns false only on a timeout; a violation ends the wait early.
 pub(crate) fn calm_down(world: &mut World) -> bool {
     let nodes = 1..=world.node_count();
     let mut actions = Vec::from([Action::Heal, Action::StopClients]);
@@ -193,10 +193,10 @@ pub(crate) fn calm_down(world: &mut World) -> bool {
         });
     }
     for action in actions {
-        // Who is up cannot be restarted.
+        // Restarting a machine that is up fails harmlessly.
         let _ = world.apply(action);
     }
-    // Clients may still wait for what they asked.
+    // Let the clients' pending operations finish.
     world.run_while_right(world.now() + 2 * SECOND);
     let until = world.now() + world.kind().patience();
     while world.now() < until {
@@ -208,25 +208,25 @@ pub(crate) fn calm_down(world: &mut World) -> bool {
     false
 }
 
-/// What begins a fault, and what ends it.
+/// The actions that start a fault, and the action that ends it.
 pub(crate) type Fault = (Vec<Action>, Option<Action>);
 
-/// How often faults come in a storm, and how long they last.
+/// The frequency and duration of a storm's faults.
 #[derive(Clone, Copy)]
 pub(crate) struct Pace {
-    /// How long it storms.
+    /// The duration of the storm.
     pub(crate) lasts: Time,
-    /// Half of the time between two faults, on average: one of these numbers of milliseconds.
+    /// The choices for the mean time between two faults, in milliseconds.
     pub(crate) calm: [u64; 3],
-    /// The longest that a fault lasts.
+    /// The maximum duration of a fault.
     pub(crate) fault: Time,
 }
 
-/// Draws of a seed.
+/// The random generator for a storm.
 pub(crate) struct Draw(Random);
 
 impl Draw {
-    /// Those of a seed.
+    /// Creates the generator for a seed.
     pub(crate) fn new(seed: u64) -> Self {
         Self(Random::new(seed, 7))
     }
@@ -243,7 +243,7 @@ impl Draw {
         from[self.0.below(from.len() as u64) as usize].clone()
     }
 
-    /// Faults that come by chance, until the storm ends; and most of them end after a while.
+    /// Generates faults at random times until the storm ends. Most of them end after a random duration.
     pub(crate) fn faults(
         &mut self,
         config: &Config,
@@ -266,12 +266,12 @@ impl Draw {
         }
     }
 
-    /// Any machine.
+    /// Returns a random machine.
     pub(crate) fn node(&mut self, config: &Config) -> u64 {
         1 + self.0.below(config.setup.machines())
     }
 
-    /// Two sides, and each client perhaps on one of them.
+    /// Returns a random partition of the machines into two sides. Half of the time, the clients are split too.
     pub(crate) fn partition(&mut self, config: &Config) -> Action {
         let sides = self.0.next();
         let (left, right) = (1..=config.setup.machines()).partition::<Vec<u64>, _>(|node| sides >> node & 1 == 1);
@@ -289,7 +289,7 @@ impl Draw {
         Action::Partition(Vec::from([left, right]))
     }
 
-    /// What becomes of all that is on its way from one to another.
+    /// Returns an action that drops, duplicates, delivers or delays all messages in flight on a link.
     pub(crate) fn surgery(&mut self, from: Address, to: Address) -> Action {
         let which = Selector::Matching {
             kind: None,

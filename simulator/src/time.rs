@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
-/// Microseconds since the world began, or a number of them.
+/// A virtual time in microseconds since the world began, or a duration in microseconds.
 pub type Time = u64;
 
 /// A millisecond.
@@ -12,7 +12,7 @@ pub const MILLISECOND: Time = 1_000;
 /// A second.
 pub const SECOND: Time = 1_000_000;
 
-/// Reads a time with its unit: `150ms`, `2s`, `30us`.
+/// Parses a whole number with a unit, such as `150ms`, `2s` or `30us`, into microseconds.
 pub fn parse_time(text: &str) -> Option<Time> {
     let digits = text.find(|c: char| !c.is_ascii_digit())?;
     let (number, unit) = text.split_at(digits);
@@ -25,7 +25,7 @@ pub fn parse_time(text: &str) -> Option<Time> {
     number.parse::<Time>().ok()?.checked_mul(scale)
 }
 
-/// Writes a time with the largest unit that is exact.
+/// Formats a time in the largest unit that represents it exactly.
 pub fn print_time(time: Time) -> String {
     if time.is_multiple_of(SECOND) {
         format!("{}s", time / SECOND)

@@ -1,4 +1,4 @@
-//! What a world shows at one moment: all that a drawing of it needs, as plain values.
+//! Views: the state of a world at one moment as plain values, with everything that a drawing needs.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -16,66 +16,66 @@ use crate::sentinel::view::SentinelView;
 use crate::time::Time;
 use crate::world::{InFlight, World};
 
-/// A world at one moment, as [`World::view`] shows it.
+/// The state of a world at one moment, as [`World::view`] returns it.
 ///
-/// With the feature `serde` it can be written down. Names are those of the fields; numbers that may need all of 64 bits are text.
-/// Whoever wants to draw messages between two events finds when they were sent and when they arrive.
+/// The feature `serde` makes it serializable. Keys are the field names, and numbers that may need all 64 bits are
+/// strings. Each message has its send and arrival times, so that it can be animated between two events.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct View {
-    /// The kind of its machines: the first line of its script.
+    /// The kind of world, as in the first line of its script.
     pub kind: &'static str,
     /// Microseconds since the world began.
     pub now: Time,
-    /// How many events were processed.
+    /// The number of events processed.
     pub events: u64,
-    /// How many actions were done.
+    /// The number of actions applied.
     pub actions: usize,
-    /// When the next thing happens, if anything does.
+    /// The time of the next scheduled event or action, if there is one.
     pub next: Option<Time>,
     /// The machines, in the order of their numbers.
     pub machines: Vec<MachineView>,
-    /// The messages on their way, in the order in which they were sent.
+    /// The messages in flight, in the order in which they were sent.
     pub flights: Vec<InFlight>,
     /// The links that are cut.
     pub cuts: Vec<Link>,
-    /// What is done to messages of a kind on a link.
+    /// The rules that drop, hold or delay messages.
     pub rules: Vec<RuleView>,
-    /// Whose messages take longer.
+    /// The machines and clients whose messages are slowed down.
     pub slow: Vec<Slow>,
-    /// The clients that ask of themselves, or ever asked.
+    /// The clients that act on their own or have ever started an operation.
     pub clients: Vec<ClientView>,
-    /// What does not hold: the first violation of each invariant.
+    /// The first violation of each invariant.
     pub violations: Vec<Violation>,
 }
 
-/// A machine, whichever kind it is.
+/// The state of a machine of any kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct MachineView {
-    /// Its number, from 1 on.
+    /// The machine's number, starting at 1.
     pub node: u64,
-    /// Whether it runs.
+    /// Whether the machine is running.
     pub up: bool,
-    /// Whether it stands still.
+    /// Whether the machine is paused.
     pub paused: bool,
-    /// By how many parts in a million its clock is too fast; below 0, too slow.
+    /// The clock drift in parts per million: positive if the clock is fast, negative if it is slow.
     pub drift: i64,
-    /// How much longer its writes take.
+    /// The extra delay of each disk write, in microseconds.
     pub slow_disk: Time,
-    /// When its clock ticks next, if it runs.
+    /// The time of the machine's next tick, if one is scheduled.
     pub next_tick: Option<Time>,
-    /// When its writes that are under way will be durable, the oldest first.
+    /// The times at which the disk writes in flight become durable, oldest first.
     pub durable_at: Vec<Time>,
-    /// What came while it stood still, and waits.
+    /// The number of inputs that have queued up while the machine is paused.
     pub backlog: usize,
-    /// What it is and knows.
+    /// The protocol state, which depends on the kind of machine.
     #[cfg_attr(feature = "serde", serde(flatten))]
     pub state: StateView,
 }
 
-/// What a machine of some kind is and knows. Written down, its fields stand beside those of the machine, and `kind` says which
-/// they are.
+/// The protocol state of a machine. When serialized, its fields are merged into those of the machine, and `kind` names
+/// the variant.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[cfg_attr(feature = "serde", serde(tag = "kind", rename_all = "kebab-case"))]
@@ -83,70 +83,72 @@ pub struct MachineView {
 pub enum StateView {
     /// A member of a Raft group.
     Raft(Box<RaftView>),
-    /// A server that replicates.
+    /// A Redis server in a replication group.
     Server(Box<ServerView>),
     /// A sentinel.
     Sentinel(Box<SentinelView>),
-    /// A member of a cluster.
+    /// A node of a Redis Cluster.
     Member(Box<MemberView>),
-    /// A member of etcd.
+    /// An etcd member.
     Store(Box<StoreView>),
 }
 
-/// A way from one to another.
+/// A one-way network link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct Link {
-    /// From whom.
+    /// The sender.
     pub from: Address,
-    /// To whom.
+    /// The receiver.
     pub to: Address,
 }
 
-/// What is done to messages on a link.
+/// A rule that is in effect on a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct RuleView {
-    /// What is done.
+    /// The rule's effect: drop, hold or delay.
     pub rule: Rule,
-    /// To which kind of message; to all without one.
+    /// The kind of message that it affects. If absent, it affects all kinds.
     pub kind: Option<MessageKind>,
-    /// From whom.
+    /// The sender.
     pub from: Address,
-    /// To whom.
+    /// The receiver.
     pub to: Address,
 }
 
-/// Whose messages take longer.
+/// A slowdown of all messages from and to one address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct Slow {
-    /// Whose.
+    /// The slow machine or client.
     pub address: Address,
-    /// By how much.
+    /// The extra delay of each message, in microseconds.
     pub by: Time,
 }
 
-/// A client.
+/// The state of a simulated client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct ClientView {
-    /// Its number, from 1 on.
+    /// The client's number, starting at 1.
     pub client: u64,
-    /// Whether it asks of itself.
+    /// Whether the client starts operations on its own.
     pub busy: bool,
-    /// Whom it asks, or asked last.
+    /// The machine that the client is using, or used last.
     pub target: u64,
-    /// How often it asked for what it waits for; 0 if it waits for nothing.
+    /// The number of attempts for the pending operation, or 0 if there is none.
     pub attempts: u64,
-    /// Its last operation, with its fate.
+    /// The client's last operation, with its outcome.
     pub last: Option<Operation>,
-    /// What else it does, in words: `holds 11`, `waits for the lock`, `told up to 17`. Empty for one that only asks.
+    /// A description of any other activity, such as `holds 11`, `waits for the lock` or `told up to 17`. Empty for a
+    /// client that only reads and writes.
     pub doing: String,
 }
 
 impl World {
-    /// All that a drawing of this moment needs. It costs as much as there is to show, logs included.
+    /// Returns the current state, with everything that a drawing needs. The cost is proportional to the size of the
+    /// state, including logs.
     ///
     /// ```
     /// use quorate_simulator::{SECOND, StateView, World};
@@ -154,7 +156,7 @@ impl World {
     /// let mut world = World::from_script("raft\nnodes 3\nseed 7")?;
     /// world.run_until(SECOND);
     /// let view = world.view();
-    /// let StateView::Raft(member) = &view.machines[0].state else { panic!("the world is of Raft") };
+    /// let StateView::Raft(member) = &view.machines[0].state else { panic!("expected a Raft world") };
     /// assert_eq!((view.now, view.machines[0].up, member.term), (SECOND, true, 2));
     /// # Ok::<(), quorate_simulator::Error>(())
     /// ```
@@ -179,7 +181,7 @@ impl World {
 
 #[cfg(feature = "serde")]
 pub(crate) mod serialize {
-    //! How values are written down whose text is what one wants to read.
+    //! Serialization for the values that are easier to read as text.
 
     use alloc::string::{String, ToString};
 
@@ -203,7 +205,7 @@ pub(crate) mod serialize {
         };
     }
 
-    // Addresses as scripts write them: `3` and `c1`.
+    // Addresses are written as in scripts: `3` and `c1`.
     as_text!(Address, MessageKind, Op);
 
     impl Serialize for Invariant {
@@ -212,14 +214,14 @@ pub(crate) mod serialize {
         }
     }
 
-    /// As scripts write it: `drop`, `hold`, `delay 50ms`.
+    /// Written as in scripts: `drop`, `hold`, `delay 50ms`.
     impl Serialize for Rule {
         fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
             serializer.collect_str(self)
         }
     }
 
-    /// With its answer beside its fate, and nothing of how it is looked at.
+    /// Writes the reply as a separate field, and leaves out the linearizability checker's stamps.
     impl Serialize for Operation {
         fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
             let mut fields = serializer.serialize_struct("Operation", 7)?;
@@ -252,7 +254,7 @@ pub(crate) mod serialize {
         }
     }
 
-    /// A hash as 16 hexadecimal digits, as scripts write it.
+    /// Formats a hash as 16 hexadecimal digits, as in scripts.
     fn digits(hash: u64) -> String {
         alloc::format!("{hash:016x}")
     }

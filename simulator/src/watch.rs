@@ -1,6 +1,7 @@
-//! What happened, for those who want to know; and room for what is under way.
+//! The log of recorded events, and the reusable buffer for the effects of the current input.
 //!
-//! A world that goes back keeps what it knows of its future. As it goes on there, the same things happen: they are counted, and not noted again.
+//! A world that seeks backwards keeps the events of its future. A replay produces the same events, so they are counted
+//! instead of recorded again.
 
 use alloc::vec::Vec;
 
@@ -11,9 +12,9 @@ use crate::time::Time;
 #[derive(Clone)]
 pub(crate) struct Watch {
     on: bool,
-    /// All that is known, also of the future.
+    /// All recorded events, including those after the current moment.
     events: Vec<Event>,
-    /// How many of them happened.
+    /// The number of recorded events up to the current moment.
     happened: usize,
     pub(crate) effects: Effects,
 }
@@ -32,17 +33,17 @@ impl Watch {
         }
     }
 
-    /// What happened up to now.
+    /// Returns the events up to the current moment.
     pub(crate) fn events(&self) -> &[Event] {
         &self.events[..self.happened]
     }
 
-    /// Whether anybody wants to know, and does not yet.
+    /// Returns whether new events are stored: recording is on, and this is not a replay.
     pub(crate) fn is_curious(&self) -> bool {
         self.on && self.happened == self.events.len()
     }
 
-    /// Something happened, after so many events.
+    /// Records an event. `number` is the count of events that the engine has processed.
     pub(crate) fn see(&mut self, number: u64, at: Time, what: impl FnOnce() -> What) {
         if !self.on {
             return;
@@ -54,7 +55,7 @@ impl Watch {
         self.go_to(self.happened + 1);
     }
 
-    /// What was seen by a machine or a client while it was told something.
+    /// Records the events that a machine or a client emitted while it handled an input.
     pub(crate) fn take(&mut self, effects: &mut Effects, number: u64, at: Time) {
         for what in effects.seen.drain(..) {
             self.see(number, at, || what);
@@ -62,26 +63,26 @@ impl Watch {
         self.go_to(self.happened + core::mem::take(&mut effects.known));
     }
 
-    /// The room is free again.
+    /// Takes the effects buffer back for reuse.
     pub(crate) fn put_back(&mut self, mut effects: Effects) {
         effects.clear();
         self.effects = effects;
         self.go_to(self.happened);
     }
 
-    /// Goes to where so many had happened.
+    /// Moves the current moment to just after the given number of recorded events.
     pub(crate) fn go_to(&mut self, happened: usize) {
         self.happened = happened.min(self.events.len());
         self.effects.is_known = self.on && !self.is_curious();
     }
 
-    /// Puts what is known of the future aside: something else may happen now.
+    /// Removes and returns the events after the current moment, because an action may change the future.
     pub(crate) fn leave_future(&mut self) -> Vec<Event> {
         self.effects.is_known = false;
         self.events.split_off(self.happened)
     }
 
-    /// It came to nothing, after so many had happened: the future is as it was.
+    /// Undoes `leave_future` after a rejected action: truncates the log to the given length and appends `future`.
     pub(crate) fn return_to_future(&mut self, happened: usize, future: Vec<Event>) {
         self.events.truncate(happened);
         self.events.extend(future);

@@ -1,4 +1,4 @@
-//! The world: what a user of this crate holds.
+//! [`World`], the crate's main type.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -24,68 +24,68 @@ use crate::watch::Watch;
 /// A seeded world of machines, clients and a network. See the [crate](crate) for the contract.
 #[derive(Clone)]
 pub struct World {
-    /// What it was made with.
+    /// The initial settings.
     config: Config,
     pub(crate) engine: Engine,
     watch: Watch,
-    /// What was done to it, in order. Those from `done` on lie in the future that was left by going back.
+    /// All actions, in order. After a seek backwards, those from `done` on are in the future and will be replayed.
     actions: Vec<Done>,
     done: usize,
     checkpoints: Checkpoints,
     pub(crate) run: Option<Run>,
 }
 
-/// An action and its moment.
+/// An action that was applied, and the moment at which it was.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Done {
-    /// When.
+    /// The time, in microseconds since the world began.
     pub at: Time,
-    /// How many events had been processed.
+    /// The number of events processed before the action.
     pub events: u64,
-    /// Whether nothing else was due then, so that the time says it all.
+    /// Whether no event was due at that time, so that the time alone identifies the moment.
     pub settled: bool,
-    /// What was done.
+    /// The action that was applied.
     pub action: Action,
     /// Whether a machine refused it.
     pub refused: bool,
 }
 
-/// A moment: a time, the events that were processed, and the actions that were done. Several may share a time.
+/// A point in a run: a time, a number of events and a number of actions. Several moments may have the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct Moment {
-    /// When.
+    /// The time, in microseconds since the world began.
     pub at: Time,
-    /// How many events had been processed.
+    /// The number of events processed.
     pub events: u64,
-    /// How many actions had been done.
+    /// The number of actions applied.
     pub actions: usize,
 }
 
-/// A message on its way.
+/// A message in flight.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct InFlight {
-    /// Its number, by which actions name it.
+    /// The message's number, which actions use to refer to it.
     pub id: u64,
-    /// What it is.
+    /// The kind of message.
     pub kind: MessageKind,
-    /// Who sent it.
+    /// The sender.
     pub from: Address,
-    /// Who it is for.
+    /// The receiver.
     pub to: Address,
-    /// When it was sent.
+    /// The time at which it was sent, in microseconds.
     pub sent: Time,
-    /// When it arrives.
+    /// The time at which it is due to arrive, in microseconds.
     pub arrives: Time,
-    /// Whether it stays where it is until it is released.
+    /// Whether the message is held back until it is released.
     pub held: bool,
-    /// What it says, in a few words.
+    /// A short description of the contents.
     pub text: String,
 }
 
 impl World {
-    /// Makes a world whose machines have just started.
+    /// Creates a world whose machines have just started. It does not record events.
     ///
     /// # Errors
     /// [`Error::InvalidConfig`].
@@ -93,10 +93,11 @@ impl World {
         Self::watched(config, false)
     }
 
-    /// Makes a world that keeps what happens in it, for [`events`](Self::events) and [`diagram`](Self::diagram).
+    /// Creates a world. If `watched` is true, it records events for [`events`](Self::events) and
+    /// [`diagram`](Self::diagram).
     ///
     /// # Errors
-    /// As [`new`](Self::new).
+    /// [`Error::InvalidConfig`].
     pub fn watched(config: Config, watched: bool) -> Result<Self, Error> {
         let mut watch = Watch::new(watched);
         let engine = Engine::new(config.clone(), &mut watch)?;
@@ -114,11 +115,11 @@ impl World {
         Ok(world)
     }
 
-    /// Makes a world from a script. [`run`](Self::run) carries it out.
+    /// Creates a watched world from a script. Call [`run`](Self::run) to execute the script's steps.
     ///
     /// # Errors
-    /// [`Error::Script`], with the line; [`Error::InvalidConfig`]; [`Error::BrokenRulesAbsent`] for a script about rules that this
-    /// build keeps.
+    /// [`Error::Script`], with the line number; [`Error::InvalidConfig`]; [`Error::BrokenRulesAbsent`] if the script
+    /// breaks a rule and the feature `broken-rules` is off.
     pub fn from_script(text: &str) -> Result<Self, Error> {
         let script = Script::parse(text)?;
         let mut world = Self::watched(script.config.clone(), true)?;
@@ -126,14 +127,14 @@ impl World {
         Ok(world)
     }
 
-    // ---- going on
+    // ---- advancing
 
-    /// Lets the next thing happen: an event, or an action that was done at this point before. Says whether there was one.
+    /// Processes the next event or, after a seek backwards, replays the next action. Returns whether there was one.
     pub fn step(&mut self) -> bool {
         self.step_by(Time::MAX)
     }
 
-    /// As [`step`](Self::step), if the next thing happens by then.
+    /// Like [`step`](Self::step), but processes an event only if it is due by `by`.
     pub(crate) fn step_by(&mut self, by: Time) -> bool {
         if self.is_action_next() {
             self.redo();
@@ -144,7 +145,7 @@ impl World {
         stepped
     }
 
-    /// Goes on until that time: everything that is due by then happens.
+    /// Runs until the time `at`, processing everything that is due by then.
     pub fn run_until(&mut self, at: Time) {
         while self.next_moment().is_some_and(|next| next <= at) {
             self.step_by(at);
@@ -153,7 +154,7 @@ impl World {
         self.engine.now = self.engine.now.max(at);
     }
 
-    /// Goes on until that time, or until something does not hold. Says whether everything holds.
+    /// Runs until the time `at`, or until an invariant is violated. Returns whether all invariants hold.
     pub fn run_while_right(&mut self, at: Time) -> bool {
         while self.violations().is_empty() {
             if self.next_moment().is_none_or(|next| next > at) {
@@ -165,16 +166,16 @@ impl World {
         false
     }
 
-    /// Goes on for so long.
+    /// Runs for `duration` microseconds.
     pub fn run_for(&mut self, duration: Time) {
         self.run_until(self.engine.now.saturating_add(duration));
     }
 
-    /// Goes on until something holds, for so long at the most. `predicate` is what a script would expect: `leader != none`,
-    /// `commit 1 >= 3`. Says whether it holds.
+    /// Runs until `predicate` holds, for at most `within` microseconds. Returns whether it holds. The predicate is
+    /// written as in a script: `leader != none`, `commit 1 >= 3`.
     ///
     /// # Errors
-    /// [`Error::InvalidQuestion`] for one that cannot be read.
+    /// [`Error::InvalidQuestion`] if the predicate cannot be parsed.
     pub fn until(&mut self, predicate: &str, within: Time) -> Result<bool, Error> {
         let words: Vec<&str> = predicate.split_ascii_whitespace().collect();
         let predicate = Predicate::parse(self.kind(), &words).map_err(Error::InvalidQuestion)?;
@@ -182,8 +183,8 @@ impl World {
         Ok(crate::script::wait(self, at, |world| predicate.ask(world).0))
     }
 
-    /// Carries out the next line of the script that the world was made from, and says which one it was. None at the end. What is not as expected
-    /// stands in the [`report`](Self::report), and the script goes on.
+    /// Runs the next line of the world's script and returns its number, or `None` at the end. A failure is added to the
+    /// [`report`](Self::report) and does not stop the script.
     pub fn run_line(&mut self) -> Option<usize> {
         let mut run = self.run.take()?;
         let line = run.step(self);
@@ -194,7 +195,7 @@ impl World {
         line
     }
 
-    /// Carries out the script that the world was made from, to its end.
+    /// Runs the world's script to its end and returns the report.
     pub fn run(&mut self) -> Report {
         let Some(mut run) = self.run.take() else {
             return Report::default();
@@ -205,7 +206,7 @@ impl World {
         report
     }
 
-    /// How the script went, as far as it was carried out.
+    /// Returns the report for the script's lines that have run so far.
     pub fn report(&self) -> Report {
         self.run.as_ref().map(|run| run.report(self)).unwrap_or_default()
     }
@@ -228,7 +229,8 @@ impl World {
         }
     }
 
-    /// What arrives at machines that stand still is no event, so an action may seem to come next that was done later: it had come by then.
+    /// Moves the inputs that are due by `by` into the backlogs of paused machines. These do not count as events, so an
+    /// action can be next by event count although they arrived before it.
     fn take_in(&mut self, by: Time) {
         if let Some(next) = self.actions.get(self.done).filter(|next| next.settled)
             && next.events == self.engine.events
@@ -243,18 +245,19 @@ impl World {
             return;
         };
         self.engine.now = self.engine.now.max(next.at);
-        // It was refused then if it is refused now.
+        // A refusal now repeats the refusal in the original run.
         let _ = self.engine.act(&next.action, &mut self.watch);
         self.done += 1;
     }
 
     // ---- acting
 
-    /// Does something to the world, now. If it went back in time, the future that it came from is gone; a
-    /// [`branch`](Self::branch) keeps it.
+    /// Applies an action at the current moment. After a seek backwards, this discards the old future; use
+    /// [`branch`](Self::branch) to keep it.
     ///
     /// # Errors
-    /// Whatever the action needs and does not find: see [`Error`]. [`Error::Refused`] is what a machine said of it.
+    /// An [`Error`] if a machine, client or message is missing or in the wrong state. [`Error::Refused`] if a machine
+    /// rejected the action.
     pub fn apply(&mut self, action: Action) -> Result<(), Error> {
         let settled = self.is_settled();
         let (happened, future) = (self.watch.events().len(), self.watch.leave_future());
@@ -275,16 +278,16 @@ impl World {
         result
     }
 
-    /// As [`apply`](Self::apply), from the text of the action.
+    /// Parses an action, such as `crash 3`, and [applies](Self::apply) it.
     ///
     /// # Errors
-    /// As [`apply`](Self::apply), and [`Error::InvalidAction`].
+    /// [`Error::InvalidAction`] if the text cannot be parsed, and the errors of [`apply`](Self::apply).
     pub fn act(&mut self, action: &str) -> Result<(), Error> {
         let action = Action::parse(self.kind(), action).map_err(Error::InvalidAction)?;
         self.apply(action)
     }
 
-    /// What was done so far.
+    /// Returns the actions applied up to the current moment.
     pub fn actions(&self) -> &[Done] {
         &self.actions[..self.done]
     }
@@ -297,7 +300,7 @@ impl World {
 
     // ---- time travel
 
-    /// This moment.
+    /// Returns the current moment.
     pub fn moment(&self) -> Moment {
         Moment {
             at: self.engine.now,
@@ -306,13 +309,14 @@ impl World {
         }
     }
 
-    /// Goes to a time, back or on: everything that was due by then has happened, and every action until then was done.
+    /// Seeks backwards or forwards to the time `at`. All events and actions up to that time are then in effect.
     pub fn seek(&mut self, at: Time) {
         self.restore(at < self.engine.now, |checkpoint| checkpoint.at <= at);
         self.run_until(at);
     }
 
-    /// Goes to where so many events were processed, back or on, and every action until then was done.
+    /// Seeks backwards or forwards to the point at which `events` events have been processed, including the actions
+    /// applied there.
     pub fn seek_event(&mut self, events: u64) {
         self.restore(events < self.engine.events, |checkpoint| checkpoint.events <= events);
         while self.engine.events < events || self.is_action_next() && self.engine.events == events {
@@ -322,10 +326,10 @@ impl World {
         }
     }
 
-    /// Goes to a moment that was, as [`moment`](Self::moment) named it.
+    /// Seeks to a moment that [`moment`](Self::moment) returned.
     ///
     /// # Errors
-    /// [`Error::NoSuchMoment`] for one of another branch, in which more was done than was ever done here.
+    /// [`Error::NoSuchMoment`] if the moment is from another branch and has more actions than were ever applied here.
     pub fn seek_moment(&mut self, moment: Moment) -> Result<(), Error> {
         let Moment { at, events, actions } = moment;
         if actions > self.actions.len() {
@@ -344,7 +348,8 @@ impl World {
         Ok(())
     }
 
-    /// Goes to the latest checkpoint that is wanted: back, or on if that is nearer than this moment.
+    /// Restores the latest checkpoint that satisfies `wanted`. When seeking forwards, does so only if it is ahead of
+    /// the current moment.
     fn restore(&mut self, is_back: bool, wanted: impl Fn(&Moment) -> bool) {
         if let Some((moment, engine, seen)) = self.checkpoints.latest(wanted)
             && (is_back || moment.events > self.engine.events)
@@ -355,7 +360,8 @@ impl World {
         }
     }
 
-    /// Going back means starting again, and going on is quicker.
+    /// Stops taking checkpoints. Running is then faster, and seeking backwards replays from the last one that was
+    /// taken.
     pub(crate) fn keep_no_checkpoints(&mut self) {
         self.checkpoints.stop();
     }
@@ -368,61 +374,63 @@ impl World {
         }
     }
 
-    /// Another world that is the same up to here and knows of no future.
+    /// Returns an independent copy of the world at the current moment, without its future.
     pub fn branch(&self) -> Self {
         let mut branch = self.clone();
         branch.forget_future();
         branch
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// What kind of machines it has.
+    /// Returns the kind of world.
     pub fn kind(&self) -> Kind {
         self.config.kind()
     }
 
-    /// What it was made with.
+    /// Returns the initial settings, without changes made by `set` actions.
     pub fn config(&self) -> &Config {
         &self.config
     }
 
-    /// The time.
+    /// Returns the virtual time, in microseconds since the world began.
     pub fn now(&self) -> Time {
         self.engine.now
     }
 
-    /// How many events were processed.
+    /// Returns the number of events processed.
     pub fn event_count(&self) -> u64 {
         self.engine.events
     }
 
-    /// Answers what scripts ask: `leader`, `commit 1`, `value 3 x`. `tests/corpus/raft/README.md` has all questions.
+    /// Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`. `tests/corpus/raft/README.md` lists
+    /// all questions.
     ///
     /// # Errors
-    /// [`Error::InvalidQuestion`] for one that is not known, or is about what is not there.
+    /// [`Error::InvalidQuestion`] if the question is unknown or refers to something that does not exist.
     pub fn ask(&self, question: &str) -> Result<String, Error> {
         let words: Vec<&str> = question.split_ascii_whitespace().collect();
         crate::predicate::ask(self, &words).map_err(Error::InvalidQuestion)
     }
 
-    /// What happened, if the world is watched.
+    /// Returns the events recorded up to the current moment. Empty unless the world is watched.
     pub fn events(&self) -> &[Event] {
         self.watch.events()
     }
 
-    /// What happened between two times, as a space-time diagram in text: time runs down, each machine is a lane, an arrow is a message
-    /// that arrives. Heartbeats and the like are counted, not drawn. Empty unless the world is watched.
+    /// Returns a text space-time diagram of the events between two times: time runs down, each machine is a lane, and
+    /// each arrow is a message. Heartbeats and similar messages are counted, not drawn. It has no rows unless the world
+    /// is watched.
     pub fn diagram(&self, from: Time, to: Time) -> String {
         crate::diagram::draw(self.kind().drawing(), self.node_count(), self.watch.events(), from, to)
     }
 
-    /// How many machines there are. They are called 1 to that.
+    /// Returns the number of machines. They are numbered from 1.
     pub fn node_count(&self) -> u64 {
         self.engine.node_count()
     }
 
-    /// Whether a machine stands still.
+    /// Returns whether a machine is paused.
     ///
     /// # Errors
     /// [`Error::UnknownNode`].
@@ -430,7 +438,7 @@ impl World {
         self.engine.is_paused(node).ok_or(Error::UnknownNode(node))
     }
 
-    /// The messages on their way.
+    /// Returns the messages in flight, in the order in which they were sent.
     pub fn in_flight(&self) -> Vec<InFlight> {
         let flights = self.engine.network.flights().map(|(id, flight)| InFlight {
             id,
@@ -445,38 +453,40 @@ impl World {
         flights.collect()
     }
 
-    /// The links that are cut, each from the first to the second.
+    /// Returns the links that are cut, as pairs of sender and receiver.
     pub fn cuts(&self) -> Vec<(Address, Address)> {
         self.engine.network.cuts().collect()
     }
 
-    /// What clients asked, and how it ended.
+    /// Returns the clients' operations and their outcomes.
     pub fn history(&self) -> &[Operation] {
         self.engine.scene.history()
     }
 
-    /// What does not hold: the first violation of each invariant.
+    /// Returns the first violation of each invariant.
     pub fn violations(&self) -> &[Violation] {
         self.engine.scene.violations()
     }
 
-    /// A hash of all that can be seen of the world, the same on every platform and in every language.
+    /// Returns a hash of the observable state. It is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         self.engine.state_hash()
     }
 
-    /// A hash of all that there is, also of what cannot be seen. It says whether two worlds of one version will go on alike.
+    /// Returns a hash of the simulator's internal state, including scheduled events and the network's random generator,
+    /// for tests of determinism. It is comparable only within one version, and leaves out the machines and clients,
+    /// which [`state_hash`](Self::state_hash) covers.
     pub fn fingerprint(&self) -> u64 {
         self.engine.fingerprint()
     }
 
     /// Returns the script that leads to this moment.
     ///
-    /// Its last line records [`RULES_VERSION`](crate::RULES_VERSION) and the state hash. If the unedited script ends in another state later,
-    /// the [`Report`] has a failure that says so.
+    /// Its last line records [`RULES_VERSION`](crate::RULES_VERSION) and the state hash. If the unedited script later
+    /// ends in another state, the [`Report`] has a failure for it.
     ///
-    /// A world that was [made from a script](Self::from_script) and has not moved since returns that script, so that loading and saving
-    /// loses nothing.
+    /// A world that was [created from a script](Self::from_script) and has not advanced since returns that script, so
+    /// that loading and saving loses nothing.
     pub fn to_script(&self) -> String {
         let has_moved = self.engine.now > 0 || self.engine.events > 0 || !self.actions.is_empty();
         match self.pending_script() {
@@ -485,23 +495,24 @@ impl World {
         }
     }
 
-    /// Returns the script that the world was made from and its next line, unless all of it has run.
+    /// Returns the world's script and the number of its next line, or `None` if no line is left to run.
     pub fn pending_script(&self) -> Option<(&str, usize)> {
         let run = self.run.as_ref()?;
         Some((run.text(), run.next_line()?))
     }
 
-    /// Makes [`run`](Self::run) go on with what [`pending_script`](Self::pending_script) returned for an equal world. The report and the
-    /// marks of earlier lines are not restored.
+    /// Makes [`run`](Self::run) continue with the script and line that [`pending_script`](Self::pending_script)
+    /// returned for an equal world. The report and the marks of earlier lines are not restored.
     ///
     /// # Errors
-    /// As [`from_script`](Self::from_script).
+    /// The parse errors of [`from_script`](Self::from_script).
     pub fn resume_script(&mut self, text: &str, line: usize) -> Result<(), Error> {
         self.run.insert(Run::new(Script::parse(text)?)).skip_to(line);
         Ok(())
     }
 
-    /// As [`to_script`](Self::to_script), but never includes lines that have not run.
+    /// Returns a script of the settings and actions that lead to this moment. Unlike [`to_script`](Self::to_script), it
+    /// never includes lines that have not run.
     pub fn history_script(&self) -> String {
         let mut script = format!("{}\n", self.kind().name());
         for (name, value) in self.config.changes() {

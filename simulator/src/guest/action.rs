@@ -1,19 +1,20 @@
-//! What a guest does, as a line of a script: so a run is repeated without the program.
+//! A guest's actions as script lines, so that a run can be replayed without the external program.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::{self, Write as _};
 
-/// What a guest does with a connection. As text: `guest 1 connect 4`, `guest 1 write PING%0d%0a`, `guest 1 close`.
+/// An action of a guest (an external program) on a connection. As text: `guest 1 connect 4`,
+/// `guest 1 write PING%0d%0a`, `guest 1 close`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum GuestAction {
-    /// Opens it, to the machine of that number.
+    /// Opens the connection to the machine with this number.
     Connect(u64),
-    /// Writes.
+    /// Writes these bytes to the connection.
     Write(Vec<u8>),
-    /// Closes it.
+    /// Closes the connection.
     Close,
 }
 
@@ -23,7 +24,7 @@ impl GuestAction {
             ["connect", node] => crate::action::node(node).map(Self::Connect),
             ["write", text] => unescape(text)
                 .map(Self::Write)
-                .ok_or_else(|| "expected two hex digits behind %".into()),
+                .ok_or_else(|| "expected two hex digits after %".into()),
             ["close"] => Ok(Self::Close),
             _ => Err(format!("expected connect, write or close, found {words:?}")),
         }
@@ -40,7 +41,7 @@ impl fmt::Display for GuestAction {
     }
 }
 
-/// Any bytes as one word.
+/// Formats arbitrary bytes as one word, with percent-encoding.
 pub(super) struct Escaped<'a>(pub(super) &'a [u8]);
 
 impl fmt::Display for Escaped<'_> {

@@ -1,4 +1,5 @@
-//! The machines' addresses as guests are told them. Only the border knows the ports that were opened, so a run does not depend on them.
+//! Translation of the machines' addresses in replies to guests. Only this boundary knows the real ports, so a run does
+//! not depend on them.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -9,10 +10,10 @@ use quorate::resp::Value;
 use crate::redis::{bulk, error, node_at, text};
 
 const LOOPBACK: &str = "127.0.0.1";
-/// The ports of servers and of sentinels in the world.
+/// The simulated ports of servers and of sentinels.
 const OWN: [&str; 2] = ["6379", "26379"];
 
-/// The port on loopback of each machine.
+/// The loopback port of each machine.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ports(pub(super) Vec<u16>);
 
@@ -21,7 +22,8 @@ impl Ports {
         self.0.get(usize::try_from(node).ok()?.checked_sub(1)?).copied()
     }
 
-    /// A reply that names machines. It is the world's own, and only a few levels deep.
+    /// Rewrites the machines' addresses in a reply. The recursion is safe, because simulated replies are only a few
+    /// levels deep.
     pub(super) fn announce(&self, value: &Value) -> Value {
         match value {
             Value::BulkString(bytes) => bulk(&self.in_text(&text(bytes))),
@@ -40,7 +42,7 @@ impl Ports {
         }
     }
 
-    /// A port belongs to the host before it; in `CLUSTER SHARDS`, where it comes first, to the one behind it.
+    /// Rewrites a list. A port belongs to the preceding host, except in `CLUSTER SHARDS`, where the host follows it.
     fn in_list<'a>(&self, items: impl Iterator<Item = &'a Value> + Clone) -> Vec<Value> {
         let port_of = |item: &Value| self.of(node_at(&text(item.as_bytes()?))?);
         let mut port = items.clone().find_map(port_of);

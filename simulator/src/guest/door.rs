@@ -1,4 +1,4 @@
-//! The methods of a world for its guests.
+//! The methods of `World` for guests.
 
 use alloc::format;
 
@@ -11,8 +11,9 @@ use crate::time::{SECOND, Time};
 use crate::world::World;
 
 impl World {
-    /// Connects a guest to a machine, by its number or by the address that others name it with. Says what the connection is called. Servers and
-    /// sentinels speak RESP, members of etcd the HTTP of its gateway. In actions, all guests are `c200`.
+    /// Connects a guest (an external program) to a machine, given its number or its simulated address. Returns the
+    /// connection's number. Servers and sentinels speak RESP, and etcd members speak the HTTP of etcd's gateway. In
+    /// actions, all guests have the address `c200`.
     ///
     /// ```
     /// use quorate_simulator::{GuestOutput, World};
@@ -27,25 +28,26 @@ impl World {
     /// ```
     ///
     /// # Errors
-    /// [`Error::UnknownNode`]; [`Error::InvalidAction`] for what is no address, and in a world of Raft.
+    /// [`Error::UnknownNode`]; [`Error::InvalidAction`] if the address is invalid or this is a Raft world.
     pub fn connect(&mut self, address: &str) -> Result<u64, Error> {
         let host = address.split(':').next().unwrap_or(address);
         let node = host.parse().ok().or_else(|| crate::redis::node_at(host));
         let node = node.ok_or_else(|| {
-            Error::InvalidAction(format!("expected a machine as 1 or 10.0.0.1:6379, found {address:?}"))
+            Error::InvalidAction(format!("expected a machine such as 1 or 10.0.0.1:6379, found {address:?}"))
         })?;
         self.engine.guests.shared.outputs.get_or_insert_default();
         let link = self.engine.guests.last + 1;
         self.apply(Action::Guest(link, GuestAction::Connect(node)))?;
-        // A program cannot go back in time with it.
+        // An external program cannot be rewound, so checkpoints are of no use.
         self.keep_no_checkpoints();
         Ok(link)
     }
 
-    /// A guest writes, in whatever pieces. What is written to a closed connection is passed over.
+    /// Writes a guest's bytes to a connection. They may be split at any point. Writes to a closed connection are
+    /// ignored.
     ///
     /// # Errors
-    /// [`Error::InvalidAction`] for a connection that was never made.
+    /// [`Error::InvalidAction`] if the connection was never opened.
     pub fn write(&mut self, link: u64, bytes: &[u8]) -> Result<(), Error> {
         match bytes {
             [] => Ok(()),
@@ -53,26 +55,27 @@ impl World {
         }
     }
 
-    /// A guest closes a connection.
+    /// Closes a guest's connection.
     ///
     /// # Errors
-    /// As [`write`](Self::write).
+    /// [`Error::InvalidAction`] if the connection was never opened.
     pub fn disconnect(&mut self, link: u64) -> Result<(), Error> {
         self.apply(Action::Guest(link, GuestAction::Close))
     }
 
-    /// The next thing that has come to a guest.
+    /// Returns the next output for the guests, if there is one.
     pub fn poll_guests(&mut self) -> Option<GuestOutput> {
         self.engine.guests.shared.outputs.as_mut()?.pop_front()
     }
 
-    /// From now on guests are told that the machines are at these ports of 127.0.0.1, in their order.
+    /// Sets the machines' ports on 127.0.0.1, in the order of their numbers. Later replies to guests contain these
+    /// instead of the simulated addresses.
     pub fn announce(&mut self, ports: &[u16]) {
         self.engine.guests.shared.ports.0 = ports.into();
     }
 
-    /// Has [`serve_guests`](Self::serve_guests) do an action after a time. It is left out if it makes no sense by then, as the crash of a machine that is
-    /// down.
+    /// Schedules an action for [`serve_guests`](Self::serve_guests) to apply `after` microseconds from now. It is
+    /// skipped if it is not possible by then, such as crashing a machine that is down.
     ///
     /// # Errors
     /// [`Error::InvalidAction`], [`Error::UnknownNode`], [`Error::UnknownClient`].
@@ -86,8 +89,11 @@ impl World {
         Ok(())
     }
 
-    /// Lets `least` pass, and then up to `most` more while guests wait for the world: for a reply that depends on no other guest, or for half a second after
-    /// they were refused. Says whether they still wait.
+    /// Runs for `least` microseconds, and then for up to `most` more while guests are waiting. Returns whether they
+    /// still are.
+    ///
+    /// A guest is waiting while it expects a reply that depends on no other guest, and for half a second after it was
+    /// refused.
     pub fn serve_guests(&mut self, least: Time, most: Time) -> bool {
         let least = self.now().saturating_add(least);
         let most = least.saturating_add(most);
@@ -118,8 +124,10 @@ impl World {
         }
     }
 
-    /// What went wrong for guests. What is lost shows only in the end, so a copy of the world goes on: for half a minute as it is, and then mended and with
-    /// all machines up, until they agree.
+    /// Returns the guests' lost, repeated and redirected commands.
+    ///
+    /// Lost writes show only after recovery, so this runs a copy of the world: for 30 seconds as it is, and then with
+    /// all faults healed and all machines up until they converge.
     pub fn findings(&self) -> Findings {
         let (mut end, journal) = (self.branch(), &self.engine.guests.shared.journal);
         if journal.has_writes() {

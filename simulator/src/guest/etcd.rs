@@ -1,4 +1,4 @@
-//! A guest's connection to a member of etcd: the gateway's HTTP on the guest's side, requests and watches in the world.
+//! A guest's connection to an etcd member. It translates between the gateway's HTTP and simulated requests and watches.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -14,15 +14,15 @@ use crate::revision::keys::send;
 use crate::revision::payload::Body;
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// After how long etcd gives a request up (`ReqTimeout`).
+/// etcd's request timeout (`ReqTimeout`).
 const TIMEOUT: Time = 7 * SECOND;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct EtcdEnd {
     front: Front,
-    /// By the world's numbers of their streams: the front's number, the request, and when it is given up.
+    /// The pending requests by simulated stream ID: the gateway's stream ID, the request, and its deadline.
     calls: BTreeMap<u64, (u32, Request, Time)>,
-    /// Both numbers of the stream of watches, and those on it that were cancelled.
+    /// The simulated and the gateway's ID of the watch stream. `cancelled` has the IDs of its cancelled watches.
     watch: Option<(u64, u32)>,
     cancelled: BTreeSet<i64>,
 }
@@ -59,7 +59,7 @@ impl EtcdEnd {
     pub(super) fn answer(&mut self, stream: u64, body: Body, visit: &mut Visit<'_>) -> bool {
         let now = visit.here.now / MILLISECOND;
         match (self.calls.remove(&stream), body, self.watch) {
-            // A member forwards what only the leader can do.
+            // A follower forwards a request that only the leader can serve.
             (Some(call), Body::Refusal { lead }, _) if lead != 0 => {
                 send(
                     Address::Node(lead),
@@ -118,7 +118,7 @@ impl EtcdEnd {
             (self.watch, self.cancelled) = Default::default();
             visit.shared.streams.remove(&stream);
         }
-        // As clients of the gateway make them: a member that is cut off keeps their watches open.
+        // Gateway clients do not require a leader, so a partitioned member keeps their watches open.
         send(
             Address::Node(visit.node),
             in_network(stream),

@@ -1,4 +1,4 @@
-//! Storms for a world that somebody else has set up.
+//! Random faults for a world that the user has configured.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -9,12 +9,13 @@ use crate::random::Random;
 use crate::time::{MILLISECOND, Time};
 use crate::world::World;
 
-/// Actions for [`World::plan`], each after its time: something goes wrong, and is mended.
+/// One fault, as actions for [`World::plan`] with their delays in microseconds: the first starts it and the second ends
+/// it.
 pub type Fault = Vec<(Time, String)>;
 
 impl World {
-    /// One to four faults that begin within 20 seconds, and last up to 15: a machine crashes, stands still, is cut off from the others or its replies
-    /// are.
+    /// Generates one to four faults from a seed. Each starts within 20 seconds and lasts up to 15. It crashes a
+    /// machine, pauses it, partitions it from the others, or cuts off its replies to guests.
     pub fn faults(&self, seed: u64) -> Vec<Fault> {
         let mut random = Random::new(seed, 7);
         let mut faults = Vec::from_iter((0..=random.below(4)).map(|_| self.fault(&mut random)));

@@ -1,4 +1,4 @@
-//! What became of guests' commands.
+//! The outcomes of the guests' Redis commands.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -9,13 +9,14 @@ use core::fmt;
 use crate::redis::{Write, node_at};
 use crate::time::Time;
 
-/// What went wrong for guests of Redis, or aside. Each is a sentence: the command, its connection, its machine and its time.
+/// The guests' Redis commands that were lost, repeated or redirected. Each entry is a sentence with the command, its
+/// connection, its machine and its time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize)]
 #[non_exhaustive]
 pub struct Findings {
-    /// Writes that were acknowledged, and that no master has.
+    /// Writes that were acknowledged, but that no master has.
     pub lost: Vec<String>,
-    /// Writes whose reply did not come, and that were done again.
+    /// Writes that got no reply and were executed again.
     pub repeated: Vec<String>,
     /// Commands that were answered with `MOVED` or `ASK`.
     pub redirected: Vec<String>,
@@ -47,9 +48,9 @@ impl fmt::Display for Request {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Journal {
-    /// What has neither a reply nor changed anything.
+    /// The commands that have neither got a reply nor changed any data.
     open: BTreeMap<Write, Request>,
-    /// Each with whether its reply came.
+    /// The executed writes, each with whether its reply arrived.
     writes: BTreeMap<Write, (Request, bool)>,
     redirected: Vec<String>,
 }
@@ -64,7 +65,7 @@ impl Journal {
             .extend(self.open.remove(&write).map(|request| (write, (request, false))));
     }
 
-    /// Says whether that acknowledges a write.
+    /// Records a reply. Returns whether it acknowledges a write.
     pub(super) fn answered(&mut self, write: Write, redirect: Option<&str>) -> bool {
         if let (Some(request), Some(redirect)) = (self.open.remove(&write), redirect) {
             let mut words = redirect.split([' ', ':']);
@@ -94,7 +95,7 @@ impl Journal {
                 findings.lost.extend(acknowledged.then(|| format!("{request}")));
                 continue;
             }
-            // Whoever tries again has given its connection up.
+            // A client that retries has abandoned its connection, so only a repeat on another one counts.
             let same = unanswered.entry(&request.text).or_default();
             if let Some(first) = same.pop_if(|first| first.connection != request.connection) {
                 findings

@@ -1,4 +1,4 @@
-//! The guests' ends of their connections.
+//! The table of the guests' connections.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, VecDeque};
@@ -17,27 +17,27 @@ use crate::payload::{Effects, Payload};
 use crate::scene::{Here, Scene};
 use crate::time::{MILLISECOND, Time};
 
-/// How long a guest is taken to wait before it tries again.
+/// The time that a guest is assumed to wait before it retries.
 const BACKOFF: Time = 500 * MILLISECOND;
 
-/// What comes to a guest.
+/// An output for a guest (an external program that is connected to a world).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GuestOutput {
-    /// The connection of that number stands.
+    /// The connection with this number is established.
     Connected(u64),
-    /// Bytes came over it.
+    /// Bytes arrived on the connection with this number.
     Data(u64, Vec<u8>),
-    /// The machine has closed or refused it.
+    /// The machine has closed or refused the connection with this number.
     Closed(u64),
 }
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Lobby {
-    /// By their numbers, each with its machine.
+    /// The open connections by number, each with its machine.
     ends: BTreeMap<u64, (u64, End)>,
     pub(super) last: u64,
     pub(super) shared: Shared,
-    /// What is to be done later, by its time.
+    /// The scheduled actions, in order of time.
     pub(super) planned: VecDeque<(Time, crate::action::Action)>,
 }
 
@@ -47,21 +47,21 @@ enum End {
     Etcd(Box<EtcdEnd>),
 }
 
-/// What all ends have in common.
+/// The state that all connections share.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Shared {
-    /// `None` in a run that is only repeated: nobody would take them.
+    /// `None` in a replay, where no program polls the outputs.
     pub(super) outputs: Option<VecDeque<GuestOutput>>,
     pub(super) ports: Ports,
     pub(super) journal: Journal,
-    /// Until when time passes at once, although no answer is owed.
+    /// The time until which the guests count as waiting, even if no reply is pending.
     pub(super) busy_until: Time,
-    /// The connection of each stream to etcd, and the number of the last.
+    /// The connection that each etcd stream belongs to.
     pub(super) streams: BTreeMap<u64, u64>,
     pub(super) last_stream: u64,
 }
 
-/// An end's turn.
+/// The context for handling one input to a connection.
 pub(super) struct Visit<'a> {
     pub(super) number: u64,
     pub(super) node: u64,
@@ -84,13 +84,13 @@ impl Visit<'_> {
         }
     }
 
-    /// The guest has met trouble that only time mends.
+    /// Lets time advance for the guest's backoff, after a failure that it can only wait out.
     pub(super) fn back_off(&mut self) {
         self.shared.busy_until = self.here.now + BACKOFF;
     }
 }
 
-/// What the network calls a guest's connection or stream.
+/// Returns the network's ID for a guest's connection or stream.
 pub(super) fn in_network(number: u64) -> u64 {
     Numbers::of(GUESTS).last + number
 }
@@ -99,7 +99,7 @@ impl Lobby {
     pub(crate) fn check(&self, number: u64, action: &GuestAction, config: &crate::config::Config) -> Result<(), Error> {
         match action {
             _ if config.kind() == Kind::Raft => Err(Error::InvalidAction(
-                "guests need a world of sentinel, cluster or revision".into(),
+                "guests need a sentinel, cluster or revision world".into(),
             )),
             GuestAction::Connect(node) if !(1..=config.setup.machines()).contains(node) => {
                 Err(Error::UnknownNode(*node))
@@ -107,7 +107,7 @@ impl Lobby {
             GuestAction::Connect(_) if number == self.last + 1 => Ok(()),
             GuestAction::Write(_) | GuestAction::Close if (1..=self.last).contains(&number) => Ok(()),
             _ => Err(Error::InvalidAction(format!(
-                "guests have made {} connections, found number {number}",
+                "invalid connection {number}; guests have opened {}",
                 self.last
             ))),
         }
@@ -129,7 +129,7 @@ impl Lobby {
             self.ends.insert(number, (node, end));
             self.last = number;
         }
-        // There and back.
+        // Allow for one round trip.
         self.shared.busy_until = self
             .shared
             .busy_until
@@ -153,10 +153,10 @@ impl Lobby {
         });
     }
 
-    /// A machine has ticked or crashed. The gateways of etcd are a part of their member.
+    /// Called when a machine has ticked or crashed. An etcd gateway is part of its member, so it does the same.
     pub(crate) fn follow(&mut self, node: u64, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
         if !scene.is_up(node) {
-            // Guests hear of a crash before they do anything else.
+            // Let the crash reach the guests before they do anything else.
             self.shared.busy_until = self
                 .shared
                 .busy_until
@@ -185,7 +185,7 @@ impl Lobby {
         }
     }
 
-    /// Whether some guest is owed an answer that does not depend on another guest.
+    /// Returns whether some guest is waiting for a reply that does not depend on another guest.
     pub(super) fn is_owed(&self) -> bool {
         self.ends.values().any(|(_, end)| match end {
             End::Redis(end) => end.is_owed(),
@@ -193,7 +193,7 @@ impl Lobby {
         })
     }
 
-    /// `turn` says whether the end stays.
+    /// Calls `turn` on a connection, and removes the connection if it returns false.
     fn visit(
         &mut self,
         number: u64,

@@ -1,4 +1,4 @@
-//! Programs from outside in a world: their bytes become its messages, and back.
+//! Guests: external programs that connect to a world. Their bytes are translated to and from simulated messages.
 
 pub(crate) mod action;
 #[cfg(feature = "all-kinds")]

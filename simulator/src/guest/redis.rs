@@ -1,4 +1,4 @@
-//! A guest's connection to a server or a sentinel: RESP on the guest's side, commands and values in the world.
+//! A guest's connection to a server or a sentinel. It translates between RESP and simulated commands and replies.
 
 use alloc::collections::VecDeque;
 use alloc::format;
@@ -21,13 +21,13 @@ pub(super) struct RedisEnd {
     protocol: Protocol,
     sent: u64,
     owed: VecDeque<Owed>,
-    /// What was sent since `MULTI`, as text.
+    /// The commands sent since `MULTI`, as text.
     transaction: Option<String>,
-    /// What is said after the last reply, if bytes came that are no request.
+    /// The protocol error to send after the last pending reply, if the guest sent an invalid request.
     farewell: Option<String>,
 }
 
-/// A command without its reply.
+/// A command that is waiting for its reply.
 #[derive(Clone, Debug)]
 struct Owed {
     blocks: bool,
@@ -147,10 +147,10 @@ impl RedisEnd {
         let announced = (names_machines || is_sentinel).then(|| visit.shared.ports.announce(value));
         let mut encoder = Encoder::new(self.protocol);
         if let Err(wrong) = encoder.value(announced.as_ref().unwrap_or(value)) {
-            // An error that quotes a line end, or a subscription within a transaction.
+            // This happens for an error that contains a line break, or a subscription inside a transaction.
             return self.say(
                 &error(&format!(
-                    "ERR a simulated server cannot say its answer: {}",
+                    "ERR the simulated server cannot encode its reply: {}",
                     wrong.code()
                 )),
                 false,

@@ -1,4 +1,4 @@
-//! What can be done to a member of a Raft group from outside.
+//! The actions on a member of a Raft group.
 
 use alloc::format;
 use alloc::string::String;
@@ -10,19 +10,19 @@ use super::describe_changes;
 use crate::action::{Action, Deed, node, op};
 use crate::operation::Op;
 
-/// What can be done to a member of a Raft group. As text, in scripts:
+/// An action on a member of a Raft group. In scripts:
 ///
-/// | text | what it does |
+/// | Text | Effect |
 /// |---|---|
-/// | `timeout 3` | it stands for election |
-/// | `propose 1 x=1` | it is given a command; `x=1` puts, `x+=1` appends |
-/// | `change 1 +4 -1 ~2` | a change of membership is proposed: `+` a voter, `-` removed, `~` a learner. `change 1 explicit ...` is left only by `change 1 leave`, `implicit` by itself |
-/// | `transfer 1 3` | leadership is handed over |
-/// | `forget-leader 3` | the machine forgets who leads |
-/// | `snapshot 3` | it takes a snapshot and drops the entries that it covers |
+/// | `timeout 3` | the node starts an election |
+/// | `propose 1 x=1` | proposes a command on the node; `x=1` puts, `x+=1` appends |
+/// | `change 1 +4 -1 ~2` | proposes a membership change: `+` adds a voter, `-` removes a member, `~` adds a learner. The joint configuration of `change 1 explicit ...` lasts until `change 1 leave`; that of `implicit` ends automatically |
+/// | `transfer 1 3` | transfers leadership from the first node to the second |
+/// | `forget-leader 3` | the node forgets its leader |
+/// | `snapshot 3` | the node takes a snapshot and compacts its log |
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "the table above says what each does")]
+#[allow(missing_docs, reason = "the table above documents each variant")]
 pub enum RaftAction {
     Timeout(u64),
     Propose {
@@ -43,7 +43,7 @@ pub enum RaftAction {
 }
 
 impl RaftAction {
-    /// None if no action of Raft begins so.
+    /// Parses an action. Returns `None` if the words are not a Raft action.
     pub(crate) fn parse(words: &[&str]) -> Option<Result<Self, String>> {
         let (name, rest) = words.split_first()?;
         Some(match (*name, rest) {

@@ -1,4 +1,5 @@
-//! Clients: they ask, wait, try again elsewhere, and in the end know that it is done, that it is refused, or nothing.
+//! Simulated clients. They send a request and retry on other nodes until it succeeds, is refused, or they give up with
+//! its outcome unknown.
 
 use alloc::string::String;
 
@@ -17,12 +18,12 @@ use crate::view::ClientView;
 pub(crate) struct Client {
     id: u64,
     random: Random,
-    /// How many machines there are to ask.
+    /// The number of machines.
     machines: u64,
-    /// Whether it asks of itself, all the time.
+    /// Whether the client continuously starts operations on its own.
     busy: bool,
     serial: u64,
-    /// Only the latest wake-up counts.
+    /// The token of the latest wake-up. Earlier ones are ignored.
     token: u64,
     target: u64,
     pending: Option<Pending>,
@@ -31,18 +32,18 @@ pub(crate) struct Client {
 #[derive(Clone, Debug)]
 struct Pending {
     request: Request,
-    /// Where it is in the history.
+    /// The operation's index in the history.
     place: usize,
     attempts: u64,
 }
 
-/// What a client does next.
+/// A client's next step.
 pub(crate) enum Next {
-    /// It sends this to that node, and looks again after so long.
+    /// Send the request to the node, and wake up after the timeout.
     Ask(u64, Request, Time),
-    /// It looks again after so long.
+    /// Wake up after the delay.
     Wait(Time),
-    /// It has nothing to do.
+    /// Do nothing.
     Rest,
 }
 
@@ -64,7 +65,7 @@ impl Client {
         self.pending.is_some()
     }
 
-    /// None for one that neither asks of itself nor ever asked.
+    /// Returns the client's view, or `None` if it neither acts on its own nor has ever started an operation.
     pub(crate) fn view(&self, history: &History) -> Option<ClientView> {
         let last = history.last_of(self.id).cloned();
         (self.busy || last.is_some()).then(|| ClientView {
@@ -77,7 +78,7 @@ impl Client {
         })
     }
 
-    /// The number that its next wake-up must have.
+    /// Returns the token for the next wake-up, which invalidates earlier ones.
     pub(crate) fn next_token(&mut self) -> u64 {
         self.token += 1;
         self.token
@@ -87,7 +88,7 @@ impl Client {
         self.busy = false;
     }
 
-    /// How long a client that asks of itself waits before it does.
+    /// Returns the think time before the next operation, if the client acts on its own.
     pub(crate) fn think(&mut self, config: &Config) -> Next {
         match self.busy {
             true => Next::Wait(1 + self.random.below(config.think)),
@@ -95,7 +96,7 @@ impl Client {
         }
     }
 
-    /// Asks for something, of that node if one is named.
+    /// Starts an operation, on `node` if one is given.
     pub(crate) fn ask(&mut self, op: Op, node: Option<u64>, config: &Config, history: &mut History, now: Time) -> Next {
         self.serial += 1;
         if let Some(node) = node {
@@ -114,7 +115,7 @@ impl Client {
         Next::Ask(self.target, request, config.timeout)
     }
 
-    /// It has waited long enough: for an answer, or for the next operation.
+    /// Handles the expiry of the request timeout or the think time.
     pub(crate) fn wake(
         &mut self,
         token: u64,
@@ -136,7 +137,7 @@ impl Client {
         (self.ask(op, None, config, history, now), None)
     }
 
-    /// An answer came.
+    /// Handles a reply.
     pub(crate) fn answered(
         &mut self,
         serial: u64,
@@ -158,7 +159,7 @@ impl Client {
                 self.pending = None;
                 (self.think(config), violation)
             }
-            // Nobody leads: a while later somebody may.
+            // No leader is known, so wait for an election.
             Outcome::Refused { lead: 0 } if pending.attempts <= config.retries => {
                 (Next::Wait(1 + config.timeout / 4), None)
             }
@@ -167,7 +168,7 @@ impl Client {
                     0 => self.target % self.machines + 1,
                     lead => lead,
                 };
-                // A refusal says nothing of the attempts before it, nor of another copy of the same.
+                // A refusal proves nothing about earlier attempts, or about a duplicate of this one.
                 let sure = pending.attempts == 1 && !duplicated;
                 let fate = if sure { Fate::Refused } else { Fate::Unknown };
                 self.try_again(target, fate, config, history, now)

@@ -8,26 +8,26 @@ use crate::error::Error;
 use crate::kind::Setup;
 use crate::settings::{number, settings, switch};
 
-/// How the clients' reads are answered.
+/// The method by which a Raft group serves the clients' reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Reads {
-    /// By asking a quorum whether the leader still leads (§6.4 of Ongaro's dissertation).
+    /// ReadIndex: the leader confirms its leadership with a quorum (§6.4 of Ongaro's dissertation).
     Index,
-    /// By the leader's lease (§6.4.1). It needs `check-quorum`.
+    /// The leader relies on its lease (§6.4.1 of Ongaro's dissertation). This needs `check-quorum`.
     Lease,
-    /// By an entry in the log.
+    /// Each read is an entry in the log.
     Log,
-    /// By whoever is asked, from what it has: not linearizable.
+    /// Any node replies from its local state. This is not linearizable.
     Local,
 }
 
-/// A rule that can be broken, to see which invariant it keeps.
+/// A Raft rule that can be broken, to see which invariant it protects.
 #[cfg(feature = "broken-rules")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Broken {
     /// One of the node's own rules.
     Node(quorate::raft::BrokenRule),
-    /// The vote is not read back after a restart.
+    /// The node loses its vote when it restarts.
     ForgetVote,
 }
 
@@ -77,41 +77,42 @@ impl Broken {
 settings! {
     /// The settings of a Raft group. [`RaftConfig::default`] gives a group of five.
     RaftConfig {
-        /// How many machines form the group at first: 1 to 9.
+        /// The initial number of members, from 1 to 9.
         "nodes" nodes: u64, number = 5;
-        /// How many more machines run that are not in the group yet.
+        /// The number of additional machines that run but are not members yet.
         "spares" spares: u64, number = 0;
-        /// Ticks without word from a leader after which a follower stands for election: from here to twice as many, less one.
+        /// The election timeout in ticks. The actual timeout is random, from this value to twice this value minus one.
         "election-ticks" election_ticks: u64, number = 15;
-        /// Ticks between heartbeats.
+        /// The number of ticks between heartbeats.
         "heartbeat-ticks" heartbeat_ticks: u64, number = 5;
-        /// Whether machines stand for election of themselves; off, only when told to.
+        /// Whether election timers run. If off, a node starts an election only on a `timeout` action.
         "timers" timers: bool, switch = true;
-        /// Ask before standing for election (§9.6).
+        /// Whether a node runs a pre-vote before it starts an election (§9.6 of Ongaro's dissertation).
         "prevote" prevote: bool, switch = false;
-        /// Step down without a quorum, and ignore candidates while there is a leader (§6.2).
+        /// Whether a leader steps down without a quorum, and a follower ignores candidates while it has a leader (§6.2
+        /// of Ongaro's dissertation).
         "check-quorum" check_quorum: bool, switch = false;
-        /// A leader that is removed follows at once.
+        /// Whether a leader that is removed from the group steps down at once.
         "step-down-on-removal" step_down_on_removal: bool, switch = false;
-        /// Followers send proposals on to the leader; off, they refuse them.
+        /// Whether followers forward proposals to the leader. If off, they refuse them.
         "forwarding" forwarding: bool, switch = true;
-        /// How the clients' reads are answered.
+        /// The method by which the clients' reads are served.
         "reads" reads: Reads, reads = Reads::Index;
-        /// The most bytes of entries in one message.
+        /// The maximum size of the entries in one message, in bytes.
         "max-message-size" max_message_size: u64, number = 1 << 20;
-        /// The most messages to a member that are not acknowledged.
+        /// The maximum number of unacknowledged append messages to one member.
         "max-inflight" max_inflight: u64, number = 256;
-        /// After how many applied entries a machine takes a snapshot; 0 for never.
+        /// The number of applied entries between two snapshots, or 0 for no automatic snapshots.
         "snapshot-every" snapshot_every: u64, number = 0;
-        /// How many entries before its snapshot a machine keeps.
+        /// The number of entries before its snapshot that a node keeps in its log.
         "snapshot-keep" snapshot_keep: u64, number = 2;
-        /// Messages go through the bytes of the wire.
+        /// Whether each message is encoded to the wire format and decoded again.
         "wire" wire: bool, switch = false;
-        /// Machines know a request that they have seen (§6.3).
+        /// Whether the state machine uses client sessions to detect repeated requests (§6.3 of Ongaro's dissertation).
         "sessions" sessions: bool, switch = true;
     }
     and {
-        /// The rules that are broken. None of them.
+        /// The rules that are broken. Empty by default.
         #[cfg(feature = "broken-rules")]
         broken: Vec<Broken> = Vec::new();
     }
@@ -132,7 +133,7 @@ impl RaftConfig {
         } else if self.reads == Reads::Lease && !self.check_quorum {
             "lease reads need check-quorum"
         } else if self.election_ticks <= self.heartbeat_ticks || self.heartbeat_ticks == 0 {
-            "election-ticks must be more than heartbeat-ticks, and those at least 1"
+            "election-ticks must be more than heartbeat-ticks, which must be at least 1"
         } else if self.election_ticks > 1_000_000 {
             "election-ticks must be at most 1000000"
         } else if self.max_inflight == 0 {
@@ -143,15 +144,15 @@ impl RaftConfig {
         Err(Error::InvalidConfig(reason))
     }
 
-    /// All machines, in the group or not.
+    /// Returns the number of machines, including spares.
     pub(crate) fn machines(&self) -> u64 {
         self.nodes + self.spares
     }
 
-    /// Breaks the rule of that name.
+    /// Disables the Raft rule with the given name, to show what it protects against.
     ///
     /// # Errors
-    /// [`Error::UnknownRule`]; [`Error::BrokenRulesAbsent`] where none can be broken.
+    /// [`Error::UnknownRule`]; [`Error::BrokenRulesAbsent`] without the feature `broken-rules`.
     pub fn break_rule(&mut self, name: &str) -> Result<(), Error> {
         #[cfg(feature = "broken-rules")]
         {
@@ -177,10 +178,10 @@ impl RaftConfig {
     }
 }
 
-/// The most machines of a world: invariants look at all subsets of voters.
+/// The maximum number of machines. It is small because an invariant enumerates all subsets of the voters.
 const MAX_NODES: u64 = 9;
 
-/// A world whose network, clients and clocks are as ever.
+/// Uses the default settings for the network, clients and clocks.
 impl From<RaftConfig> for Config {
     fn from(config: RaftConfig) -> Self {
         Self {

@@ -1,4 +1,4 @@
-//! A node's disk: what is durable, what is being written, and what a crash leaves of it.
+//! A node's disk: its durable state, the writes in flight, and the effects of a crash.
 
 use alloc::collections::VecDeque;
 use alloc::string::String;
@@ -9,7 +9,7 @@ use quorate::raft::{ConfState, Entry, HardState, Snapshot, Stored, Ticket};
 
 use crate::random::Random;
 
-/// What goes to the disk at once, if no crash comes between.
+/// One write, which is atomic unless a crash interrupts it.
 #[derive(Clone, Debug)]
 pub(crate) struct Write {
     pub(crate) ticket: Ticket,
@@ -22,18 +22,18 @@ pub(crate) struct Write {
 #[derive(Clone, Debug)]
 pub(crate) struct Disk {
     hard_state: HardState,
-    /// The commit index as of the last write that had to be durable: a crash may take it back there.
+    /// The commit index at the last synced write. A crash may roll the commit index back to it.
     synced_commit: u64,
-    /// The members at the start of the log.
+    /// The membership at the start of the log.
     conf_state: ConfState,
     snapshot: Snapshot,
     entries: Vec<Entry>,
     writes: VecDeque<Write>,
-    /// The disk as of the last write that had to be synced, if others came after it.
+    /// The state at the last synced write, if unsynced writes have followed it.
     synced: Option<Synced>,
 }
 
-/// What a loss of power may take a disk back to.
+/// The state to which a power loss may roll a disk back.
 #[derive(Clone, Debug)]
 struct Synced {
     hard_state: HardState,
@@ -58,12 +58,12 @@ impl Disk {
         self.writes.push_back(write);
     }
 
-    /// What is being written, the oldest first.
+    /// Returns the writes in flight, oldest first.
     pub(crate) fn writes(&self) -> impl Iterator<Item = &Write> {
         self.writes.iter()
     }
 
-    /// The oldest write reached the disk.
+    /// Completes the oldest write and returns it.
     pub(crate) fn complete(&mut self) -> Option<Write> {
         let write = self.writes.pop_front()?;
         self.keep(&write);
@@ -94,7 +94,7 @@ impl Disk {
         }
     }
 
-    /// Entries replace what is stored from the first one's index on.
+    /// Stores entries, replacing all stored ones from the first one's index on.
     fn keep_entries(&mut self, entries: &[Entry]) {
         let Some(first) = entries.first() else {
             return;
@@ -105,8 +105,8 @@ impl Disk {
             .extend(entries.iter().filter(|entry| entry.index > after).cloned());
     }
 
-    /// The state machine took a snapshot, which takes the place of the entries that it covers. It is a file of its own, and
-    /// either there or not.
+    /// Stores a local snapshot and drops the entries that it covers. The snapshot is a separate file, written
+    /// atomically.
     pub(crate) fn keep_snapshot(&mut self, snapshot: Snapshot) {
         let index = snapshot.metadata.index;
         self.conf_state = snapshot.metadata.conf_state.clone();
@@ -114,8 +114,8 @@ impl Disk {
         self.snapshot = snapshot;
     }
 
-    /// A crash loses what was being written. `torn` may leave a first part of it: whole writes that nobody heard of yet, then of
-    /// one more some of its entries and not the hard state that comes behind them.
+    /// Loses the writes in flight. With `torn`, a prefix survives: some complete but unacknowledged writes, and then
+    /// some entries of the next write, without the hard state that follows them.
     pub(crate) fn crash(&mut self, random: &mut Random, torn: bool) {
         let (whole, part, back) = (random.next(), random.next(), random.next());
         let writes = core::mem::take(&mut self.writes);
@@ -134,8 +134,8 @@ impl Disk {
         self.hard_state.commit -= pick(back, unsynced as usize) as u64;
     }
 
-    /// The worst crash that the contract allows. It keeps a first part of what was being written, up to any point inside a write, or it
-    /// loses even the completed writes that needed no sync.
+    /// Simulates the worst crash that the contract allows. It either keeps a prefix of the writes in flight, up to any
+    /// point inside a write, or loses even the completed writes that needed no sync.
     pub(crate) fn lose_power(&mut self, random: &mut Random) {
         let writes = core::mem::take(&mut self.writes);
         if random.below(2) == 0 {
@@ -169,7 +169,7 @@ impl Disk {
         self.hard_state.is_empty() && self.snapshot.is_empty() && self.entries.is_empty()
     }
 
-    /// Returns exactly what was written, and nothing else.
+    /// Returns the stored state exactly as written, without the fields that `stored` derives.
     pub(crate) fn written(&self) -> Stored {
         Stored {
             hard_state: self.hard_state,
@@ -179,7 +179,7 @@ impl Disk {
         }
     }
 
-    /// Hashes what a restart or a completed write would see.
+    /// Hashes the state that affects a restart or a completed write.
     pub(crate) fn describe_future(&self, into: &mut crate::hash::Hasher) {
         let _ = write!(
             into,
@@ -193,11 +193,11 @@ impl Disk {
         }
     }
 
-    /// What a node finds when it starts.
+    /// Returns the state that a node starts from.
     pub(crate) fn stored(&self) -> Stored {
         let covered = self.snapshot.metadata.index;
         let mut hard_state = self.hard_state;
-        // What a snapshot covers was committed, whether or not the hard state got to say so.
+        // A snapshot covers only committed entries, even if the crash lost the hard state that recorded the commit.
         hard_state.commit = hard_state.commit.max(covered);
         Stored {
             hard_state,
@@ -280,7 +280,7 @@ mod tests {
                 .position(|state| *state == (stored.hard_state.term, log.clone()));
             seen[state.expect("a state that a crash can leave")] = true;
         }
-        assert_eq!(seen, [true; 6], "each of them comes about");
+        assert_eq!(seen, [true; 6], "every state should occur");
 
         let mut disk = Disk::new(Stored::default());
         disk.write(write(1, vec![entry(1, 1)]));

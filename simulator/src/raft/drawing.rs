@@ -1,4 +1,4 @@
-//! How a Raft group looks in diagrams.
+//! The style of Raft diagrams.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -21,7 +21,7 @@ fn lane(role: &str) -> char {
     }
 }
 
-/// What an arrow says: the kind, and what matters of the rest.
+/// Returns the label of an arrow: the message's kind and its most important detail.
 fn label(kind: &str, text: &str) -> String {
     match kind {
         "VoteResp" | "PreVoteResp" => if text.ends_with("yes") { "yes" } else { "no" }.to_string(),

@@ -15,14 +15,14 @@ use crate::network::Address;
 use crate::payload::Effects;
 use crate::random::Random;
 
-/// The longest time for which the worst driver's state machine stands still, in ticks.
+/// The longest stall of the worst driver's state machine, in ticks.
 const LONGEST_STALL: u64 = 50;
 
-/// When a driver does its work.
+/// The timing with which a driver does its work.
 #[derive(Clone, Debug)]
 pub(super) enum Pace {
     Prompt,
-    /// It applies only when the exhaustive search says so.
+    /// Applies entries only in steps of the exhaustive search.
     Stepped,
     Worst(Box<Worst>),
 }
@@ -31,14 +31,14 @@ pub(super) enum Pace {
 #[derive(Clone, Debug)]
 pub(super) struct Worst {
     pub(super) random: Random,
-    /// What its state machine kept in the last crash, if it has a disk of its own.
+    /// The state machine's state that survived the last crash, if it has a disk of its own.
     pub(super) durable_state: Option<DurableState>,
-    /// Whether it has stopped putting work off.
+    /// Whether the driver has stopped deferring work.
     is_calm: bool,
     life: Life,
 }
 
-/// What the worst driver forgets in a crash.
+/// The worst driver's state that a crash resets.
 #[derive(Clone, Debug, Default)]
 struct Life {
     reports_snapshots: bool,
@@ -78,7 +78,7 @@ impl Pace {
         }
     }
 
-    /// Returns the worst driver's state once in `times`, when it puts something off.
+    /// Decides whether the worst driver defers some work, with a probability of 1 in `times`. If so, returns its state.
     fn delays(&mut self, times: u64) -> Option<&mut Life> {
         let worst = self.worst()?;
         (!worst.is_calm && worst.random.below(times) == 0).then_some(&mut worst.life)
@@ -167,7 +167,7 @@ impl<S: Replicated> RaftMachine<S> {
         }
     }
 
-    /// On each tick, the worst driver does some of what it has put off.
+    /// Does some of the work that the worst driver has deferred. Called on each tick.
     pub(super) fn catch_up(&mut self, effects: &mut Effects) {
         let Some(Worst { random, life, .. }) = self.pace.worst() else {
             return;
@@ -188,14 +188,14 @@ impl<S: Replicated> RaftMachine<S> {
         self.drain_now(effects);
     }
 
-    /// Reports something that the contract allows, so any error is the node's fault.
+    /// Gives the node an input that the contract allows, so any error is a bug in the node.
     fn tell(&mut self, input: impl FnOnce(&mut Node) -> Result<(), quorate::raft::Error>, effects: &mut Effects) {
         if let Some(Err(error)) = self.node.as_mut().map(input) {
             effects.raft.push(Fact::Broken(error.to_string()));
         }
     }
 
-    /// The oldest write has reached the disk.
+    /// Handles the completion of the oldest write.
     pub(crate) fn durable(&mut self, effects: &mut Effects) {
         let Some(write) = self.disk.complete() else {
             return;
@@ -208,7 +208,7 @@ impl<S: Replicated> RaftMachine<S> {
         if let Some(life) = self.pace.delays(4) {
             life.unreported_write = Some(write.ticket);
         } else {
-            // This ticket stands for the earlier ones too.
+            // This ticket covers the earlier ones too.
             self.pace.worst().and_then(|worst| worst.life.unreported_write.take());
             self.tell(|node| node.persisted(write.ticket), effects);
         }
@@ -219,7 +219,8 @@ impl<S: Replicated> RaftMachine<S> {
         self.drain(effects);
     }
 
-    /// Loads a snapshot into the state machine. The entries that it has overtaken are applied first, or skipped and returned.
+    /// Loads a snapshot into the state machine. The waiting entries that it supersedes are applied first, or skipped
+    /// and returned.
     fn load(&mut self, snapshot: &Snapshot, effects: &mut Effects) -> Vec<Entry> {
         if self.pace.delays(2).is_none() {
             self.apply(self.applies.len(), effects);
@@ -231,7 +232,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.applies.drain(..).collect()
     }
 
-    /// A driver that skips overtaken entries may still pass them to the node, or say nothing.
+    /// Sometimes reports the skipped entries to the node. The contract allows a driver to report them or not.
     fn report_skipped(&mut self, skipped: &[Entry], effects: &mut Effects) {
         let Some(last) = skipped.last().filter(|_| self.pace.delays(2).is_some()) else {
             return;
@@ -283,7 +284,7 @@ impl<S: Replicated> RaftMachine<S> {
                 self.state.apply(index, &entry.data, effects);
             }
         } else if let (Ok(Some(change)), Some(node)) = (entry.conf_change(), &mut self.node)
-            // What cannot be applied changes nothing, and that on every node alike.
+            // An invalid change is a no-op, on every node alike.
             && let Ok(members) = node.apply_conf_change(&change)
         {
             let config = super::membership(&members);
@@ -306,7 +307,8 @@ impl<S: Replicated> RaftMachine<S> {
         });
     }
 
-    /// Unless a snapshot has overtaken the state machine, the node's members must be those of the last applied entry.
+    /// Emits a fact to check that the node's membership is that of the last applied entry, unless a snapshot is ahead
+    /// of the state machine.
     fn compare_members(&self, effects: &mut Effects) {
         let node = self.node.as_ref().filter(|_| !matches!(self.pace, Pace::Prompt));
         if let Some(node) = node.filter(|node| node.term_at(self.applied).is_some()) {

@@ -1,8 +1,9 @@
-//! Every run of a small world: all orders in which messages may arrive or be lost, elections start, commands come and machines
-//! restart, breadth first, so that what goes wrong is shown by a shortest way to it.
+//! Exhaustive exploration of a small Raft group: every order of message deliveries and losses, elections, proposals and
+//! restarts. The search is breadth first, so a violation comes with a shortest trace.
 //!
-//! There is no time here. A message that is never delivered is a lost one, and one that is delivered late is overtaken; messages
-//! that say the same are one. Writes are durable and entries are applied at once, unless [`Pending`] lets them wait.
+//! There is no clock. A message that is never delivered models loss, and one that is delivered late models reordering.
+//! Identical messages are merged. Writes become durable and entries are applied at once, unless [`Pending`] lets them
+//! wait.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -27,59 +28,61 @@ use crate::operation::Op;
 use crate::payload::{self, Effects};
 use crate::random::Random;
 
-/// How large the world is that [`Exploration::run`] goes through.
+/// An exhaustive search over all runs of a small Raft group, and its bounds. Start it with [`Exploration::run`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exploration {
-    /// The group; its timers are of no account.
+    /// The settings of the group. Its timer settings are ignored.
     pub config: RaftConfig,
-    /// Where what is left to chance in a node comes from.
+    /// The seed for the nodes' randomness.
     pub seed: u64,
-    /// The last term in which an election may start. The group is founded in term 1.
+    /// The last term in which an election may start. The group is bootstrapped in term 1.
     pub last_term: u64,
-    /// How many commands are proposed, to whoever leads.
+    /// The maximum number of commands that are proposed to leaders.
     pub proposals: u64,
-    /// How often a machine is restarted, any of them.
+    /// The maximum number of restarts, for all machines together.
     pub restarts: u64,
-    /// How often a leader sends heartbeats.
+    /// The maximum number of heartbeat rounds, for all leaders together.
     pub heartbeats: u64,
-    /// Where it is given up.
+    /// The number of states at which the search gives up.
     pub most_states: usize,
 }
 
-/// How much work the driver may leave pending in [`Exploration::run_with`]. A restart loses all of it.
+/// Limits on the work that drivers may leave pending in [`Exploration::run_with`]. A restart loses all of it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Pending {
-    /// How many machines have such a driver, from the first on.
+    /// The number of machines that have such a driver, starting with machine 1.
     pub machines: u64,
-    /// How many writes may be pending on each. The oldest completes at any moment, or when one more comes.
+    /// The maximum number of pending writes per machine. The oldest completes at any step, or when the limit is
+    /// exceeded.
     pub writes: usize,
-    /// How many entries may wait to be applied on each, in the same way.
+    /// The maximum number of unapplied entries per machine. The oldest is applied at any step, or when the limit is
+    /// exceeded.
     pub applies: usize,
 }
 
-/// What came of it.
+/// The result of an exhaustive search.
 #[derive(Clone, Debug)]
 pub struct Explored {
-    /// How many states there are.
+    /// The number of distinct states found.
     pub states: usize,
-    /// How many steps lead from one to another.
+    /// The number of transitions examined.
     pub steps: usize,
-    /// How long the longest of the shortest ways is.
+    /// The depth of the search: the length of the longest shortest path to a state.
     pub depth: usize,
-    /// Whether all of them were seen.
+    /// Whether every reachable state was visited.
     pub complete: bool,
-    /// How many states have a leader, and how many entries the longest committed log has.
+    /// The number of states that have a leader.
     pub with_leader: usize,
-    /// How far a log is committed at the most.
+    /// The highest commit index in any state.
     pub committed: u64,
-    /// What does not hold somewhere, and a shortest way there.
+    /// The first violation found, with a shortest sequence of steps that leads to it.
     pub violation: Option<(Violation, Vec<String>)>,
 }
 
 #[derive(Clone)]
 struct State {
     machines: Vec<Arc<RaftMachine>>,
-    /// Hashes of the machines, as far as their future depends on them.
+    /// The hash of each machine's state that can affect its future behaviour.
     hashes: Vec<u64>,
     messages: Vec<Arc<InFlight>>,
     checker: Arc<Checker>,
@@ -108,7 +111,7 @@ enum Step {
 }
 
 impl Exploration {
-    /// Goes through all of it.
+    /// Explores all states within the bounds, and stops at the first violation.
     ///
     /// # Errors
     /// [`Error::InvalidConfig`].
@@ -116,7 +119,7 @@ impl Exploration {
         self.run_with(Pending::default())
     }
 
-    /// As [`run`](Self::run), with every order of pending writes and applies too.
+    /// Explores all states like [`run`](Self::run), including every order of pending writes and applies.
     ///
     /// # Errors
     /// [`Error::InvalidConfig`].
@@ -133,7 +136,7 @@ impl Exploration {
         };
         let mut taken = Known::new();
         let mut known = BTreeSet::from([first.hash()]);
-        // How each state was first reached: from which, and by what.
+        // For each state, its predecessor and the step by which it was first reached.
         let mut ways: Vec<(usize, String)> = Vec::from([(0, String::new())]);
         let mut level = Vec::from([(0, first)]);
         while !level.is_empty() {
@@ -192,7 +195,7 @@ impl Exploration {
             }
             state.machines.push(Arc::new(machine));
             state.hashes.push(0);
-            // Machines that are not started are all alike.
+            // Unstarted machines all have the hash 0, so they must not share a cache.
             state.input(id, Input::Start, &mut Known::new());
         }
         Ok(state)
@@ -227,7 +230,8 @@ impl Exploration {
         steps
     }
 
-    /// While all machines are alike, it is enough that the first of them stands for election, and the first whose driver is prompt.
+    /// Returns whether a campaign by `id` is symmetric to another. In the initial state, only the first machine and the
+    /// first one with a prompt driver need to campaign.
     fn is_mirrored(&self, state: &State, id: u64) -> bool {
         let fresh = |machine: &Arc<RaftMachine>| machine.node().is_some_and(|node| node.hard_state().term == 1);
         id != 1
@@ -266,7 +270,7 @@ impl Exploration {
     }
 }
 
-/// What happens to one machine.
+/// An input to one machine.
 enum Input {
     Start,
     Deliver(Arc<InFlight>),
@@ -278,17 +282,17 @@ enum Input {
     Apply,
 }
 
-/// What came of an input to a machine in some state: it is the same whatever the others do.
+/// The result of an input to a machine in a given state. It does not depend on the other machines.
 struct Taken {
     machine: Arc<RaftMachine>,
     hash: u64,
     facts: Vec<Fact>,
     messages: Vec<Arc<InFlight>>,
-    /// Whether invariants have nothing to look at.
+    /// Whether the invariant checker can skip this transition.
     quiet: bool,
 }
 
-/// By the machine's state and the input.
+/// The cached transitions, by the hash of the machine's state and the input's key.
 type Known = BTreeMap<(u64, u64), Arc<Taken>>;
 
 impl Input {
@@ -321,7 +325,7 @@ impl Input {
         }
     }
 
-    /// A machine that refuses goes on as it was; one that cannot start stays down.
+    /// Applies the input. A machine that refuses it is unchanged, and one that cannot start stays down.
     fn carry_out(&self, machine: &mut RaftMachine, effects: &mut Effects) -> Result<(), Error> {
         match self {
             Self::Start => machine.start(effects),
@@ -396,7 +400,7 @@ impl State {
         for hash in &self.hashes {
             hasher.u64(*hash);
         }
-        // In whatever order they were sent.
+        // A sum does not depend on the order in which the messages were sent.
         let messages = self
             .messages
             .iter()

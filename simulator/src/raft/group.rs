@@ -1,4 +1,4 @@
-//! A Raft group and its clients, as what stands in a world.
+//! The scene of a Raft world: a group and its clients.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -32,14 +32,14 @@ pub(crate) struct Group {
     clients: Vec<Client>,
     history: History,
     checker: Checker,
-    /// How often somebody proposed without being a client.
+    /// The number of proposals made by `propose` actions, without a client.
     proposals: u64,
 }
 
-/// Who proposes without being a client is called by a number above this, another each time.
+/// Each proposal without a client gets a new client number above this one.
 const ANONYMOUS: u64 = 1_000;
 
-/// How many clients can be told to ask, beside those that ask by themselves.
+/// The minimum number of clients, so that `ask` actions can use them even if none acts on its own.
 const CLIENTS: u64 = 9;
 
 impl Group {
@@ -65,12 +65,12 @@ impl Group {
         &self.machines
     }
 
-    /// The world names only those that there are.
+    /// Returns a machine. The engine passes only valid numbers.
     fn at(&mut self, node: u64) -> &mut RaftMachine {
         &mut self.machines[node as usize - 1]
     }
 
-    /// Somebody proposes who waits for no answer. Whether it takes place, nobody knows.
+    /// Proposes an operation without waiting for a reply. Unless the node refuses it, its outcome is unknown.
     fn propose(&mut self, node: u64, op: &Op, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
         self.proposals += 1;
         let (client, serial) = (ANONYMOUS + self.proposals, 1);
@@ -86,7 +86,7 @@ impl Group {
         result
     }
 
-    /// What a client does next, and what it learnt.
+    /// Performs a client's next step, and records the end of its operation if `ended` is true.
     fn client_goes_on(&mut self, client: u64, ended: bool, next: Next, effects: &mut Effects) {
         if ended && let Some(operation) = self.history.last_of(client) {
             effects.see(|| operation.answered());
@@ -208,11 +208,11 @@ impl Scene for Group {
     }
 
     fn check(&self, deed: &Deed) -> Result<(), Error> {
-        // Whatever a member cannot do, it says itself.
+        // The node itself refuses any Raft action that it cannot perform.
         match deed {
             Deed::Raft(_) => Ok(()),
             _ => Err(Error::InvalidAction(alloc::format!(
-                "{deed} is nothing for members of Raft"
+                "{deed} does not apply to a Raft world"
             ))),
         }
     }

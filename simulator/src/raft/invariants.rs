@@ -1,7 +1,7 @@
-//! What must hold of a group after every event (figure 3.2 of Ongaro's dissertation, and chapters 4 and 6), with its witness.
+//! The Raft invariants (figure 3.2 and chapters 4 and 6 of Ongaro's dissertation), checked after every event.
 //!
-//! The checker keeps what was true of every node at any time: who led, who voted, what was in a log, what was committed. Facts
-//! come in as they happen, so that each costs no more than what is new.
+//! The checker keeps the history of all nodes: leaders, votes, log entries and commits. It receives facts
+//! incrementally, so that the cost of a check depends only on the changes.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -15,7 +15,7 @@ use quorate::raft::{IdSet, Membership, Node, Role};
 use super::{Fact, Logged};
 use crate::invariant::{Invariant, Violation};
 
-/// What must hold of a Raft group.
+/// The invariants of a Raft group.
 pub(crate) const ALL: [Invariant; 10] = [
     Invariant::ElectionSafety,
     Invariant::LeaderAppendOnly,
@@ -29,7 +29,7 @@ pub(crate) const ALL: [Invariant; 10] = [
     Invariant::Fence,
 ];
 
-/// What is known of a node's log and role.
+/// The checker's copy of a node's log and role.
 #[derive(Clone, Debug, Default)]
 struct Ghost {
     up: bool,
@@ -69,7 +69,7 @@ struct Seen {
 #[derive(Clone, Copy, Debug)]
 struct Committed {
     entry: Logged,
-    /// The term of the node that was first seen to know of it: the leader that committed it.
+    /// The term of the first node that was seen to commit the entry, which is the leader.
     in_term: u64,
     node: u64,
 }
@@ -81,7 +81,7 @@ struct Applied {
     node: u64,
 }
 
-/// What stands at index 1 of every log.
+/// The bootstrap entry at index 1 of every log.
 const FOUNDING: Logged = Logged { term: 1, content: 0 };
 
 #[derive(Clone, Debug)]
@@ -141,7 +141,7 @@ impl Checker {
         });
     }
 
-    /// Looks at what one event did to one node.
+    /// Checks the effects of one event on one node.
     pub(crate) fn check(&mut self, id: u64, node: Option<&Node>, facts: &[Fact]) {
         let Some(place) = (id as usize).checked_sub(1).filter(|place| *place < self.nodes.len()) else {
             return;
@@ -166,14 +166,14 @@ impl Checker {
         let known_last = ghost.last();
         if hard.commit < before || hard.commit > last.index {
             let text = format!(
-                "node {id} had committed up to {before}, and now up to {} of {} entries",
+                "node {id} moved its commit index from {before} to {}; its last index is {}",
                 hard.commit, last.index
             );
             self.violate(Invariant::CommitMonotone, &[id], hard.term, hard.commit, text);
         }
         if known_last != last.index {
             let text = format!(
-                "node {id} keeps a log up to {} and had up to {known_last} written",
+                "node {id} has a log up to index {}, but wrote up to {known_last}",
                 last.index
             );
             self.violate(Invariant::Fence, &[id], hard.term, last.index, text);
@@ -211,7 +211,7 @@ impl Checker {
             Fact::Configured { index, applied, config } => self.check_config(id, *index, *applied, config),
             Fact::StaleMembers { term } => {
                 let text =
-                    format!("node {id} stands in term {term} with two membership changes that it has not applied");
+                    format!("node {id} campaigns in term {term} with two unapplied membership changes");
                 self.violate(Invariant::ConfigurationSafety, &[id], *term, 0, text);
             }
             Fact::Unpolled(has_unpolled) => self.nodes[place].has_unpolled = *has_unpolled,
@@ -222,7 +222,8 @@ impl Checker {
         }
     }
 
-    /// Leader append-only, and log matching: by induction, an entry is what it was elsewhere and follows what it followed there.
+    /// Checks leader append-only and log matching. The latter follows by induction if each entry has the same content
+    /// and the same previous term in every log.
     fn check_logged(&mut self, id: u64, place: usize, leads: bool, first: u64, entries: &[Logged]) {
         let ghost = &mut self.nodes[place];
         let (last, term) = (ghost.last(), ghost.term);
@@ -230,7 +231,7 @@ impl Checker {
         let mut previous_term = ghost.term_at(first.saturating_sub(1)).unwrap_or(0);
         ghost.log.extend_from_slice(entries);
         if leads && first <= last {
-            let text = format!("leader {id} rewrote its log, which went up to {last}, from {first} on");
+            let text = format!("leader {id} overwrote its log from index {first} to {last}");
             self.violate(Invariant::LeaderAppendOnly, &[id], term, first, text);
         }
         for (entry, index) in entries.iter().zip(first..) {
@@ -242,11 +243,11 @@ impl Checker {
             let known = *self.entries.entry((index, entry.term)).or_insert(seen);
             if known.entry != *entry || known.previous_term != previous_term {
                 let what = match known.entry != *entry {
-                    true => "another",
-                    false => "after a different one",
+                    true => "different contents",
+                    false => "a different previous term",
                 };
                 let text = format!(
-                    "node {id} has an entry of term {} at {index}, node {} had {what}",
+                    "node {id} has an entry of term {} at {index}, but node {} had {what}",
                     entry.term, known.node
                 );
                 self.violate(Invariant::LogMatching, &[id, known.node], entry.term, index, text);
@@ -266,7 +267,7 @@ impl Checker {
         }
     }
 
-    /// Election safety and leader completeness.
+    /// Checks election safety and leader completeness.
     fn check_leader(&mut self, id: u64, place: usize, term: u64) {
         if self.leaders.get(&term) == Some(&id) {
             let text = format!("node {id} was elected twice in term {term}");
@@ -320,7 +321,7 @@ impl Checker {
         match self.applied.get(index as usize - 1) {
             None if self.applied.len() as u64 + 1 == index => self.applied.push(applied),
             None => {
-                let text = format!("node {id} applied entry {index}, and nobody those before it");
+                let text = format!("node {id} applied entry {index} before any node applied its predecessor");
                 self.violate(Invariant::StateMachineSafety, &[id], entry.term, index, text);
             }
             Some(first) if first.entry != entry || first.state != state => {
@@ -343,12 +344,13 @@ impl Checker {
         let known = self.applied.get(place).map(|applied| (applied.state, applied.node));
         if known.is_none_or(|(known, _)| known != state) {
             let node = known.map_or(id, |(_, node)| node);
-            let text = format!("node {id} loaded a snapshot at {index} that is not the state which entry {index} left");
+            let text = format!("node {id} loaded a snapshot at {index} that differs from the state after entry {index}");
             self.violate(Invariant::StateMachineSafety, &[id, node], 0, index, text);
         }
     }
 
-    /// Each membership follows the one before so that any two of their quorums meet (§4.1 and §4.3 of the dissertation).
+    /// Checks that nodes agree on each membership, and that the quorums of consecutive memberships intersect (§4.1 and
+    /// §4.3 of the dissertation).
     fn check_config(&mut self, id: u64, index: u64, applied: bool, config: &Membership) {
         let before = self.configs.range(..=index).next_back();
         let Some((&at, (known, node))) = before else {
@@ -358,13 +360,13 @@ impl Checker {
         let node = *node;
         if at == index || !applied {
             if known != config {
-                let text = format!("at {index} node {id} has the members {config}, node {node} {known}");
+                let text = format!("at {index} node {id} has the members {config}, but node {node} has {known}");
                 self.violate(Invariant::ConfigurationSafety, &[id, node], 0, index, text);
             }
             return;
         }
         let disjoint = disjoint_quorums(known, config).map(|(first, second)| {
-            format!("from {known} to {config} at {index}: the quorums {first} and {second} do not meet")
+            format!("from {known} to {config} at {index}: the quorums {first} and {second} do not intersect")
         });
         self.configs.insert(index, (config.clone(), id));
         if let Some(text) = disjoint {
@@ -372,7 +374,7 @@ impl Checker {
         }
     }
 
-    /// What of the past can be contradicted by the future of a state.
+    /// Writes the history that a later state could contradict, for the exhaustive search's state hash.
     pub(crate) fn describe(&self, into: &mut String) {
         use core::fmt::Write;
         for (term, node) in &self.leaders {
@@ -384,7 +386,7 @@ impl Checker {
     }
 }
 
-/// A quorum of each that have no member in common.
+/// Returns a quorum of each membership such that the two are disjoint, if such a pair exists.
 fn disjoint_quorums(first: &Membership, second: &Membership) -> Option<(IdSet, IdSet)> {
     let all: IdSet = first
         .voters()

@@ -1,4 +1,4 @@
-//! A Raft node as a machine of the world: its disk, and the state machine that its group replicates.
+//! A simulated Raft machine: a node, its disk, and the state machine that its group replicates.
 
 pub(crate) mod action;
 mod client;
@@ -44,34 +44,34 @@ pub(crate) use group::Group;
 use payload::Payload;
 use registers::Registers;
 
-/// What a group replicates.
+/// A replicated state machine.
 pub(crate) trait Replicated: Clone + fmt::Debug {
-    /// All of it, for a snapshot.
+    /// Serializes the whole state, for a snapshot.
     fn encode(&self) -> Vec<u8>;
 
-    /// Takes what a snapshot holds in place of what is here. An empty one holds nothing.
+    /// Replaces the state with a snapshot. An empty snapshot gives the empty state.
     fn load(&mut self, snapshot: &[u8]);
 
-    /// What of it is compared between machines that applied the entry at that index last.
+    /// Returns a hash that must be equal on all machines whose last applied entry is `index`.
     fn hash_at(&self, index: u64) -> u64;
 
-    /// Applies what an entry says, and answers whoever waits for it here.
+    /// Applies an entry, and replies to any client that is waiting for it on this machine.
     fn apply(&mut self, index: u64, data: &[u8], effects: &mut Effects);
 
-    /// The read that was asked for with that context takes place.
+    /// Serves the read that was requested with `context`.
     fn read(&mut self, context: &[u8], effects: &mut Effects);
 
-    /// The machine stops: it holds nothing, and nobody waits for it.
+    /// Drops the state and all pending requests.
     fn crash(&mut self);
 
-    /// What it holds, by name.
+    /// Returns the stored values by key.
     fn values(&self) -> BTreeMap<String, String>;
 
-    /// What is worth comparing, as text.
+    /// Writes the state as text, for state hashes.
     fn describe(&self, into: &mut String);
 }
 
-/// What a machine can be told to do, beside what messages and the clock tell it.
+/// An input to a machine other than a message or a tick.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Command {
     Campaign,
@@ -86,7 +86,7 @@ pub(crate) enum Command {
 }
 
 impl Command {
-    /// What an action tells a machine; none if it proposes something, for that is said by clients.
+    /// Returns the command for an action, or `None` for a proposal, whose encoding depends on the state machine.
     pub(crate) fn of(action: &RaftAction) -> Option<Self> {
         Some(match action {
             RaftAction::Propose { .. } => return None,
@@ -104,7 +104,7 @@ impl Command {
     }
 }
 
-/// What invariants look at.
+/// An observation for the invariant checker.
 #[derive(Clone, Debug)]
 pub(crate) enum Fact {
     /// The node started, with this log and hard state.
@@ -113,31 +113,31 @@ pub(crate) enum Fact {
         log: Vec<Logged>,
         vote: HardState,
     },
-    /// The log goes on from `first`; what stood there is gone.
+    /// Entries were written from index `first` on, replacing any that were there.
     Logged { first: u64, entries: Vec<Logged> },
-    /// The log starts anew behind a snapshot.
+    /// A snapshot replaced the log.
     Restored { index: u64, term: u64 },
     /// A vote is durable.
     Voted { term: u64, vote: u64 },
-    /// An entry was applied, and leaves this state.
+    /// An entry was applied. `state` is the hash of the resulting state.
     Applied { index: u64, entry: Logged, state: u64 },
-    /// The state machine's state is that of a snapshot.
+    /// The state machine loaded a snapshot.
     Loaded { index: u64, state: u64 },
-    /// The membership as of an index: by an entry that was applied, or by a snapshot.
+    /// The membership at an index, from an applied entry or from a snapshot.
     Configured {
         index: u64,
         applied: bool,
         config: Membership,
     },
-    /// The node stands for election although its log has two membership changes that it has not applied.
+    /// The node started an election although its log has two unapplied membership changes.
     StaleMembers { term: u64 },
     /// Whether the node has outputs that were not polled. Until they are, its log and commit index are not compared.
     Unpolled(bool),
-    /// The node takes nothing more, or read something else than was written.
+    /// The node is fenced, or data did not read back as it was written.
     Broken(String),
 }
 
-/// What is compared of an entry.
+/// An entry as the checker compares it: its term and a hash of its contents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Logged {
     pub(crate) term: u64,
@@ -162,24 +162,24 @@ pub(crate) struct RaftMachine<S = Registers> {
     id: u64,
     seed: u64,
     config: RaftConfig,
-    /// None while it is down.
+    /// `None` while the machine is down.
     node: Option<Node>,
     disk: Disk,
     state: S,
     applied: u64,
-    /// The members as of `applied`.
+    /// The membership as of `applied`.
     members: ConfState,
-    /// Entries that were handed out and are not applied yet.
+    /// The entries that the node has output for applying and that are not applied yet.
     applies: VecDeque<Entry>,
     pace: Pace,
-    /// How often it started: each life draws other timeouts.
+    /// The number of starts. It is mixed into the seed, so that each incarnation has different timeouts.
     lives: u64,
     soft_state: SoftState,
     hard_state: HardState,
 }
 
 impl<S: Replicated> RaftMachine<S> {
-    /// A machine that is down, with a state machine that holds nothing.
+    /// Creates a machine that is down, with `state` as its empty state machine.
     pub(crate) fn with(state: S, id: u64, seed: u64, config: &RaftConfig) -> Self {
         Self {
             id,
@@ -218,7 +218,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.applied
     }
 
-    /// The entries that its log has; none while it is down.
+    /// Returns the entries in the log, or none while the machine is down.
     pub(crate) fn log(&self) -> Vec<Entry> {
         let node = self.node.as_ref();
         node.map_or_else(Vec::new, |node| {
@@ -228,7 +228,8 @@ impl<S: Replicated> RaftMachine<S> {
 
     // ---- inputs
 
-    /// The state machine has the state of a snapshot. The node itself may be ahead of it, with another snapshot on its way to the disk.
+    /// Emits the facts for a state machine that has loaded a snapshot. The node may be ahead of it, with a newer
+    /// snapshot still being written.
     fn loaded(&self, members: &ConfState, effects: &mut Effects) {
         effects.raft.push(Fact::Loaded {
             index: self.applied,
@@ -268,7 +269,7 @@ impl<S: Replicated> RaftMachine<S> {
         let Some(node) = &mut self.node else {
             return;
         };
-        // Without timers only a leader's clock goes, for its heartbeats.
+        // With timers off, only the leader ticks, so that it sends heartbeats.
         if self.config.timers || self.soft_state.role == Role::Leader {
             let result = node.tick();
             self.note(result, effects);
@@ -277,7 +278,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.catch_up(effects);
     }
 
-    /// Another machine says something.
+    /// Handles a message from another node.
     pub(crate) fn receive(&mut self, message: Message, effects: &mut Effects) {
         self.step(message, effects);
         self.drain(effects);
@@ -300,12 +301,12 @@ impl<S: Replicated> RaftMachine<S> {
         }
     }
 
-    /// Whether the node takes what is to be decided; if not, who leads, as far as it knows, or 0.
+    /// Proposes an entry. If the node refuses, the error is the leader that it knows, or 0.
     pub(crate) fn propose(&mut self, data: &[u8], effects: &mut Effects) -> Result<(), u64> {
         self.ask(effects, |node| node.propose(data).map(drop))
     }
 
-    /// Whether the node finds out from when on its state machine may be read; if not, as above.
+    /// Requests a read index. If the node refuses, the error is the leader that it knows, or 0.
     pub(crate) fn read_index(&mut self, context: &[u8], effects: &mut Effects) -> Result<(), u64> {
         self.ask(effects, |node| node.read_index(context))
     }
@@ -353,7 +354,7 @@ impl<S: Replicated> RaftMachine<S> {
         })
     }
 
-    /// Keeps what the node says of an input.
+    /// Records an error that the node returned for an input.
     fn note(&self, result: Result<(), RaftError>, effects: &mut Effects) {
         let node = self.id;
         match result {
@@ -419,7 +420,7 @@ impl<S: Replicated> RaftMachine<S> {
         }
         if taken.is_ok() {
             self.disk.keep_snapshot(snapshot);
-            // An index that is compacted already is no loss.
+            // An error means that the index is already compacted, which is harmless.
             let _ = node.compact(index.saturating_sub(self.config.snapshot_keep));
             let node = self.id;
             effects.see(|| What::Snapshot { node, index });
@@ -430,7 +431,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.disk.is_writing()
     }
 
-    /// All that decides what it does next, but for clocks and chance.
+    /// Hashes all state that determines the machine's future behaviour, except timers and randomness.
     pub(crate) fn describe_future(&self, into: &mut Hasher) {
         let Some(node) = &self.node else {
             return;
@@ -450,7 +451,7 @@ impl<S: Replicated> RaftMachine<S> {
         }
     }
 
-    /// What is worth comparing, as text.
+    /// Writes the machine's state as text, for state hashes.
     pub(crate) fn describe(&self, into: &mut String) {
         let _ = writeln!(into, "node {} lives {}", self.id, self.lives);
         self.disk.describe(into);
@@ -473,7 +474,8 @@ impl<S: Replicated> RaftMachine<S> {
     }
 }
 
-/// Proposes a change as a forwarded one arrives. One that cannot be made then leaves an empty entry, as in etcd, which lessons show.
+/// Proposes a membership change as if it were forwarded. A change that is not allowed then becomes an empty entry, as
+/// in etcd. The lessons rely on this.
 fn propose_change(
     node: &mut Node,
     transition: ConfChangeTransition,
@@ -518,18 +520,18 @@ pub(crate) fn role_name(role: Role) -> &'static str {
     }
 }
 
-/// An entry in a few words.
+/// Returns a short description of an entry. It is part of state hashes.
 pub(crate) fn describe_entry(entry: &Entry) -> String {
     match entry.conf_change() {
         Ok(Some(change)) if change.changes.is_empty() => "leave".to_string(),
         Ok(Some(change)) => describe_changes(&change.changes),
         _ if entry.data.is_empty() => "-".to_string(),
-        // What comes behind a NUL is for machines.
+        // The data after a NUL is not meant for display.
         _ => String::from_utf8_lossy(entry.data.split(|byte| *byte == 0).next().unwrap_or_default()).into_owned(),
     }
 }
 
-/// As scripts write them: `+4`, `-1`, `~3`.
+/// Formats membership changes as in scripts: `+4`, `-1`, `~3`.
 pub(crate) fn describe_changes(changes: &[ConfChangeSingle]) -> String {
     let mut text = String::new();
     for change in changes {
@@ -545,7 +547,7 @@ pub(crate) fn describe_changes(changes: &[ConfChangeSingle]) -> String {
     text
 }
 
-/// A message in a few words.
+/// Writes a short description of a message. It is part of state hashes.
 pub(crate) fn describe_message(message: &Message, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     use MessageKind as Kind;
 

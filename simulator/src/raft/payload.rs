@@ -1,4 +1,4 @@
-//! What members of a Raft group and their clients say to each other.
+//! The messages between the members of a Raft group and their clients.
 
 use alloc::boxed::Box;
 use core::fmt;
@@ -12,7 +12,7 @@ use crate::payload::MessageKind;
 const REQUEST: MessageKind = MessageKind(64);
 const REPLY: MessageKind = MessageKind(65);
 
-/// Numbers below 64 are those of `raftpb`.
+/// Returns the name of a message kind. Numbers below 64 are those of `raftpb`.
 pub(crate) fn name(kind: MessageKind) -> Option<&'static str> {
     use RaftKind as Kind;
 
@@ -50,11 +50,11 @@ pub(crate) fn name(kind: MessageKind) -> Option<&'static str> {
 
 #[derive(Clone, Debug)]
 pub(crate) enum Payload {
-    /// What members of a group say to each other.
+    /// A message between two members.
     Message(Box<Message>),
-    /// What a client asks.
+    /// A client's request.
     Request(Request),
-    /// What it is answered.
+    /// The reply to a client's request.
     Reply { serial: u64, outcome: Outcome },
 }
 
@@ -67,7 +67,7 @@ impl Payload {
         }
     }
 
-    /// Rule 18 of `docs/raft-rules.md`: who sends a snapshot learns what became of it.
+    /// Returns whether the sender gets a delivery report, which is so for snapshots (rule 18 of `docs/raft-rules.md`).
     pub(crate) fn is_reported(&self) -> bool {
         matches!(self, Self::Message(message) if message.kind == RaftKind::Snap)
     }

@@ -1,4 +1,4 @@
-//! What can be asked about a Raft group.
+//! The questions that scripts can ask about a Raft group.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -8,7 +8,7 @@ use quorate::raft::{Node, Role};
 use super::{RaftMachine, Replicated, describe_entry, role_name};
 use crate::predicate::list;
 
-/// What can be asked, and how many arguments it takes.
+/// The questions, each with its number of arguments.
 pub(crate) const QUESTIONS: [(&str, usize); 20] = [
     ("leader", 0),
     ("leaders", 0),
@@ -49,12 +49,12 @@ fn at<S>(group: &[RaftMachine<S>], node: u64) -> Option<&RaftMachine<S>> {
     group.get((node as usize).checked_sub(1)?)
 }
 
-/// Who leads in the latest term.
+/// Returns the leader with the highest term.
 pub(crate) fn leader<S: Replicated>(group: &[RaftMachine<S>]) -> Option<u64> {
     leaders(group).max_by_key(|(_, term)| *term).map(|(node, _)| node)
 }
 
-/// Who believe that they lead, and in which terms.
+/// Returns the ID and term of every node that considers itself leader.
 pub(crate) fn leaders<S: Replicated>(group: &[RaftMachine<S>]) -> impl Iterator<Item = (u64, u64)> {
     let nodes = group.iter().filter_map(RaftMachine::node);
     let leading = nodes.filter(|node| node.soft_state().role == Role::Leader);
@@ -120,7 +120,7 @@ fn of_node<S: Replicated>(group: &[RaftMachine<S>], words: &[&str], node: u64) -
     })
 }
 
-/// Why a leader does not call an entry committed (§3.6.2 of the dissertation).
+/// Returns the reason why a node has not committed an entry (§3.6.2 of the dissertation).
 fn why(raft: &Node, index: u64) -> &'static str {
     let progress = raft.status().progress;
     let matched = |id| {
@@ -136,7 +136,7 @@ fn why(raft: &Node, index: u64) -> &'static str {
     }
 }
 
-/// Whether everybody who is up and a member has applied all that the leader's log has, and somebody leads.
+/// Returns whether there is a leader, and every member is up, is in its term and has applied its whole log.
 pub(crate) fn converged<S: Replicated>(group: &[RaftMachine<S>]) -> bool {
     let Some(raft) = leader(group)
         .and_then(|leader| at(group, leader))

@@ -1,4 +1,4 @@
-//! Why a node did something, or did not, in words for those who watch: what the core's traces say of it.
+//! Turns the core's traces into events that explain a node's decisions.
 
 use alloc::format;
 use alloc::string::String;
@@ -8,7 +8,7 @@ use quorate::raft::{MessageKind, Trace};
 use crate::event::What;
 use crate::payload::Effects;
 
-/// Shows what a trace says, if it is one of those that make a run understood.
+/// Records an event for a trace, if it is of a kind that helps to understand a run.
 pub(super) fn explain(node: u64, trace: &Trace, effects: &mut Effects) {
     let channel = match trace {
         Trace::VoteCast { kind, .. } if *kind == MessageKind::PreVote => "would vote",

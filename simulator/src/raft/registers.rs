@@ -1,4 +1,4 @@
-//! Registers as what a group replicates, and the clients who wait for them.
+//! Registers as the replicated state machine, and the handling of client requests.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
@@ -15,9 +15,9 @@ use crate::payload::Effects;
 #[derive(Clone, Debug)]
 pub(crate) struct Registers {
     store: Store,
-    /// Whether requests are known that were seen.
+    /// Whether client sessions detect repeated requests.
     sessions: bool,
-    /// Requests that wait to be applied.
+    /// The client and serial number of each request that is waiting to be applied.
     waiting: BTreeSet<(u64, u64)>,
 }
 
@@ -74,7 +74,7 @@ impl Replicated for Registers {
 }
 
 impl RaftMachine {
-    /// A machine that is down.
+    /// Creates a machine that is down.
     pub(crate) fn new(id: u64, seed: u64, config: &RaftConfig) -> Self {
         let registers = Registers {
             store: Store::default(),
@@ -92,7 +92,7 @@ impl RaftMachine {
         }
     }
 
-    /// A client asks for something.
+    /// Handles a client's request.
     fn request(&mut self, from: Address, request: Request, effects: &mut Effects) {
         if self.node.is_none() {
             return;
@@ -107,7 +107,7 @@ impl RaftMachine {
             }
             self.read_index(text.as_bytes(), effects)
         } else {
-            // It may be that only the answer was lost.
+            // The request may be a retry whose reply was lost.
             if self.config.sessions
                 && let Some((known, answer)) = self.state.store.session(request.client)
                 && *known == serial

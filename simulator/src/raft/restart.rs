@@ -15,7 +15,7 @@ use crate::event::What;
 use crate::payload::Effects;
 use crate::random::Random;
 
-/// What a state machine with a disk of its own keeps in a crash.
+/// The state that survives a crash if the state machine has a disk of its own.
 #[derive(Clone, Debug)]
 pub(super) struct DurableState {
     data: Vec<u8>,
@@ -31,7 +31,7 @@ pub(super) fn first_stored(id: u64, config: &RaftConfig) -> Stored {
 }
 
 impl<S: Replicated> RaftMachine<S> {
-    /// Gives a new machine the driver that the world's settings ask for.
+    /// Gives a new machine the driver that the world's settings select.
     pub(crate) fn with_driver_of(mut self, world: &crate::config::Config) -> Self {
         if world.setup.has_worst_driver() {
             self.pace = Pace::Worst(Worst::new(self.seed, self.id).into());
@@ -68,14 +68,14 @@ impl<S: Replicated> RaftMachine<S> {
         if *read != kept {
             effects
                 .raft
-                .push(Fact::Broken(format!("kept the members {kept}, read {read}")));
+                .push(Fact::Broken(format!("stored the members {kept}, but read {read}")));
         }
         self.node = Some(node);
         self.drain_now(effects);
         Ok(())
     }
 
-    /// Returns what the node is started with, and what the state machine starts from.
+    /// Returns the initial state of the node and that of the state machine.
     fn read_disks(&mut self) -> (Stored, DurableState) {
         let mut stored = match self.pace.worst() {
             // Without `applied`, the node takes the group's first snapshot as stored.
@@ -150,7 +150,7 @@ impl<S: Replicated> RaftMachine<S> {
 
     pub(crate) fn wipe(&mut self) {
         self.disk = Disk::new(match self.pace.worst() {
-            // It stores only what its node hands out.
+            // The worst driver stores only the node's outputs, so its disk starts blank.
             Some(worst) => {
                 worst.durable_state = None;
                 Stored::default()

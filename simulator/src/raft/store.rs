@@ -1,4 +1,5 @@
-//! The state machine that the group replicates: named registers, and a session for each client (§6.3 of Ongaro's dissertation).
+//! The state machine that the group replicates: named registers, and a session for each client (§6.3 of Ongaro's
+//! dissertation).
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -8,7 +9,7 @@ use core::fmt;
 
 use crate::operation::Op;
 
-/// What a client asks. As text, and in the log: `c1#2 x=1`.
+/// A client's request. As text, and in the log: `c1#2 x=1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Request {
     pub(crate) client: u64,
@@ -34,12 +35,12 @@ impl fmt::Display for Request {
     }
 }
 
-/// How an operation was answered.
+/// The reply to an operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
-    /// It took place, and answers this.
+    /// The operation was executed and returned this value.
     Done(String),
-    /// It was refused; perhaps by one who knows who leads.
+    /// The operation was refused, possibly with a hint about the leader.
     Refused {
         /// The leader, or 0.
         lead: u64,
@@ -60,12 +61,12 @@ impl fmt::Display for Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Store {
     values: BTreeMap<String, String>,
-    /// Each client's last operation and what it was answered.
+    /// The serial number and the result of each client's last operation.
     sessions: BTreeMap<u64, (u64, String)>,
 }
 
 impl Store {
-    /// Applies a request. None if it is one that its client has left behind.
+    /// Applies a request and returns its result, or `None` if it is older than its client's last one.
     pub(crate) fn apply(&mut self, request: &Request, sessions: bool) -> Option<String> {
         if sessions {
             match self.sessions.get(&request.client) {
@@ -100,7 +101,7 @@ impl Store {
         &self.values
     }
 
-    /// What the client's session says of an operation.
+    /// Returns the serial number and the result of the client's last operation.
     pub(crate) fn session(&self, client: u64) -> Option<&(u64, String)> {
         self.sessions.get(&client)
     }
@@ -112,7 +113,7 @@ impl Store {
         values.chain(sessions).collect()
     }
 
-    /// What cannot be read is passed over: it was written by [`encode`](Self::encode).
+    /// Parses the output of [`encode`](Self::encode). Malformed lines cannot occur there, and are ignored.
     pub(crate) fn decode(bytes: &[u8]) -> Self {
         let mut store = Self::default();
         for line in core::str::from_utf8(bytes).unwrap_or_default().lines() {

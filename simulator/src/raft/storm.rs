@@ -1,4 +1,4 @@
-//! Storms over a Raft group: its settings, and faults for it.
+//! Storms for a Raft group: random settings and faults.
 
 use alloc::format;
 use alloc::string::ToString;
@@ -17,14 +17,15 @@ use crate::payload::MessageKind;
 use crate::storm::{Draw, Fault, Pace, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// How long it storms.
+/// The duration of a storm.
 pub(crate) const LASTS: Time = 2 * SECOND;
 
-/// How long it may take in the calm until everything is right.
+/// The time allowed for recovery after a storm.
 pub(crate) const PATIENCE: Time = 10 * SECOND;
 
-/// Returns the storm of a seed. Of eight seeds, one changes leaders rapidly, one reboots candidates, one changes members all the time,
-/// and five mix all faults. The reboots, the changes and two of the mixed ones have the worst driver.
+/// Returns the storm for a seed. Of every eight seeds, one changes leaders rapidly, one reboots candidates, one changes
+/// the membership continuously, and five mix all faults. The reboots, the membership changes and two of the mixed
+/// storms use the worst driver.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut storm = match seed % 8 {
@@ -48,12 +49,13 @@ fn mixed(draw: &mut Draw, seed: u64) -> Storm {
     Storm { config, actions }
 }
 
-/// One machine after the other leads for a moment, and often what it appends reaches nobody. So the same indices are filled in many
-/// terms, as in figure 3.7 of Ongaro's dissertation. Entries travel one by one, that one may arrive and the next may not.
+/// Makes one machine after another lead briefly, often with its appends dropped. So the same indices are filled in many
+/// terms, as in figure 3.7 of Ongaro's dissertation. Each message carries one entry, so that one may arrive while the
+/// next is lost.
 fn whirl(draw: &mut Draw, seed: u64) -> Storm {
     let group = RaftConfig {
         nodes: 3,
-        // Nobody stands for election of itself before the next is told to.
+        // Long enough that no timer expires before the next `timeout` action.
         election_ticks: 30,
         max_message_size: 0,
         ..RaftConfig::default()
@@ -75,7 +77,7 @@ fn whirl(draw: &mut Draw, seed: u64) -> Storm {
         for (after, action) in [
             (0, Action::Restart(node)),
             (0, RaftAction::Timeout(node).into()),
-            // It may have stood in a term that is taken.
+            // The first campaign may have been for a term that is already taken.
             (again, RaftAction::Timeout(node).into()),
             (silent, silence(node, Some(Rule::Drop))),
             (ends, Action::Crash(node)),
@@ -90,7 +92,8 @@ fn whirl(draw: &mut Draw, seed: u64) -> Storm {
     Storm { config, actions }
 }
 
-/// A machine whose disk hangs stands for election, crashes, and stands again at once, while messages of its earlier life are late.
+/// Makes a machine with a stalled disk campaign, crash, and campaign again at once, while messages from before the
+/// crash are delayed.
 fn reboots(draw: &mut Draw, seed: u64) -> Storm {
     let group = RaftConfig {
         nodes: 3,
@@ -135,7 +138,7 @@ fn reboots(draw: &mut Draw, seed: u64) -> Storm {
     Storm { config, actions }
 }
 
-/// Members change all the time, while logs are compacted early and machines fall behind.
+/// Changes the membership continuously, while logs are compacted early and machines fall behind.
 fn reconfigurations(draw: &mut Draw, seed: u64) -> Storm {
     let group = RaftConfig {
         nodes: draw.pick(&[2, 3]),
@@ -169,7 +172,7 @@ fn reconfigurations(draw: &mut Draw, seed: u64) -> Storm {
             _ => (change(draw, config), None),
         }
     });
-    // One machine after the other falls behind, and often crashes while it catches up.
+    // One machine after another falls behind, and often crashes while it catches up.
     let mut at = 400 * MILLISECOND;
     while at < LASTS - 800 * MILLISECOND {
         let node = draw.node(&config);
@@ -210,7 +213,7 @@ fn push_steps(
     }
 }
 
-/// What a machine appends reaches nobody, or does again.
+/// Returns an action that drops a machine's appends or, without `rule`, lets them through again.
 fn silence(node: u64, rule: Option<Rule>) -> Action {
     let (kind, from, to) = (MessageKind::named("App"), Vec::from([Address::Node(node)]), Vec::new());
     match rule {
@@ -227,8 +230,9 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
     let group = RaftConfig {
         nodes,
         spares,
-        // Without either, a machine that is removed and knows nothing of it drives up the terms of learners, which a leader never
-        // hears of: they stay behind for ever, and that is as it is (rule 6 of `docs/raft-rules.md`).
+        // With neither pre-vote nor check-quorum, a node that is unaware of its removal drives up the learners' terms.
+        // The leader never learns of those terms, so the learners stay behind forever. This is expected (rule 6 of
+        // `docs/raft-rules.md`).
         prevote: prevote || (spares > 0 && !check_quorum),
         check_quorum,
         step_down_on_removal: draw.one_in(3),
@@ -265,7 +269,7 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
     }
 }
 
-/// A fault, and what ends it.
+/// Generates a fault and the action that ends it.
 fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let Setup::Raft(group) = &config.setup else {
         return (Vec::new(), None);
@@ -275,7 +279,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let time = draw.below(80 * MILLISECOND);
     match draw.below(26) {
         0..5 => (Vec::from([Action::Crash(node)]), Some(Action::Restart(node))),
-        // Right after something was proposed, writes are under way.
+        // Crash right after a proposal, while writes are in flight.
         5 => {
             let op = put(draw);
             let actions = Vec::from([RaftAction::Propose { node, op }.into(), Action::Crash(node)]);
@@ -341,7 +345,7 @@ fn put(draw: &mut Draw) -> Op {
     }
 }
 
-/// A change that whoever leads is asked for, for nobody knows who that will be.
+/// Generates a membership change and proposes it on a random node, because the leader is not known in advance.
 fn change(draw: &mut Draw, config: &Config) -> Vec<Action> {
     let count = 1 + draw.below(3);
     let mut changes: Vec<ConfChangeSingle> = Vec::new();

@@ -1,4 +1,4 @@
-//! What a Raft node shows of itself.
+//! The view of a Raft node.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -9,115 +9,115 @@ use quorate::raft::{ConfState, Entry, EntryKind, HardState, Status};
 use super::disk::Write;
 use super::{RaftMachine, Replicated, describe_entry, role_name};
 
-/// A member of a Raft group. Of one that is down it shows what its disk holds.
+/// The state of a member of a Raft group. For a member that is down, it shows the contents of its disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct RaftView {
-    /// `follower`, `pre-candidate`, `candidate`, `leader`, or `down`.
+    /// The role: `follower`, `pre-candidate`, `candidate`, `leader`, or `down`.
     pub role: &'static str,
-    /// Its term.
+    /// The current term.
     pub term: u64,
-    /// Whom it voted for in this term, or 0.
+    /// The node that it voted for in this term, or 0.
     pub vote: u64,
-    /// Who leads, as it believes, or 0.
+    /// The leader that it knows, or 0.
     pub lead: u64,
-    /// How far it knows the log to be committed.
+    /// The commit index.
     pub commit: u64,
-    /// How far it has applied it.
+    /// The index of the last applied entry.
     pub applied: u64,
-    /// The index of the first entry that its log has: what comes before is in its snapshot.
+    /// The index of the first entry in the log. Earlier entries are in the snapshot.
     pub first: u64,
-    /// The index of its last entry.
+    /// The index of the last entry in the log.
     pub last: u64,
-    /// Up to which index its log is durable.
+    /// The index of the last durable entry.
     pub durable: u64,
-    /// The index of its snapshot.
+    /// The index of the last entry that the snapshot covers.
     pub snapshot: u64,
-    /// The entries that its log has.
+    /// The entries in the log.
     pub log: Vec<EntryView>,
-    /// Ticks since it last heard of a leader; of a leader, since it last looked whether a quorum hears it.
+    /// The ticks since the node last heard from a leader. For a leader, the ticks since its last quorum check.
     pub election_elapsed: u64,
-    /// After how many of them it stands for election.
+    /// The number of elapsed ticks at which the node starts an election.
     pub election_timeout: u64,
-    /// The votes that it was given or refused in this election, by voter.
+    /// The votes granted to or withheld from the node in this election, ordered by voter.
     pub votes: Vec<VoteView>,
-    /// What a leader knows of each member.
+    /// A leader's replication progress for each member.
     pub progress: Vec<ProgressView>,
-    /// Whom it is about to hand leadership to, or 0.
+    /// The target of a leadership transfer in progress, or 0.
     pub transferee: u64,
-    /// The members, as it knows them.
+    /// The membership that the node knows.
     pub members: MembersView,
-    /// What its state machine holds.
+    /// The values in the state machine, by key.
     pub values: BTreeMap<String, String>,
-    /// What is being written to its disk, the oldest first.
+    /// The disk writes in flight, oldest first.
     pub writes: Vec<WriteView>,
-    /// Why it takes no more input, if so.
+    /// The reason why the node is fenced and rejects all input, if it is.
     pub fenced: Option<String>,
 }
 
-/// An entry of a log.
+/// An entry of a Raft log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct EntryView {
-    /// Its index.
+    /// The entry's log index.
     pub index: u64,
-    /// Its term.
+    /// The term in which the entry was created.
     pub term: u64,
-    /// `normal` or `conf-change`.
+    /// The kind of entry: `normal` or `conf-change`.
     pub kind: &'static str,
-    /// What it says: `c1#2 x=1`, `+4 -1`, or `-` for nothing.
+    /// A description of the contents: `c1#2 x=1`, `+4 -1`, or `-` for an empty entry.
     pub text: String,
 }
 
-/// A vote.
+/// A response to a candidate's vote request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct VoteView {
-    /// Whose.
+    /// The voter's node ID.
     pub voter: u64,
-    /// Whether it was given.
+    /// Whether the vote was granted.
     pub granted: bool,
 }
 
-/// What a leader knows of a member.
+/// A leader's replication progress for one member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct ProgressView {
-    /// The member.
+    /// The member's node ID.
     pub peer: u64,
-    /// The last entry that it is known to have.
+    /// The index of the last entry that the member is known to have.
     pub matched: u64,
-    /// The next entry that is sent to it.
+    /// The index of the next entry to send to the member.
     pub next: u64,
-    /// `probe`, `replicate` or `snapshot`.
+    /// The replication state: `probe`, `replicate` or `snapshot`.
     pub state: String,
-    /// The index of the snapshot on its way, or 0.
+    /// The index of the snapshot in flight to the member, or 0.
     pub pending_snapshot: u64,
-    /// Whether it was heard of since the leader last looked.
+    /// Whether the leader has heard from the member since its last quorum check.
     pub recent_active: bool,
-    /// Whether nothing is sent before an answer comes.
+    /// Whether appends to the member are paused until it replies.
     pub paused: bool,
-    /// How many messages are not acknowledged.
+    /// The number of unacknowledged append messages.
     pub inflight: usize,
-    /// Whether it has no vote.
+    /// Whether the member is a learner, which has no vote.
     pub learner: bool,
 }
 
-/// The members of a group.
+/// The membership of a Raft group.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct MembersView {
-    /// The voters; in a joint configuration those of the incoming half.
+    /// The voters. In a joint configuration, those of the incoming half.
     pub voters: Vec<u64>,
-    /// The voters of the outgoing half; none if the configuration is not joint.
+    /// The voters of the outgoing half. Empty unless the configuration is joint.
     pub outgoing: Vec<u64>,
-    /// Those who receive the log and have no vote.
+    /// The learners, which receive the log but do not vote.
     pub learners: Vec<u64>,
-    /// Voters of the outgoing half that will be learners.
+    /// The voters of the outgoing half that become learners when the joint configuration ends.
     pub learners_next: Vec<u64>,
 }
 
-/// What goes to a disk at once.
+/// A disk write in flight.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct WriteView {
@@ -125,9 +125,9 @@ pub struct WriteView {
     pub first: u64,
     /// The index of the last entry that is written, or 0.
     pub last: u64,
-    /// The term that is written, or 0 where the hard state stays as it is.
+    /// The term that is written, or 0 if the hard state is unchanged.
     pub term: u64,
-    /// The vote that is written with it, or 0.
+    /// The vote that is written with the term, or 0.
     pub vote: u64,
     /// The index of the snapshot that is written, or 0.
     pub snapshot: u64,

@@ -1,4 +1,4 @@
-//! What Rust can ask of a world of Raft, beside what any language can: the node's own values.
+//! Typed queries on a Raft world. They are for Rust only; all languages can ask questions as text.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,9 +10,9 @@ use super::{Group, RaftMachine};
 use crate::error::Error;
 use crate::world::World;
 
-/// Of a world of Raft. In one of another kind no machine is there, and nobody leads.
+/// Queries on a Raft world. In other kinds of world, they find no node and no leader.
 impl World {
-    /// What a machine knows and believes; `None` while it is down.
+    /// Returns the status of a Raft node, or `None` while it is down.
     ///
     /// # Errors
     /// [`Error::UnknownNode`].
@@ -20,7 +20,7 @@ impl World {
         Ok(self.member(node)?.node().map(Node::status))
     }
 
-    /// The entries that a machine's log has.
+    /// Returns the entries in a Raft node's log.
     ///
     /// # Errors
     /// [`Error::UnknownNode`], [`Error::Down`].
@@ -30,7 +30,7 @@ impl World {
         Ok(machine.log())
     }
 
-    /// What a machine's state machine has under a key.
+    /// Returns the value of `key` in a Raft node's state machine, or an empty string if it is not set.
     ///
     /// # Errors
     /// [`Error::UnknownNode`].
@@ -38,12 +38,12 @@ impl World {
         Ok(self.member(node)?.state().get(key))
     }
 
-    /// The machine that leads in the latest term, if one does.
+    /// Returns the Raft leader with the highest term, if there is one.
     pub fn leader(&self) -> Option<u64> {
         questions::leader(self.group()?.machines())
     }
 
-    /// The machines that believe that they lead, and in which terms.
+    /// Returns the ID and term of every Raft node that considers itself leader.
     pub fn leaders(&self) -> Vec<(u64, u64)> {
         self.group()
             .map_or_else(Vec::new, |group| questions::leaders(group.machines()).collect())
