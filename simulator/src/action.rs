@@ -190,8 +190,8 @@ impl Action {
                     .collect::<Result<_, _>>()?,
             ),
             ("heal", []) => Self::Heal,
-            ("slow", [who, by]) => Self::Slow {
-                address: address(who)?,
+            ("slow", [target, by]) => Self::Slow {
+                address: address(target)?,
                 by: time(by)?,
             },
             ("slow-disk", [n, by]) => Self::SlowDisk {
@@ -372,7 +372,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_printed_is_read() {
+    fn actions_round_trip_through_text() {
         for text in [
             "crash 3",
             "wipe 3",
@@ -410,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_action_is_refused() {
+    fn invalid_actions_are_rejected() {
         for text in [
             "",
             "crash",

@@ -146,8 +146,8 @@ struct Row {
 impl Row {
     fn new(lanes: &[char]) -> Self {
         let mut cells = vec![' '; lanes.len() * LANE];
-        for (place, lane) in lanes.iter().enumerate() {
-            cells[place * LANE] = *lane;
+        for (index, lane) in lanes.iter().enumerate() {
+            cells[index * LANE] = *lane;
         }
         Self {
             cells,

@@ -16,21 +16,21 @@ use crate::invariant::Violation;
 use crate::kind;
 use crate::network::{Address, Flight, GUESTS, Loss, Network, Rule, Selector};
 use crate::payload::{MessageKind, Payload};
-use crate::queue::{Due, Queue};
+use crate::queue::{Queue, Task};
 use crate::random::Random;
+use crate::recorder::Recorder;
 use crate::scene::{Here, Scene};
 use crate::time::Time;
 use crate::view::MachineView;
-use crate::watch::Watch;
 
 /// The simulated host of one machine: its faults, its disk timing and its random stream.
 #[derive(Clone, Debug)]
 struct Host {
     /// Incremented by each start and crash, so that tasks scheduled for an earlier incarnation are ignored.
-    life: u64,
+    incarnation: u64,
     paused: bool,
     /// The inputs that arrived while the machine was paused.
-    backlog: VecDeque<Due>,
+    backlog: VecDeque<Task>,
     /// How fast its clock runs, in parts per million above the nominal rate.
     drift: i64,
     slow_disk: Time,
@@ -51,9 +51,9 @@ pub(crate) struct Engine {
     /// The machines and clients.
     pub(crate) scene: Box<dyn Scene>,
     #[cfg(feature = "all-kinds")]
-    pub(crate) guests: crate::guest::lobby::Lobby,
+    pub(crate) guests: crate::guest::connections::Guests,
     /// The number of violations that were already recorded as events.
-    shown: usize,
+    recorded_violations: usize,
 }
 
 /// Builds the context that machines and clients get with each input. A macro borrows only the fields that it uses.
@@ -68,11 +68,11 @@ macro_rules! here {
 }
 
 impl Engine {
-    pub(crate) fn new(config: Config, watch: &mut Watch) -> Result<Self, Error> {
+    pub(crate) fn new(config: Config, recorder: &mut Recorder) -> Result<Self, Error> {
         config.validate()?;
         let machines = config.setup.machines();
         let host = |id| Host {
-            life: 0,
+            incarnation: 0,
             paused: false,
             backlog: VecDeque::new(),
             drift: 0,
@@ -87,17 +87,17 @@ impl Engine {
             network: Network::new(config.seed),
             hosts: (1..=machines).map(host).collect(),
             scene: kind::scene(&config),
-            shown: 0,
+            recorded_violations: 0,
             #[cfg(feature = "all-kinds")]
             guests: Default::default(),
             config,
         };
         for id in 1..=machines {
-            engine.start(id, watch)?;
+            engine.start(id, recorder)?;
         }
         for id in 1..=engine.config.busy_clients() {
-            engine.scene.begin(id, here!(engine), &mut watch.effects);
-            engine.settle(Address::Client(id), watch);
+            engine.scene.begin(id, here!(engine), &mut recorder.effects);
+            engine.apply_effects(Address::Client(id), recorder);
         }
         Ok(engine)
     }
@@ -108,10 +108,10 @@ impl Engine {
     }
 
     /// Processes the next event that is due by `by`, skipping stale tasks. Returns whether there was one.
-    pub(crate) fn step(&mut self, by: Time, watch: &mut Watch) -> bool {
-        while let Some((at, due)) = self.queue.pop_by(by) {
+    pub(crate) fn step(&mut self, by: Time, recorder: &mut Recorder) -> bool {
+        while let Some((at, task)) = self.queue.pop_by(by) {
             self.now = self.now.max(at);
-            if self.happen(due, watch) {
+            if self.run_task(task, recorder) {
                 self.events += 1;
                 return true;
             }
@@ -120,88 +120,89 @@ impl Engine {
     }
 
     /// Runs a task. Returns whether it counts as an event; one that is stale or deferred does not.
-    fn happen(&mut self, due: Due, watch: &mut Watch) -> bool {
-        if let Some(node) = self.paused_receiver(due) {
+    fn run_task(&mut self, task: Task, recorder: &mut Recorder) -> bool {
+        if let Some(node) = self.paused_receiver(task) {
             let backlog = &mut self.hosts[node as usize - 1].backlog;
             // However long the pause, the machine catches up on one tick only. The comparison includes the incarnation,
             // because an earlier one's tick is ignored.
-            if !(matches!(due, Due::Tick { .. }) && backlog.contains(&due)) {
-                backlog.push_back(due);
+            if !(matches!(task, Task::Tick { .. }) && backlog.contains(&task)) {
+                backlog.push_back(task);
             }
             return false;
         }
-        match due {
-            Due::Tick { node, life } => {
-                if !self.lives(node, life) {
+        match task {
+            Task::Tick { node, incarnation } => {
+                if !self.is_current(node, incarnation) {
                     return false;
                 }
-                self.scene.tick(node, here!(self), &mut watch.effects);
+                self.scene.tick(node, here!(self), &mut recorder.effects);
                 self.schedule_tick(node);
-                self.settle(Address::Node(node), watch);
+                self.apply_effects(Address::Node(node), recorder);
                 #[cfg(feature = "all-kinds")]
-                self.follow(node, watch);
+                self.notify_guests(node, recorder);
             }
-            Due::Durable { node, life } => {
-                if !self.lives(node, life) {
+            Task::Durable { node, incarnation } => {
+                if !self.is_current(node, incarnation) {
                     return false;
                 }
-                self.scene.durable(node, here!(self), &mut watch.effects);
-                self.settle(Address::Node(node), watch);
+                self.scene.durable(node, here!(self), &mut recorder.effects);
+                self.apply_effects(Address::Node(node), recorder);
             }
-            Due::Crash { node, life } => {
-                if !self.lives(node, life) {
+            Task::Crash { node, incarnation } => {
+                if !self.is_current(node, incarnation) {
                     return false;
                 }
-                self.crash(node, watch);
+                self.crash(node, recorder);
                 let host = &mut self.hosts[node as usize - 1];
-                let (at, life) = (self.now + host.random.below(QUICK_RESTART), host.life);
-                self.queue.push(at, Due::Restart { node, life });
+                let (at, incarnation) = (self.now + host.random.below(QUICK_RESTART), host.incarnation);
+                self.queue.push(at, Task::Restart { node, incarnation });
             }
-            Due::Restart { node, life } => {
-                if self.hosts[node as usize - 1].life != life {
+            Task::Restart { node, incarnation } => {
+                if self.hosts[node as usize - 1].incarnation != incarnation {
                     return false;
                 }
-                if let Err(error) = self.start(node, watch) {
+                if let Err(error) = self.start(node, recorder) {
                     // It stays down, and a `restart` action returns the same error.
                     let text = alloc::format!("restart {node}: {error}");
-                    self.see(|| What::Acted { text }, watch);
+                    self.record(|| What::Acted { text }, recorder);
                 }
             }
-            Due::Report { node, peer, ok } => {
+            Task::Report { node, peer, ok } => {
                 if !self.is_up(node) {
                     return false;
                 }
-                self.scene.report(node, peer, ok, here!(self), &mut watch.effects);
-                self.settle(Address::Node(node), watch);
+                self.scene.report(node, peer, ok, here!(self), &mut recorder.effects);
+                self.apply_effects(Address::Node(node), recorder);
             }
-            Due::Deliver { flight } => return self.arrive(flight, watch),
-            Due::Wake { client, token } => {
-                let counts = self.scene.wake(client, token, here!(self), &mut watch.effects);
-                self.settle(Address::Client(client), watch);
+            Task::Deliver { flight } => return self.arrive(flight, recorder),
+            Task::Wake { client, token } => {
+                let counts = self.scene.wake(client, token, here!(self), &mut recorder.effects);
+                self.apply_effects(Address::Client(client), recorder);
                 return counts;
             }
         }
         true
     }
 
-    fn paused_receiver(&self, due: Due) -> Option<u64> {
-        let node = match due {
-            Due::Tick { node, .. } | Due::Durable { node, .. } | Due::Report { node, .. } => node,
-            Due::Deliver { flight } => match self.network.get(flight)?.to {
+    fn paused_receiver(&self, task: Task) -> Option<u64> {
+        let node = match task {
+            Task::Tick { node, .. } | Task::Durable { node, .. } | Task::Report { node, .. } => node,
+            Task::Deliver { flight } => match self.network.get(flight)?.to {
                 Address::Node(node) => node,
                 Address::Client(_) => return None,
             },
-            Due::Wake { .. } | Due::Crash { .. } | Due::Restart { .. } => return None,
+            Task::Wake { .. } | Task::Crash { .. } | Task::Restart { .. } => return None,
         };
         self.hosts.get((node as usize).checked_sub(1)?)?.paused.then_some(node)
     }
 
     /// Notifies the guests of a machine that it has ticked or crashed.
     #[cfg(feature = "all-kinds")]
-    fn follow(&mut self, node: u64, watch: &mut Watch) {
-        self.guests.follow(node, &*self.scene, here!(self), &mut watch.effects);
-        if !watch.effects.sends.is_empty() {
-            self.settle(GUESTS, watch);
+    fn notify_guests(&mut self, node: u64, recorder: &mut Recorder) {
+        self.guests
+            .node_changed(node, &*self.scene, here!(self), &mut recorder.effects);
+        if !recorder.effects.sends.is_empty() {
+            self.apply_effects(GUESTS, recorder);
         }
     }
 
@@ -214,121 +215,121 @@ impl Engine {
     }
 
     /// Returns whether the machine is up and has not restarted since the given incarnation.
-    fn lives(&self, node: u64, life: u64) -> bool {
-        self.host(node).is_some_and(|host| host.life == life) && self.scene.is_up(node)
+    fn is_current(&self, node: u64, incarnation: u64) -> bool {
+        self.host(node).is_some_and(|host| host.incarnation == incarnation) && self.scene.is_up(node)
     }
 
     // ---- machines
 
-    fn start(&mut self, node: u64, watch: &mut Watch) -> Result<(), Error> {
-        self.scene.start(node, here!(self), &mut watch.effects)?;
+    fn start(&mut self, node: u64, recorder: &mut Recorder) -> Result<(), Error> {
+        self.scene.start(node, here!(self), &mut recorder.effects)?;
         let (now, tick) = (self.now, self.config.tick);
         let host = &mut self.hosts[node as usize - 1];
-        host.life += 1;
+        host.incarnation += 1;
         host.paused = false;
         host.disk_free = now;
         host.backlog.clear();
-        let life = host.life;
+        let incarnation = host.incarnation;
         // A random offset keeps the clocks from ticking at the same moment.
         let first = now + 1 + host.random.below(tick);
-        self.queue.push(first, Due::Tick { node, life });
-        self.settle(Address::Node(node), watch);
+        self.queue.push(first, Task::Tick { node, incarnation });
+        self.apply_effects(Address::Node(node), recorder);
         Ok(())
     }
 
     fn schedule_tick(&mut self, node: u64) {
         let host = &self.hosts[node as usize - 1];
-        let life = host.life;
+        let incarnation = host.incarnation;
         let million = 1_000_000i128;
         let tick = self.scene.tick_after(node, here!(self)).unwrap_or(self.config.tick);
         let tick = i128::from(tick) * million / (million + i128::from(host.drift)).max(1);
         let at = self.now + (tick.clamp(1, i128::from(crate::config::MAX_TIME)) as Time);
-        self.queue.push(at, Due::Tick { node, life });
+        self.queue.push(at, Task::Tick { node, incarnation });
     }
 
-    fn crash(&mut self, node: u64, watch: &mut Watch) {
+    fn crash(&mut self, node: u64, recorder: &mut Recorder) {
         let host = &mut self.hosts[node as usize - 1];
         let torn = self.config.torn_writes;
-        self.scene.crash(node, &mut host.random, torn, &mut watch.effects);
-        host.life += 1;
+        self.scene.crash(node, &mut host.random, torn, &mut recorder.effects);
+        host.incarnation += 1;
         host.paused = false;
         // Messages that arrived during a pause are lost with the machine.
         let backlog = core::mem::take(&mut host.backlog);
-        self.settle(Address::Node(node), watch);
+        self.apply_effects(Address::Node(node), recorder);
         #[cfg(feature = "all-kinds")]
-        self.follow(node, watch);
-        for due in backlog {
-            if let Due::Deliver { flight } = due {
-                self.lose(flight, Loss::Down, watch);
+        self.notify_guests(node, recorder);
+        for task in backlog {
+            if let Task::Deliver { flight } = task {
+                self.lose(flight, Loss::Down, recorder);
             }
         }
     }
 
     /// Applies the effects of an input to a machine or a client, and checks the invariants.
-    fn settle(&mut self, who: Address, watch: &mut Watch) {
-        let mut effects = core::mem::take(&mut watch.effects);
-        watch.take(&mut effects, self.events, self.now);
-        if let Address::Node(node) = who {
+    fn apply_effects(&mut self, target: Address, recorder: &mut Recorder) {
+        let mut effects = core::mem::take(&mut recorder.effects);
+        recorder.record_effects(&mut effects, self.events, self.now);
+        if let Address::Node(node) = target {
             if effects.crash_soon {
                 self.schedule_crash(node);
             }
             self.begin_writes(node, effects.writes);
         }
         for (to, payload) in effects.sends.drain(..) {
-            self.send(who, to, payload, watch);
+            self.send(target, to, payload, recorder);
         }
-        if let (Address::Client(client), Some((token, wait))) = (who, effects.wake) {
-            self.queue.push(self.now + wait, Due::Wake { client, token });
+        if let (Address::Client(client), Some((token, wait))) = (target, effects.wake) {
+            self.queue.push(self.now + wait, Task::Wake { client, token });
         }
         #[cfg(feature = "all-kinds")]
-        self.guests.look(who, &effects);
-        self.scene.look(who, &mut effects);
-        watch.take(&mut effects, self.events, self.now);
-        self.see_violations(watch);
-        watch.put_back(effects);
+        self.guests.observe(target, &effects);
+        self.scene.look(target, &mut effects);
+        recorder.record_effects(&mut effects, self.events, self.now);
+        self.record_violations(recorder);
+        recorder.recycle(effects);
     }
 
     /// Schedules a crash shortly before or after the time at which a write started now would complete.
     fn schedule_crash(&mut self, node: u64) {
         let host = &mut self.hosts[node as usize - 1];
         let write = self.config.disk + self.config.disk_jitter + host.slow_disk;
-        let (at, life) = (self.now + host.random.below(write + write / 2), host.life);
-        self.queue.push(at, Due::Crash { node, life });
+        let (at, incarnation) = (self.now + host.random.below(write + write / 2), host.incarnation);
+        self.queue.push(at, Task::Crash { node, incarnation });
     }
 
     fn begin_writes(&mut self, node: u64, writes: usize) {
         let host = &mut self.hosts[node as usize - 1];
-        let life = host.life;
+        let incarnation = host.incarnation;
         for _ in 0..writes {
-            let takes = self.config.disk + host.random.below(self.config.disk_jitter + 1) + host.slow_disk;
-            host.disk_free = host.disk_free.max(self.now + takes);
-            self.queue.push(host.disk_free, Due::Durable { node, life });
+            let duration = self.config.disk + host.random.below(self.config.disk_jitter + 1) + host.slow_disk;
+            host.disk_free = host.disk_free.max(self.now + duration);
+            self.queue.push(host.disk_free, Task::Durable { node, incarnation });
         }
     }
 
-    fn see_violations(&mut self, watch: &mut Watch) {
+    fn record_violations(&mut self, recorder: &mut Recorder) {
         let found = self.scene.violations();
-        for Violation { invariant, text, .. } in &found[self.shown.min(found.len())..] {
-            self.see(
+        for Violation { invariant, text, .. } in &found[self.recorded_violations.min(found.len())..] {
+            self.record(
                 || What::Violated {
                     invariant: invariant.name(),
                     text: text.clone(),
                 },
-                watch,
+                recorder,
             );
         }
-        self.shown = found.len();
+        self.recorded_violations = found.len();
     }
 
-    fn see(&self, what: impl FnOnce() -> What, watch: &mut Watch) {
-        watch.see(self.events, self.now, what);
+    fn record(&self, what: impl FnOnce() -> What, recorder: &mut Recorder) {
+        recorder.record(self.events, self.now, what);
     }
 
     // ---- messages
 
-    fn send(&mut self, from: Address, to: Address, payload: Payload, watch: &mut Watch) {
+    fn send(&mut self, from: Address, to: Address, payload: Payload, recorder: &mut Recorder) {
         let (kind, reported) = (payload.kind(), payload.is_reported());
-        let text = if watch.is_curious() {
+        let text = if recorder.is_recording() {
             payload.to_string()
         } else {
             String::new()
@@ -336,7 +337,7 @@ impl Engine {
         let sent = self.network.send(&self.config, self.now, from, to, payload);
         if let Some(why) = sent.loss {
             let message = None;
-            self.see(
+            self.record(
                 || What::Lost {
                     message,
                     kind,
@@ -344,12 +345,12 @@ impl Engine {
                     to,
                     why,
                 },
-                watch,
+                recorder,
             );
             self.report(reported, from, to, false);
         }
         for id in sent.flights.into_iter().flatten() {
-            self.see(
+            self.record(
                 || What::Sent {
                     message: id,
                     kind,
@@ -357,7 +358,7 @@ impl Engine {
                     to,
                     text: text.clone(),
                 },
-                watch,
+                recorder,
             );
             self.schedule_arrival(id);
         }
@@ -365,16 +366,16 @@ impl Engine {
 
     fn schedule_arrival(&mut self, id: u64) {
         if let Some(flight) = self.network.get(id).filter(|flight| !flight.held) {
-            self.queue.push(flight.arrives, Due::Deliver { flight: id });
+            self.queue.push(flight.arrives, Task::Deliver { flight: id });
         }
     }
 
-    fn arrive(&mut self, id: u64, watch: &mut Watch) -> bool {
+    fn arrive(&mut self, id: u64, recorder: &mut Recorder) -> bool {
         // The message may have been dropped, held or delayed since this delivery was scheduled.
         let Some(flight) = self.network.get(id) else {
             return false;
         };
-        if flight.held || flight.arrives > self.now || !flight.is_first_in_line() {
+        if flight.held || flight.arrives > self.now || !flight.is_first_in_stream() {
             return false;
         }
         let (from, to) = (flight.from, flight.to);
@@ -383,20 +384,20 @@ impl Engine {
                 // TCP retransmits it until the link is restored.
                 return false;
             }
-            self.lose(id, Loss::Cut, watch);
+            self.lose(id, Loss::Cut, recorder);
             return true;
         }
         if matches!(to, Address::Node(node) if !self.is_up(node)) {
-            self.lose(id, Loss::Down, watch);
+            self.lose(id, Loss::Down, recorder);
             return true;
         }
         let Some(flight) = self.network.take(id) else {
             return false;
         };
-        self.move_up(&flight);
+        self.schedule_successor(&flight);
         let Flight { sent, payload, .. } = flight;
         let kind = payload.kind();
-        self.see(
+        self.record(
             || What::Delivered {
                 message: id,
                 kind,
@@ -405,44 +406,44 @@ impl Engine {
                 sent,
                 text: payload.to_string(),
             },
-            watch,
+            recorder,
         );
         self.report(payload.is_reported(), from, to, true);
-        let effects = &mut watch.effects;
+        let effects = &mut recorder.effects;
         match to {
             Address::Node(node) => self.scene.deliver(node, from, payload, here!(self), effects),
             #[cfg(feature = "all-kinds")]
-            GUESTS => self.guests.answer(payload, &*self.scene, here!(self), effects),
+            GUESTS => self.guests.deliver(payload, &*self.scene, here!(self), effects),
             Address::Client(client) => self.scene.answer(client, payload, here!(self), effects),
         }
-        self.settle(to, watch);
+        self.apply_effects(to, recorder);
         true
     }
 
     /// Schedules the next message of the connection if it was only waiting for `taken`.
-    fn move_up(&mut self, taken: &Flight) {
+    fn schedule_successor(&mut self, taken: &Flight) {
         if let Some(next) = self.network.first_after(taken)
             && self.network.get(next).is_some_and(|flight| flight.arrives <= self.now)
         {
-            self.queue.push(self.now, Due::Deliver { flight: next });
+            self.queue.push(self.now, Task::Deliver { flight: next });
         }
     }
 
     /// Reschedules the messages that were waiting for a cut link which is now restored.
-    fn send_late(&mut self) {
-        for id in self.network.late(self.now) {
+    fn resend_overdue(&mut self) {
+        for id in self.network.overdue(self.now) {
             self.arrive_at(id, self.now + self.config.latency);
         }
     }
 
-    fn lose(&mut self, id: u64, why: Loss, watch: &mut Watch) {
+    fn lose(&mut self, id: u64, why: Loss, recorder: &mut Recorder) {
         if let Some(flight) = self.network.take(id) {
-            self.move_up(&flight);
+            self.schedule_successor(&flight);
             let Flight { from, to, payload, .. } = flight;
             let reset = payload.reset().filter(|_| why == Loss::Down);
             let (kind, reported) = (payload.kind(), payload.is_reported());
             let message = Some(id);
-            self.see(
+            self.record(
                 || What::Lost {
                     message,
                     kind,
@@ -450,12 +451,12 @@ impl Engine {
                     to,
                     why,
                 },
-                watch,
+                recorder,
             );
             self.report(reported, from, to, false);
             if let Some(reset) = reset {
                 // The host of a stopped process replies with a reset.
-                self.send(to, from, reset, watch);
+                self.send(to, from, reset, recorder);
             }
         }
     }
@@ -464,7 +465,7 @@ impl Engine {
     fn report(&mut self, reported: bool, from: Address, to: Address, ok: bool) {
         if let (true, Address::Node(node), Address::Node(peer)) = (reported, from, to) {
             let after = if ok { self.config.latency } else { self.config.timeout };
-            self.queue.push(self.now + after, Due::Report { node, peer, ok });
+            self.queue.push(self.now + after, Task::Report { node, peer, ok });
         }
     }
 
@@ -472,51 +473,51 @@ impl Engine {
 
     /// Applies an action. On error nothing has changed, except for [`Error::Refused`], which comes from a machine that
     /// processed the action.
-    pub(crate) fn act(&mut self, action: &Action, watch: &mut Watch) -> Result<(), Error> {
+    pub(crate) fn act(&mut self, action: &Action, recorder: &mut Recorder) -> Result<(), Error> {
         self.check_action(action)?;
         #[cfg(feature = "all-kinds")]
         if let Action::Guest(link, action) = action {
             self.guests
-                .act(*link, action, &*self.scene, here!(self), &mut watch.effects);
-            self.settle(GUESTS, watch);
+                .act(*link, action, &*self.scene, here!(self), &mut recorder.effects);
+            self.apply_effects(GUESTS, recorder);
             return Ok(());
         }
-        self.see(
+        self.record(
             || What::Acted {
                 text: action.to_string(),
             },
-            watch,
+            recorder,
         );
         match action {
-            Action::Crash(node) => self.crash(*node, watch),
-            Action::Restart(node) => self.start(*node, watch)?,
+            Action::Crash(node) => self.crash(*node, recorder),
+            Action::Restart(node) => self.start(*node, recorder)?,
             Action::Wipe(node) => self.scene.wipe(*node),
             Action::Pause(node) => {
                 self.hosts[*node as usize - 1].paused = true;
-                self.see(
+                self.record(
                     || What::Paused {
                         node: *node,
                         paused: true,
                     },
-                    watch,
+                    recorder,
                 );
             }
-            Action::Resume(node) => self.resume(*node, watch),
+            Action::Resume(node) => self.resume(*node, recorder),
             Action::Ask { client, op, node } => {
-                self.scene.ask(*client, op, *node, here!(self), &mut watch.effects);
-                self.settle(Address::Client(*client), watch);
+                self.scene.ask(*client, op, *node, here!(self), &mut recorder.effects);
+                self.apply_effects(Address::Client(*client), recorder);
             }
             Action::Cut { from, to } => self.network.cut(*from, *to),
             Action::Mend { from, to } => {
                 self.network.mend(*from, *to);
-                self.send_late();
+                self.resend_overdue();
             }
             Action::Partition(parts) => self.partition(parts),
             Action::Heal => {
                 self.network.heal();
                 self.network.clear_rules();
                 self.release_all();
-                self.send_late();
+                self.resend_overdue();
                 for host in &mut self.hosts {
                     host.slow_disk = 0;
                 }
@@ -536,7 +537,7 @@ impl Engine {
                     {
                         // TCP retransmits a lost segment.
                         Some((Some(_), arrives)) => self.arrive_at(id, arrives.max(self.now) + RETRANSMISSION),
-                        _ => self.lose(id, Loss::Dropped, watch),
+                        _ => self.lose(id, Loss::Dropped, recorder),
                     }
                 }
             }
@@ -595,9 +596,9 @@ impl Engine {
             Action::Guest(..) => {}
             Action::StopClients => self.scene.stop_clients(),
             Action::Deed(deed) => {
-                let result = self.scene.act(deed, here!(self), &mut watch.effects);
+                let result = self.scene.act(deed, here!(self), &mut recorder.effects);
                 let last = Address::Client(self.scene.clients());
-                self.settle(deed.address().unwrap_or(last), watch);
+                self.apply_effects(deed.address().unwrap_or(last), recorder);
                 result?;
             }
             Action::Set { name, value } => {
@@ -638,7 +639,7 @@ impl Engine {
             }
             .and_then(|()| self.scene.check(deed)),
             Action::SlowDisk { node, .. } | Action::Drift { node, .. } => host(*node).map(drop),
-            Action::Slow { address: who, .. } => address(who),
+            Action::Slow { address: target, .. } => address(target),
             Action::Cut { from, to } | Action::Mend { from, to } => address(from).and_then(|()| address(to)),
             Action::Partition(parts) => parts.iter().flatten().try_for_each(address),
             Action::Rule { from, to, .. } | Action::Release { from, to, .. } => {
@@ -660,7 +661,7 @@ impl Engine {
                 true => Err(Error::NoSuchMessage(which.to_string())),
                 false => Ok(()),
             },
-            Action::Set { name, .. } => match DIALS.contains(&name.as_str()) {
+            Action::Set { name, .. } => match RUNTIME_SETTINGS.contains(&name.as_str()) {
                 true => Ok(()),
                 false => Err(Error::UnknownSetting(name.clone())),
             },
@@ -672,24 +673,24 @@ impl Engine {
         }
     }
 
-    fn resume(&mut self, node: u64, watch: &mut Watch) {
+    fn resume(&mut self, node: u64, recorder: &mut Recorder) {
         let host = &mut self.hosts[node as usize - 1];
         host.paused = false;
-        for due in core::mem::take(&mut host.backlog) {
-            self.queue.push(self.now, due);
+        for task in core::mem::take(&mut host.backlog) {
+            self.queue.push(self.now, task);
         }
-        self.see(|| What::Paused { node, paused: false }, watch);
+        self.record(|| What::Paused { node, paused: false }, recorder);
     }
 
     fn partition(&mut self, parts: &[Vec<Address>]) {
         self.network.heal();
         self.partition_parts(parts);
-        self.send_late();
+        self.resend_overdue();
     }
 
     fn partition_parts(&mut self, parts: &[Vec<Address>]) {
-        for (place, part) in parts.iter().enumerate() {
-            let others = parts.iter().enumerate().filter(|(other, _)| *other != place);
+        for (index, part) in parts.iter().enumerate() {
+            let others = parts.iter().enumerate().filter(|(other, _)| *other != index);
             for (from, to) in
                 others.flat_map(|(_, other)| part.iter().flat_map(move |from| other.iter().map(move |to| (from, to))))
             {
@@ -700,16 +701,16 @@ impl Engine {
 
     fn set_rules(&mut self, kind: Option<MessageKind>, from: &[Address], to: &[Address], rule: Option<Rule>) {
         let nodes = (1..=self.hosts.len() as u64).map(Address::Node);
-        let everybody: Vec<Address> = nodes.chain((1..=self.scene.clients()).map(Address::Client)).collect();
-        let meant = |list: &[Address]| {
+        let all_addresses: Vec<Address> = nodes.chain((1..=self.scene.clients()).map(Address::Client)).collect();
+        let expand = |list: &[Address]| {
             if list.is_empty() {
-                everybody.clone()
+                all_addresses.clone()
             } else {
                 list.to_vec()
             }
         };
-        for from in meant(from) {
-            for to in meant(to) {
+        for from in expand(from) {
+            for to in expand(to) {
                 self.network.set_rule(kind, from, to, rule);
             }
         }
@@ -744,10 +745,14 @@ impl Engine {
     pub(crate) fn machine_views(&self) -> Vec<MachineView> {
         let mut views: Vec<MachineView> = (1..=self.node_count()).map(|node| self.machine_view(node)).collect();
         // Tasks of an earlier incarnation are stale.
-        for (at, due) in self.queue.iter() {
-            match due {
-                Due::Tick { node, life } if self.lives(node, life) => views[node as usize - 1].next_tick = Some(at),
-                Due::Durable { node, life } if self.lives(node, life) => views[node as usize - 1].durable_at.push(at),
+        for (at, task) in self.queue.iter() {
+            match task {
+                Task::Tick { node, incarnation } if self.is_current(node, incarnation) => {
+                    views[node as usize - 1].next_tick = Some(at)
+                }
+                Task::Durable { node, incarnation } if self.is_current(node, incarnation) => {
+                    views[node as usize - 1].durable_at.push(at)
+                }
                 _ => {}
             }
         }
@@ -806,7 +811,7 @@ const RETRANSMISSION: Time = 200_000;
 const QUICK_RESTART: Time = 20_000;
 
 /// The settings that the `set` action can change during a run.
-const DIALS: [&str; 11] = [
+const RUNTIME_SETTINGS: [&str; 11] = [
     "latency",
     "jitter",
     "loss",

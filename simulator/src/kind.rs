@@ -27,15 +27,15 @@ use crate::time::Time;
 /// Evaluates one expression for whichever kind `$value` holds. Without `all-kinds`, kinds other than Raft are never
 /// constructed, and give `otherwise`.
 macro_rules! of_any_kind {
-    ($value:expr, $own:ident => $does:expr, otherwise $otherwise:expr) => {
+    ($value:expr, $inner:ident => $body:expr, otherwise $otherwise:expr) => {
         match $value {
-            Self::Raft($own) => $does,
+            Self::Raft($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::Sentinel($own) => $does,
+            Self::Sentinel($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::Cluster($own) => $does,
+            Self::Cluster($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::Revision($own) => $does,
+            Self::Revision($inner) => $body,
             #[cfg(not(feature = "all-kinds"))]
             _ => $otherwise,
         }
@@ -147,7 +147,7 @@ impl Kind {
     }
 
     /// Returns the duration of a storm.
-    pub(crate) fn storm_lasts(self) -> Time {
+    pub(crate) fn storm_duration(self) -> Time {
         match self {
             Self::Raft => raft::storm::LASTS,
             Self::Sentinel => sentinel::storm::LASTS,
@@ -157,7 +157,7 @@ impl Kind {
     }
 
     /// Returns the time allowed for recovery after a storm.
-    pub(crate) fn patience(self) -> Time {
+    pub(crate) fn recovery_timeout(self) -> Time {
         match self {
             Self::Raft => raft::storm::PATIENCE,
             Self::Sentinel => sentinel::storm::PATIENCE,
@@ -203,20 +203,20 @@ pub enum Setup {
 
 /// Like `of_any_kind`, but for [`Setup`], which has more variants than there are kinds.
 macro_rules! of_any_setup {
-    ($value:expr, $own:ident => $does:expr, otherwise $otherwise:expr) => {
+    ($value:expr, $inner:ident => $body:expr, otherwise $otherwise:expr) => {
         match $value {
-            Self::Raft($own) => $does,
+            Self::Raft($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::Sentinel($own) => $does,
+            Self::Sentinel($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::Cluster($own) => $does,
+            Self::Cluster($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::Revision($own) => $does,
+            Self::Revision($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::RevisionExtras($own) => $does,
+            Self::RevisionExtras($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::WholeClients($own) => $does,
-            Self::WorstDriver($own) => $does,
+            Self::WholeClients($inner) => $body,
+            Self::WorstDriver($inner) => $body,
             #[cfg(not(feature = "all-kinds"))]
             _ => $otherwise,
         }

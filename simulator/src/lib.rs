@@ -103,6 +103,7 @@ mod predicate;
 mod queue;
 mod raft;
 mod random;
+mod recorder;
 mod redis;
 mod revision;
 mod scene;
@@ -113,7 +114,6 @@ mod stamp;
 mod storm;
 mod time;
 mod view;
-mod watch;
 mod world;
 
 pub use action::{Action, Deed};
@@ -127,7 +127,7 @@ pub use error::Error;
 pub use event::{Event, What};
 pub use guest::action::GuestAction;
 #[cfg(feature = "all-kinds")]
-pub use guest::{faults::Fault, journal::Findings, lobby::GuestOutput};
+pub use guest::{connections::GuestOutput, faults::Fault, journal::Findings};
 pub use invariant::{Invariant, Violation};
 pub use kind::{Kind, Setup};
 pub use network::{Address, Loss, Rule, Selector};

@@ -37,7 +37,7 @@ pub(crate) struct History {
 
 /// The maximum number of operations that a search examines, summed over its steps, before the checker gives up on the
 /// register.
-const MOST: usize = 4_000_000;
+const MAX_EXAMINED: usize = 4_000_000;
 
 impl History {
     pub(crate) fn operations(&self) -> &[Operation] {
@@ -47,14 +47,14 @@ impl History {
     /// Records the start of an operation. Returns its index.
     pub(crate) fn ask(&mut self, client: u64, serial: u64, op: Op, now: Time) -> usize {
         self.stamp += 1;
-        let place = self.operations.len();
+        let index = self.operations.len();
         let register = self.registers.entry(op.key().to_string()).or_insert_with(|| Register {
             window: Vec::new(),
             values: BTreeSet::from([String::new()]),
             given_up: false,
         });
         if !register.given_up {
-            register.window.push(place);
+            register.window.push(index);
         }
         self.operations.push(Operation {
             client,
@@ -66,13 +66,13 @@ impl History {
             call: self.stamp,
             end: u64::MAX,
         });
-        place
+        index
     }
 
     /// Records the end of an operation. Returns a violation if the history is no longer linearizable.
-    pub(crate) fn end(&mut self, place: usize, fate: Fate, now: Time) -> Option<Violation> {
+    pub(crate) fn end(&mut self, index: usize, fate: Fate, now: Time) -> Option<Violation> {
         self.stamp += 1;
-        let operation = self.operations.get_mut(place)?;
+        let operation = self.operations.get_mut(index)?;
         operation.ended = Some(now);
         if fate != Fate::Unknown {
             operation.end = self.stamp;
@@ -80,7 +80,7 @@ impl History {
         operation.fate = fate;
         let key = operation.op.key().to_string();
         if operation.fate == Fate::Refused {
-            self.registers.get_mut(&key)?.window.retain(|other| *other != place);
+            self.registers.get_mut(&key)?.window.retain(|other| *other != index);
         }
         self.check(&key)
     }
@@ -91,8 +91,8 @@ impl History {
         let all_done = register
             .window
             .iter()
-            .all(|place| matches!(operations[*place].fate, Fate::Done(_)));
-        let window: Vec<&Operation> = register.window.iter().map(|place| &operations[*place]).collect();
+            .all(|index| matches!(operations[*index].fate, Fate::Done(_)));
+        let window: Vec<&Operation> = register.window.iter().map(|index| &operations[*index]).collect();
         let window = without_unseen(&window);
         let mut search = Search::new(&window, all_done);
         let explained = register.values.iter().fold(false, |explained, value| {
@@ -193,7 +193,7 @@ struct Search<'a> {
     all: bool,
     values: BTreeSet<String>,
     tried: BTreeSet<(Vec<u64>, String)>,
-    looked: usize,
+    examined: usize,
     gave_up: bool,
 }
 
@@ -204,7 +204,7 @@ impl<'a> Search<'a> {
             all,
             values: BTreeSet::new(),
             tried: BTreeSet::new(),
-            looked: 0,
+            examined: 0,
             gave_up: false,
         }
     }
@@ -214,13 +214,13 @@ impl<'a> Search<'a> {
         let mut found = false;
         let mut open = vec![(vec![0u64; self.window.len().div_ceil(64)], value.to_string())];
         while let Some((done, value)) = open.pop() {
-            self.looked += self.window.len();
-            if self.looked > MOST {
+            self.examined += self.window.len();
+            if self.examined > MAX_EXAMINED {
                 self.gave_up = true;
                 return found;
             }
-            let is_done = |place: usize| done[place / 64] >> (place % 64) & 1 == 1;
-            let left = || self.window.iter().enumerate().filter(|(place, _)| !is_done(*place));
+            let is_done = |index: usize| done[index / 64] >> (index % 64) & 1 == 1;
+            let left = || self.window.iter().enumerate().filter(|(index, _)| !is_done(*index));
             // A completed operation must precede every operation that started after it completed.
             let first_end = left().map(|(_, operation)| operation.end).min().unwrap_or(u64::MAX);
             if first_end == u64::MAX {
@@ -232,10 +232,10 @@ impl<'a> Search<'a> {
                 continue;
             }
             let mut next = Vec::new();
-            for (place, operation) in left().filter(|(_, operation)| operation.call < first_end) {
+            for (index, operation) in left().filter(|(_, operation)| operation.call < first_end) {
                 if let Some(after) = after(operation, &value) {
                     let mut done = done.clone();
-                    done[place / 64] |= 1 << (place % 64);
+                    done[index / 64] |= 1 << (index % 64);
                     next.push((done, after));
                 }
             }
@@ -293,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn what_one_register_could_answer_is_linearizable() {
+    fn accepts_linearizable_histories() {
         for script in [
             "ask 1 x=1; end 1; ask 2 x?; end 2 1",
             "ask 1 x=1; ask 2 x?; end 2; end 1; ask 2 x?; end 2 1",
@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn what_it_could_not_answer_is_not() {
+    fn rejects_non_linearizable_histories() {
         for script in [
             "ask 1 x=1; end 1; ask 2 x?; end 2",
             "ask 1 x=1; ask 2 x?; end 2 1; ask 3 x?; end 3",
@@ -324,7 +324,7 @@ mod tests {
 
     /// Compares the checker with a brute-force search on random histories of six operations.
     #[test]
-    fn it_agrees_with_trying_every_order() {
+    fn agrees_with_brute_force() {
         let mut random = crate::random::Random::new(7, 0);
         let mut wrong = 0;
         for _ in 0..3_000 {
@@ -339,8 +339,8 @@ mod tests {
                 };
                 open.push(history.ask(serial, 1, Op::parse(&text).expect("an operation"), 0));
                 while !open.is_empty() && random.below(2) == 0 {
-                    let place = open.remove(random.below(open.len() as u64) as usize);
-                    let op = &history.operations()[place].op;
+                    let index = open.remove(random.below(open.len() as u64) as usize);
+                    let op = &history.operations()[index].op;
                     let answer = match op {
                         Op::Put { .. } => String::new(),
                         Op::Append { value, .. } if random.below(2) == 0 => value.clone(),
@@ -348,7 +348,7 @@ mod tests {
                         Op::Get { .. } if random.below(2) == 0 => String::new(),
                         Op::Get { .. } => random.below(serial + 1).to_string(),
                     };
-                    verdict &= history.end(place, Fate::Done(answer), 0).is_none();
+                    verdict &= history.end(index, Fate::Done(answer), 0).is_none();
                 }
             }
             let all: Vec<&Operation> = history.operations().iter().collect();
@@ -365,12 +365,12 @@ mod tests {
         if left.iter().all(|operation| operation.end == u64::MAX) {
             return true;
         }
-        left.iter().enumerate().any(|(place, operation)| {
+        left.iter().enumerate().any(|(index, operation)| {
             let first = left.iter().all(|other| operation.call < other.end);
             let rest: Vec<&Operation> = left
                 .iter()
                 .enumerate()
-                .filter(|(other, _)| *other != place)
+                .filter(|(other, _)| *other != index)
                 .map(|(_, it)| *it)
                 .collect();
             first && after(operation, value).is_some_and(|value| every_order(&rest, &value))

@@ -97,13 +97,13 @@ pub(crate) struct Flight {
     pub(crate) held: bool,
     pub(crate) payload: Payload,
     /// The adjacent messages of the same connection and direction.
-    line: Neighbours,
+    neighbours: Neighbours,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Neighbours {
     before: Option<u64>,
-    behind: Option<u64>,
+    after: Option<u64>,
 }
 
 /// A standing fault for all messages of a kind on a link.
@@ -186,11 +186,11 @@ pub(crate) struct Network {
     /// The number of messages sent, indexed by kind.
     sent: Vec<u64>,
     /// The last message in flight for each direction of each connection.
-    lines: BTreeMap<Line, u64>,
+    stream_tails: BTreeMap<StreamId, u64>,
 }
 
 /// One direction of a connection: twice its ID, plus one if the sender has the greater address.
-type Line = u64;
+type StreamId = u64;
 
 /// The result of sending a message: the numbers of its copies in flight, or the reason why it was lost.
 pub(crate) struct Sent {
@@ -200,8 +200,8 @@ pub(crate) struct Sent {
 
 impl Flight {
     /// Returns whether no earlier message of its connection is still in flight.
-    pub(crate) fn is_first_in_line(&self) -> bool {
-        self.line.before.is_none()
+    pub(crate) fn is_first_in_stream(&self) -> bool {
+        self.neighbours.before.is_none()
     }
 }
 
@@ -216,18 +216,18 @@ impl Network {
             rules: BTreeMap::new(),
             duplicated: false,
             sent: Vec::new(),
-            lines: BTreeMap::new(),
+            stream_tails: BTreeMap::new(),
         }
     }
 
     /// Sends a message.
     pub(crate) fn send(&mut self, config: &Config, now: Time, from: Address, to: Address, payload: Payload) -> Sent {
         let kind = payload.kind();
-        let place = usize::from(kind.0);
-        if self.sent.len() <= place {
-            self.sent.resize(place + 1, 0);
+        let index = usize::from(kind.0);
+        if self.sent.len() <= index {
+            self.sent.resize(index + 1, 0);
         }
-        self.sent[place] += 1;
+        self.sent[index] += 1;
         let mut random = self.random;
         let lost = random.chance(config.loss);
         let twice = random.chance(config.duplicates);
@@ -237,8 +237,8 @@ impl Network {
         let delay = random.below(config.reordering_delay + 1);
         self.random = random;
         let slow = |address| self.slow.get(&address).copied().unwrap_or(0);
-        let line = payload.connection().map(|connection| line(connection, from, to));
-        let late = late && line.is_none();
+        let stream = payload.connection().map(|connection| stream_id(connection, from, to));
+        let late = late && stream.is_none();
         let mut latency = latency + slow(from) + slow(to) + if late { delay } else { 0 };
         let mut held = false;
         let rule = self
@@ -247,18 +247,18 @@ impl Network {
             .or_else(|| self.rules.get(&(None, from, to)));
         match rule {
             // TCP keeps retransmitting for as long as the rule drops the message, which amounts to holding it.
-            Some(Rule::Drop | Rule::Hold) if line.is_some() => held = true,
+            Some(Rule::Drop | Rule::Hold) if stream.is_some() => held = true,
             Some(Rule::Drop) => return Sent::lost(Loss::Dropped),
             Some(Rule::Hold) => held = true,
             Some(Rule::Delay(more)) => latency += more,
-            None if lost && line.is_none() => return Sent::lost(Loss::Chance),
+            None if lost && stream.is_none() => return Sent::lost(Loss::Chance),
             None => {}
         }
-        if let Some(line) = line {
+        if let Some(stream) = stream {
             // It must not overtake earlier messages of the connection.
-            let before = self.lines.insert(line, self.next);
+            let before = self.stream_tails.insert(stream, self.next);
             let last = before.and_then(|id| self.flights.get_mut(id)).map(|flight| {
-                flight.line.behind = Some(self.next);
+                flight.neighbours.after = Some(self.next);
                 flight.arrives
             });
             let id = self.launch(Flight {
@@ -268,7 +268,7 @@ impl Network {
                 arrives: last.unwrap_or(0).max(now + latency),
                 held,
                 payload,
-                line: Neighbours { before, behind: None },
+                neighbours: Neighbours { before, after: None },
             });
             return Sent {
                 flights: [Some(id), None],
@@ -285,7 +285,7 @@ impl Network {
             arrives: now + latency,
             held,
             payload,
-            line: Neighbours::default(),
+            neighbours: Neighbours::default(),
         };
         let copy = (twice && !held).then(|| Flight {
             arrives: now + latency + second,
@@ -332,15 +332,15 @@ impl Network {
     pub(crate) fn take(&mut self, id: u64) -> Option<Flight> {
         let flight = self.flights.take(id)?;
         if let Some(connection) = flight.payload.connection() {
-            let Neighbours { before, behind } = flight.line;
+            let Neighbours { before, after } = flight.neighbours;
             if let Some(other) = before.and_then(|id| self.flights.get_mut(id)) {
-                other.line.behind = behind;
+                other.neighbours.after = after;
             }
-            let line = line(connection, flight.from, flight.to);
-            match (before, behind.and_then(|id| self.flights.get_mut(id))) {
-                (_, Some(other)) => other.line.before = before,
-                (Some(before), None) => drop(self.lines.insert(line, before)),
-                (None, None) => drop(self.lines.remove(&line)),
+            let stream = stream_id(connection, flight.from, flight.to);
+            match (before, after.and_then(|id| self.flights.get_mut(id))) {
+                (_, Some(other)) => other.neighbours.before = before,
+                (Some(before), None) => drop(self.stream_tails.insert(stream, before)),
+                (None, None) => drop(self.stream_tails.remove(&stream)),
             }
         }
         Some(flight)
@@ -348,26 +348,26 @@ impl Network {
 
     /// Returns the oldest message that remains in the connection and direction of `taken`.
     pub(crate) fn first_after(&self, taken: &Flight) -> Option<u64> {
-        let Some(mut first) = taken.line.before else {
-            return taken.line.behind;
+        let Some(mut first) = taken.neighbours.before else {
+            return taken.neighbours.after;
         };
-        while let Some(before) = self.flights.get(first)?.line.before {
+        while let Some(before) = self.flights.get(first)?.neighbours.before {
             first = before;
         }
         Some(first)
     }
 
     /// Returns the messages of connections that are overdue and no longer blocked.
-    pub(crate) fn late(&self, now: Time) -> Vec<u64> {
+    pub(crate) fn overdue(&self, now: Time) -> Vec<u64> {
         let late = self.flights().filter_map(|(id, flight)| {
             let connection = flight.payload.connection()?;
-            let late = flight.line.before.is_none()
+            let late = flight.neighbours.before.is_none()
                 && !flight.held
                 && flight.arrives <= now
                 && !self.is_cut(flight.from, flight.to);
-            late.then_some((line(connection, flight.from, flight.to), id))
+            late.then_some((stream_id(connection, flight.from, flight.to), id))
         });
-        let mut late: Vec<(Line, u64)> = late.collect();
+        let mut late: Vec<(StreamId, u64)> = late.collect();
         late.sort_unstable();
         late.into_iter().map(|(_, id)| id).collect()
     }
@@ -378,12 +378,12 @@ impl Network {
 
     /// Returns the numbers of the selected messages, in the order in which they were sent.
     pub(crate) fn select(&self, selector: &Selector) -> Vec<u64> {
-        let meant = self.flights().filter(|(id, flight)| selector.matches(*id, flight));
-        let most = match selector {
+        let selected = self.flights().filter(|(id, flight)| selector.matches(*id, flight));
+        let limit = match selector {
             Selector::Matching { first: true, .. } => 1,
             _ => usize::MAX,
         };
-        meant.map(|(id, _)| id).take(most).collect()
+        selected.map(|(id, _)| id).take(limit).collect()
     }
 
     pub(crate) fn is_cut(&self, from: Address, to: Address) -> bool {
@@ -471,7 +471,7 @@ impl Network {
     }
 }
 
-fn line(connection: u64, from: Address, to: Address) -> Line {
+fn stream_id(connection: u64, from: Address, to: Address) -> StreamId {
     connection << 1 | u64::from(from > to)
 }
 

@@ -24,8 +24,8 @@ impl<T> Numbered<T> {
     }
 
     /// Adds a value. `number` must be greater than all earlier keys.
-    pub(crate) fn push(&mut self, number: u64, thing: T) {
-        self.entries.push_back((number, Some(thing)));
+    pub(crate) fn push(&mut self, number: u64, value: T) {
+        self.entries.push_back((number, Some(value)));
         self.count += 1;
     }
 
@@ -53,7 +53,7 @@ impl<T> Numbered<T> {
 
     pub(crate) fn iter(&self) -> impl DoubleEndedIterator<Item = (u64, &T)> {
         let entries = self.entries.iter();
-        entries.filter_map(|(number, thing)| Some((*number, thing.as_ref()?)))
+        entries.filter_map(|(number, value)| Some((*number, value.as_ref()?)))
     }
 
     fn position(&self, number: u64) -> Option<usize> {
@@ -81,7 +81,7 @@ mod tests {
     use crate::random::Random;
 
     #[test]
-    fn it_answers_as_a_map_does() {
+    fn behaves_like_a_map() {
         let (mut random, mut numbered, mut map) = (Random::new(1, 1), Numbered::new(), BTreeMap::new());
         let mut next = 0;
         for _ in 0..5_000 {
@@ -98,7 +98,7 @@ mod tests {
             let number = random.below(next + 2);
             assert_eq!(numbered.get(number), map.get(&number));
         }
-        let all: Vec<_> = numbered.iter().map(|(number, thing)| (number, *thing)).collect();
+        let all: Vec<_> = numbered.iter().map(|(number, value)| (number, *value)).collect();
         assert_eq!(all, map.into_iter().collect::<Vec<_>>());
         assert!(numbered.entries.len() <= 2 * numbered.count + GAPS);
     }

@@ -108,8 +108,8 @@ pub(crate) struct Effects {
     /// Whether the world records events.
     pub(crate) watched: bool,
     /// Whether the world is replaying events that it has already recorded. They are then only counted.
-    pub(crate) is_known: bool,
-    pub(crate) known: usize,
+    pub(crate) is_replay: bool,
+    pub(crate) replayed: usize,
     pub(crate) sends: Vec<(Address, Payload)>,
     /// The number of disk writes that were started.
     pub(crate) writes: usize,
@@ -147,9 +147,9 @@ impl Effects {
 
     /// Records an event, if the world is watched.
     pub(crate) fn see(&mut self, what: impl FnOnce() -> What) {
-        match (self.watched, self.is_known) {
+        match (self.watched, self.is_replay) {
             (false, _) => {}
-            (true, true) => self.known += 1,
+            (true, true) => self.replayed += 1,
             (true, false) => self.seen.push(what()),
         }
     }

@@ -41,16 +41,16 @@ const COMPARISONS: [(&str, Comparison); 6] = [
 impl Predicate {
     pub(crate) fn parse(kind: Kind, words: &[&str]) -> Result<Self, String> {
         let sign = |word: &str| COMPARISONS.iter().find(|(sign, _)| *sign == word).map(|(_, it)| *it);
-        let place = words.iter().position(|word| sign(word).is_some());
-        let place =
-            place.ok_or_else(|| format!("expected a comparison such as leader == 2, found {:?}", words.join(" ")))?;
-        let comparison = sign(words[place]).unwrap_or(Comparison::Equal);
+        let index = words.iter().position(|word| sign(word).is_some());
+        let index =
+            index.ok_or_else(|| format!("expected a comparison such as leader == 2, found {:?}", words.join(" ")))?;
+        let comparison = sign(words[index]).unwrap_or(Comparison::Equal);
         // Report an invalid question when the script is parsed, not when it runs.
-        check(kind, &words[..place])?;
+        check(kind, &words[..index])?;
         Ok(Self {
-            question: words[..place].iter().map(ToString::to_string).collect(),
+            question: words[..index].iter().map(ToString::to_string).collect(),
             comparison,
-            expected: words[place + 1..].join(" "),
+            expected: words[index + 1..].join(" "),
         })
     }
 

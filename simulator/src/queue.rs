@@ -10,17 +10,17 @@ use crate::time::Time;
 
 /// A scheduled task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Due {
+pub(crate) enum Task {
     /// A machine's clock ticks.
-    Tick { node: u64, life: u64 },
+    Tick { node: u64, incarnation: u64 },
     /// A message arrives, if it is still in flight and due at that time.
     Deliver { flight: u64 },
     /// A machine's oldest write becomes durable.
-    Durable { node: u64, life: u64 },
+    Durable { node: u64, incarnation: u64 },
     /// A machine crashes, at a time chosen to hit a disk write.
-    Crash { node: u64, life: u64 },
+    Crash { node: u64, incarnation: u64 },
     /// A machine restarts after such a crash, unless it was restarted since.
-    Restart { node: u64, life: u64 },
+    Restart { node: u64, incarnation: u64 },
     /// A machine learns whether a large message arrived.
     Report { node: u64, peer: u64, ok: bool },
     /// A client's timer expires. Only its latest token counts.
@@ -31,7 +31,7 @@ pub(crate) enum Due {
 struct Entry {
     at: Time,
     number: u64,
-    due: Due,
+    task: Task,
 }
 
 /// Reversed, so that the max-heap yields the earliest entry first.
@@ -50,32 +50,32 @@ impl PartialOrd for Entry {
 #[derive(Clone, Default)]
 pub(crate) struct Queue {
     next: u64,
-    due: BinaryHeap<Entry>,
+    heap: BinaryHeap<Entry>,
 }
 
 impl Queue {
-    pub(crate) fn push(&mut self, at: Time, due: Due) {
+    pub(crate) fn push(&mut self, at: Time, task: Task) {
         let number = self.next;
-        self.due.push(Entry { at, number, due });
+        self.heap.push(Entry { at, number, task });
         self.next += 1;
     }
 
     pub(crate) fn next_time(&self) -> Option<Time> {
-        self.due.peek().map(|entry| entry.at)
+        self.heap.peek().map(|entry| entry.at)
     }
 
     /// Returns all tasks in order.
-    pub(crate) fn iter(&self) -> impl Iterator<Item = (Time, Due)> {
-        let mut entries: Vec<Entry> = self.due.iter().copied().collect();
+    pub(crate) fn iter(&self) -> impl Iterator<Item = (Time, Task)> {
+        let mut entries: Vec<Entry> = self.heap.iter().copied().collect();
         entries.sort_unstable_by(|one, other| other.cmp(one));
-        entries.into_iter().map(|entry| (entry.at, entry.due))
+        entries.into_iter().map(|entry| (entry.at, entry.task))
     }
 
     /// Removes and returns the earliest task, if it is due by `by`.
-    pub(crate) fn pop_by(&mut self, by: Time) -> Option<(Time, Due)> {
-        let first = self.due.peek_mut().filter(|entry| entry.at <= by)?;
-        let Entry { at, due, .. } = PeekMut::pop(first);
-        Some((at, due))
+    pub(crate) fn pop_by(&mut self, by: Time) -> Option<(Time, Task)> {
+        let first = self.heap.peek_mut().filter(|entry| entry.at <= by)?;
+        let Entry { at, task, .. } = PeekMut::pop(first);
+        Some((at, task))
     }
 }
 

@@ -31,7 +31,7 @@ pub(crate) struct Here<'a> {
 }
 
 /// The machines and clients of a world. Both are numbered from 1, and the engine passes only valid numbers.
-pub(crate) trait Scene: Copied + Send + Sync {
+pub(crate) trait Scene: CloneScene + Send + Sync {
     /// Returns the Raft group, in a Raft world.
     fn raft(&self) -> Option<&raft::Group> {
         None
@@ -106,7 +106,7 @@ pub(crate) trait Scene: Copied + Send + Sync {
 
     /// Checks the invariants after an input to a machine or a client, and records any events that concern the whole
     /// system.
-    fn look(&mut self, who: Address, effects: &mut Effects);
+    fn look(&mut self, target: Address, effects: &mut Effects);
 
     /// Returns the first violation of each invariant.
     fn violations(&self) -> &[Violation];
@@ -140,19 +140,19 @@ pub(crate) trait Scene: Copied + Send + Sync {
 }
 
 /// Cloning for boxed scenes.
-pub(crate) trait Copied {
-    fn copied(&self) -> Box<dyn Scene>;
+pub(crate) trait CloneScene {
+    fn clone_box(&self) -> Box<dyn Scene>;
 }
 
-impl<T: Scene + Clone + 'static> Copied for T {
-    fn copied(&self) -> Box<dyn Scene> {
+impl<T: Scene + Clone + 'static> CloneScene for T {
+    fn clone_box(&self) -> Box<dyn Scene> {
         Box::new(self.clone())
     }
 }
 
 impl Clone for Box<dyn Scene> {
     fn clone(&self) -> Self {
-        (**self).copied()
+        (**self).clone_box()
     }
 }
 

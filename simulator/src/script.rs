@@ -17,7 +17,7 @@ use crate::time::{Time, parse_time, print_time};
 use crate::world::{Moment, World};
 
 /// The timeout of an `until` line that has none of its own.
-const PATIENCE: Time = 10_000_000;
+const DEFAULT_TIMEOUT: Time = 10_000_000;
 
 /// One step of a script.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ pub(crate) enum Step {
     /// Expects the action to fail with this error code.
     Refused(String, Action),
     /// Expects the predicate to hold by the deadline.
-    Expect(Predicate, Patience),
+    Expect(Predicate, Deadline),
     /// Expects the predicate to stay false for a duration.
     Never(Predicate, Time),
     Mark(String),
@@ -44,14 +44,14 @@ pub(crate) enum Step {
     Stamp(Stamp),
     /// Text for the visualizer: a title, a line of narration, a quiz question, one of its options, or the right answer.
     Text {
-        what: &'static str,
+        keyword: &'static str,
         language: String,
         text: String,
     },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Patience {
+pub(crate) enum Deadline {
     Now,
     Within(Time),
     By(Time),
@@ -64,9 +64,9 @@ pub(crate) struct Script {
     /// The steps, each with its line number, starting at 1.
     steps: Vec<(usize, Step)>,
     /// Whether the first line, which names the kind of world, has been parsed.
-    begun: bool,
+    has_kind: bool,
     /// Whether the script has its own expectation about violations. If not, every violation is a failure.
-    judges: bool,
+    checks_violations: bool,
     /// The checksum of the lines parsed so far.
     checksum: Checksum,
 }
@@ -79,8 +79,8 @@ impl Script {
             config: Config::default(),
             text: text.into(),
             steps: Vec::new(),
-            begun: false,
-            judges: false,
+            has_kind: false,
+            checks_violations: false,
             checksum: Checksum::default(),
         };
         for (line_number, line) in quorate::text::lines(text) {
@@ -96,7 +96,7 @@ impl Script {
                 },
             })?;
         }
-        if !script.begun {
+        if !script.has_kind {
             script.begin("").map_err(|reason| Error::Script { line: 1, reason })?;
         }
         script.config.validate()?;
@@ -123,17 +123,17 @@ impl Script {
     fn parse_line(&mut self, line: &str, number: usize) -> Result<(), Error> {
         let wrong = |reason: String| Error::Script { line: number, reason };
         let words = words_of(line);
-        if !self.begun {
+        if !self.has_kind {
             return self.begin(line).map_err(wrong);
         }
         let kind = self.config.kind();
         let step = match words.as_slice() {
             ["broken", rule] => {
-                self.only_first(number)?;
+                self.check_no_steps_yet(number)?;
                 return self.config.break_rule(rule);
             }
             [name, value] | [name, value, "#", ..] if self.config.all().iter().any(|(known, _)| known == name) => {
-                self.only_first(number)?;
+                self.check_no_steps_yet(number)?;
                 return self.config.set(name, value);
             }
             // A moment, followed by the step to run at that moment.
@@ -151,7 +151,7 @@ impl Script {
                 .map_err(wrong)?,
         };
         if matches!(&step, Step::Expect(predicate, _) if predicate.to_string().starts_with("violations ")) {
-            self.judges = true;
+            self.checks_violations = true;
         }
         self.steps.push((number, step));
         Ok(())
@@ -162,13 +162,13 @@ impl Script {
         let name = line.split(" #").next().unwrap_or(line).trim().to_ascii_lowercase();
         let kind = Kind::find(&name).map_err(|error| error.to_string())?;
         self.config = Config::of(kind);
-        self.begun = true;
+        self.has_kind = true;
         Ok(())
     }
 
-    fn only_first(&self, line: usize) -> Result<(), Error> {
-        let told = self.steps.iter().all(|(_, step)| matches!(step, Step::Text { .. }));
-        told.then_some(()).ok_or_else(|| Error::Script {
+    fn check_no_steps_yet(&self, line: usize) -> Result<(), Error> {
+        let is_only_text = self.steps.iter().all(|(_, step)| matches!(step, Step::Text { .. }));
+        is_only_text.then_some(()).ok_or_else(|| Error::Script {
             line,
             reason: "settings must come before the first step".to_string(),
         })
@@ -202,8 +202,8 @@ fn parse_step(kind: Kind, line: &str, words: &[&str]) -> Result<Step, String> {
         }
         ["try", ..] => Step::Try(Action::parse(kind, &words[1..].join(" "))?),
         ["refused", code, ..] => Step::Refused((*code).to_string(), Action::parse(kind, &words[2..].join(" "))?),
-        ["expect", predicate @ ..] => expectation(kind, predicate, Patience::Now)?,
-        ["until", predicate @ ..] => expectation(kind, predicate, Patience::Within(PATIENCE))?,
+        ["expect", predicate @ ..] => expectation(kind, predicate, Deadline::Now)?,
+        ["until", predicate @ ..] => expectation(kind, predicate, Deadline::Within(DEFAULT_TIMEOUT))?,
         ["never", predicate @ .., "for", duration] => Step::Never(Predicate::parse(kind, predicate)?, time(duration)?),
         ["mark", name] => Step::Mark((*name).to_string()),
         ["back", name] => Step::Back((*name).to_string()),
@@ -213,10 +213,10 @@ fn parse_step(kind: Kind, line: &str, words: &[&str]) -> Result<Step, String> {
                 u64::from_str_radix(hash, 16).map_err(|_| format!("expected 16 hex digits, found {hash:?}"))?;
             Step::Hash(Some(number))
         }
-        [what, language, ..] if TEXTS.contains(what) => {
-            let text = line[what.len()..].trim_start();
+        [keyword, language, ..] if TEXTS.contains(keyword) => {
+            let text = line[keyword.len()..].trim_start();
             Step::Text {
-                what: TEXTS.iter().find(|known| *known == what).copied().unwrap_or("say"),
+                keyword: TEXTS.iter().find(|known| *known == keyword).copied().unwrap_or("say"),
                 language: (*language).to_string(),
                 text: text[language.len()..].trim_start().to_string(),
             }
@@ -225,24 +225,24 @@ fn parse_step(kind: Kind, line: &str, words: &[&str]) -> Result<Step, String> {
     })
 }
 
-fn expectation(kind: Kind, words: &[&str], otherwise: Patience) -> Result<Step, String> {
+fn expectation(kind: Kind, words: &[&str], otherwise: Deadline) -> Result<Step, String> {
     let time = |word: &str| parse_time(word).ok_or_else(|| format!("expected a time such as 150ms, found {word:?}"));
     // The expected value can be any text, so a trailing comment starts at a `#` that does not follow the operator.
     let is_comment = |pair: &[&str]| pair[1] == "#" && !pair[0].ends_with(['=', '<', '>']);
     let end = words.windows(2).position(is_comment);
     let words = end.map_or(words, |end| &words[..=end]);
-    let (predicate, patience) = match words {
+    let (predicate, deadline) = match words {
         [_, _, .., "within" | "by", number, unit] if number.parse::<Time>().is_ok() => {
             return Err(format!(
                 "expected a time as {number}{unit}, found {:?}",
                 format!("{number} {unit}")
             ));
         }
-        [predicate @ .., "within", duration] => (predicate, Patience::Within(time(duration)?)),
-        [predicate @ .., "by", at] => (predicate, Patience::By(time(at)?)),
+        [predicate @ .., "within", duration] => (predicate, Deadline::Within(time(duration)?)),
+        [predicate @ .., "by", at] => (predicate, Deadline::By(time(at)?)),
         predicate => (predicate, otherwise),
     };
-    Ok(Step::Expect(Predicate::parse(kind, predicate)?, patience))
+    Ok(Step::Expect(Predicate::parse(kind, predicate)?, deadline))
 }
 
 /// The result of running a script.
@@ -301,7 +301,7 @@ impl fmt::Display for Report {
 #[derive(Clone)]
 pub(crate) struct Run {
     script: Script,
-    place: usize,
+    next_step: usize,
     marks: BTreeMap<String, Moment>,
     failures: Vec<Failure>,
     expectations: u64,
@@ -312,7 +312,7 @@ impl Run {
     pub(crate) fn new(script: Script) -> Self {
         Self {
             script,
-            place: 0,
+            next_step: 0,
             marks: BTreeMap::new(),
             failures: Vec::new(),
             expectations: 0,
@@ -322,16 +322,16 @@ impl Run {
 
     /// Runs the next step and returns its line number.
     pub(crate) fn step(&mut self, world: &mut World) -> Option<usize> {
-        let (line, step) = self.script.steps.get(self.place).cloned()?;
-        self.place += 1;
-        let result = self.carry_out(step, line, world);
+        let (line, step) = self.script.steps.get(self.next_step).cloned()?;
+        self.next_step += 1;
+        let result = self.execute(step, line, world);
         if let Err(text) = result {
             self.failures.push(Failure { line, text });
         }
         Some(line)
     }
 
-    fn carry_out(&mut self, step: Step, line: usize, world: &mut World) -> Result<(), String> {
+    fn execute(&mut self, step: Step, line: usize, world: &mut World) -> Result<(), String> {
         match step {
             Step::Run(duration) => world.run_for(duration),
             Step::At(at, None) => world.run_until(at),
@@ -357,9 +357,9 @@ impl Run {
                     return Err(format!("expected the action to be refused with {code}, found {found}"));
                 }
             }
-            Step::Expect(predicate, patience) => {
+            Step::Expect(predicate, deadline) => {
                 self.expectations += 1;
-                expect(&predicate, patience, world)?;
+                expect(&predicate, deadline, world)?;
             }
             Step::Never(predicate, duration) => {
                 self.expectations += 1;
@@ -381,7 +381,7 @@ impl Run {
                     .get(&name)
                     .ok_or_else(|| format!("there is no mark {name}"))?;
                 world.seek_moment(moment).map_err(|error| error.to_string())?;
-                world.forget_future();
+                world.discard_future();
             }
             Step::Hash(expected) => {
                 let found = world.state_hash();
@@ -401,11 +401,11 @@ impl Run {
 
     /// Skips the steps before a line.
     pub(crate) fn skip_to(&mut self, line: usize) {
-        self.place = self.script.steps.partition_point(|(number, _)| *number < line);
+        self.next_step = self.script.steps.partition_point(|(number, _)| *number < line);
     }
 
     pub(crate) fn has_started(&self) -> bool {
-        self.place > 0
+        self.next_step > 0
     }
 
     pub(crate) fn text(&self) -> &str {
@@ -414,12 +414,12 @@ impl Run {
 
     /// Returns the line number of the next step.
     pub(crate) fn next_line(&self) -> Option<usize> {
-        self.script.steps.get(self.place).map(|(line, _)| *line)
+        self.script.steps.get(self.next_step).map(|(line, _)| *line)
     }
 
     pub(crate) fn report(&self, world: &World) -> Report {
         let mut failures = self.failures.clone();
-        if !self.script.judges {
+        if !self.script.checks_violations {
             failures.extend(world.violations().iter().map(|violation| Failure {
                 line: 0,
                 text: format!("{} does not hold: {}", violation.invariant.name(), violation.text),
@@ -436,14 +436,14 @@ impl Run {
     }
 }
 
-fn expect(predicate: &Predicate, patience: Patience, world: &mut World) -> Result<(), String> {
-    let until = match patience {
-        Patience::Now => world.now(),
-        Patience::Within(duration) => world.now() + duration,
-        Patience::By(at) => at,
+fn expect(predicate: &Predicate, deadline: Deadline, world: &mut World) -> Result<(), String> {
+    let until = match deadline {
+        Deadline::Now => world.now(),
+        Deadline::Within(duration) => world.now() + duration,
+        Deadline::By(at) => at,
     };
-    let holds = match patience {
-        Patience::Now => predicate.ask(world).0,
+    let holds = match deadline {
+        Deadline::Now => predicate.ask(world).0,
         _ => wait(world, until, |world| predicate.ask(world).0),
     };
     if holds {

@@ -86,12 +86,12 @@ impl Outcome {
 impl Storm {
     /// Returns the duration of the storm's faults, in microseconds.
     pub fn lasts(&self) -> Time {
-        self.config.kind().storm_lasts()
+        self.config.kind().storm_duration()
     }
 
     /// Returns the time allowed for recovery after the faults end, in microseconds.
     pub fn patience(&self) -> Time {
-        self.config.kind().patience()
+        self.config.kind().recovery_timeout()
     }
 
     /// Generates the storm for a seed and a kind of world.
@@ -105,7 +105,7 @@ impl Storm {
     /// [`Error::InvalidConfig`].
     pub fn run(&self) -> Result<Outcome, Error> {
         let mut world = World::new(self.config.clone())?;
-        world.keep_no_checkpoints();
+        world.disable_checkpoints();
         for (at, action) in &self.actions {
             world.run_while_right(*at);
             // Skip impossible actions, such as crashing a machine that is down.
@@ -116,7 +116,7 @@ impl Storm {
         }
         world.run_while_right(self.lasts());
         let safe = world.violations().is_empty();
-        let recovered = !safe || calm_down(&mut world);
+        let recovered = !safe || heal_and_recover(&mut world);
         let answered = world
             .history()
             .iter()
@@ -144,9 +144,9 @@ impl Storm {
     /// # Errors
     /// [`Error::InvalidConfig`].
     pub fn shrunk(&self, outcome: &Outcome) -> Result<Self, Error> {
-        let wrong = outcome.violations.first().map(|violation| violation.invariant);
-        let goes_wrong = |storm: &Self| {
-            storm.run().map(|found| match wrong {
+        let violated = outcome.violations.first().map(|violation| violation.invariant);
+        let fails = |storm: &Self| {
+            storm.run().map(|found| match violated {
                 Some(invariant) => found
                     .violations
                     .iter()
@@ -161,7 +161,7 @@ impl Storm {
             while from < best.actions.len() {
                 let mut fewer = best.clone();
                 fewer.actions.drain(from..(from + part).min(best.actions.len()));
-                if goes_wrong(&fewer)? {
+                if fails(&fewer)? {
                     best = fewer;
                 } else {
                     from += part;
@@ -174,7 +174,7 @@ impl Storm {
 }
 
 /// Ends all faults and waits for recovery. Returns false only on a timeout; a violation ends the wait early.
-pub(crate) fn calm_down(world: &mut World) -> bool {
+pub(crate) fn heal_and_recover(world: &mut World) -> bool {
     let nodes = 1..=world.node_count();
     let mut actions = Vec::from([Action::Heal, Action::StopClients]);
     for (name, value) in [("loss", "0%"), ("duplicates", "0%"), ("reordering", "0%")] {
@@ -198,7 +198,7 @@ pub(crate) fn calm_down(world: &mut World) -> bool {
     }
     // Let the clients' pending operations finish.
     world.run_while_right(world.now() + 2 * SECOND);
-    let until = world.now() + world.kind().patience();
+    let until = world.now() + world.kind().recovery_timeout();
     while world.now() < until {
         if !world.violations().is_empty() || world.engine.scene.converged() {
             return true;

@@ -16,10 +16,10 @@ use crate::network::Address;
 use crate::operation::Operation;
 use crate::payload::MessageKind;
 use crate::predicate::Predicate;
+use crate::recorder::Recorder;
 use crate::script::{Report, Run, Script};
 use crate::stamp::Stamp;
 use crate::time::{Time, print_time};
-use crate::watch::Watch;
 
 /// A seeded world of machines, clients and a network. See the [crate](crate) for the contract.
 #[derive(Clone)]
@@ -27,7 +27,7 @@ pub struct World {
     /// The initial settings.
     config: Config,
     pub(crate) engine: Engine,
-    watch: Watch,
+    recorder: Recorder,
     /// All actions, in order. After a seek backwards, those from `done` on are in the future and will be replayed.
     actions: Vec<Done>,
     done: usize,
@@ -99,19 +99,19 @@ impl World {
     /// # Errors
     /// [`Error::InvalidConfig`].
     pub fn watched(config: Config, watched: bool) -> Result<Self, Error> {
-        let mut watch = Watch::new(watched);
-        let engine = Engine::new(config.clone(), &mut watch)?;
+        let mut recorder = Recorder::new(watched);
+        let engine = Engine::new(config.clone(), &mut recorder)?;
         let checkpoints = Checkpoints::new(engine.scene.parts(), watched);
         let mut world = Self {
             config,
             engine,
-            watch,
+            recorder,
             actions: Vec::new(),
             done: 0,
             checkpoints,
             run: None,
         };
-        world.keep_checkpoint();
+        world.checkpoint_if_due();
         Ok(world)
     }
 
@@ -137,11 +137,11 @@ impl World {
     /// Like [`step`](Self::step), but processes an event only if it is due by `by`.
     pub(crate) fn step_by(&mut self, by: Time) -> bool {
         if self.is_action_next() {
-            self.redo();
+            self.replay_action();
             return true;
         }
-        let stepped = self.engine.step(by, &mut self.watch);
-        self.keep_checkpoint();
+        let stepped = self.engine.step(by, &mut self.recorder);
+        self.checkpoint_if_due();
         stepped
     }
 
@@ -150,7 +150,7 @@ impl World {
         while self.next_moment().is_some_and(|next| next <= at) {
             self.step_by(at);
         }
-        self.take_in(at);
+        self.queue_paused_inputs(at);
         self.engine.now = self.engine.now.max(at);
     }
 
@@ -231,22 +231,22 @@ impl World {
 
     /// Moves the inputs that are due by `by` into the backlogs of paused machines. These do not count as events, so an
     /// action can be next by event count although they arrived before it.
-    fn take_in(&mut self, by: Time) {
+    fn queue_paused_inputs(&mut self, by: Time) {
         if let Some(next) = self.actions.get(self.done).filter(|next| next.settled)
             && next.events == self.engine.events
         {
-            self.engine.step(by.min(next.at), &mut self.watch);
+            self.engine.step(by.min(next.at), &mut self.recorder);
         }
     }
 
-    fn redo(&mut self) {
-        self.take_in(Time::MAX);
+    fn replay_action(&mut self) {
+        self.queue_paused_inputs(Time::MAX);
         let Some(next) = self.actions.get(self.done) else {
             return;
         };
         self.engine.now = self.engine.now.max(next.at);
         // A refusal now repeats the refusal in the original run.
-        let _ = self.engine.act(&next.action, &mut self.watch);
+        let _ = self.engine.act(&next.action, &mut self.recorder);
         self.done += 1;
     }
 
@@ -260,13 +260,13 @@ impl World {
     /// rejected the action.
     pub fn apply(&mut self, action: Action) -> Result<(), Error> {
         let settled = self.is_settled();
-        let (happened, future) = (self.watch.events().len(), self.watch.leave_future());
-        let result = self.engine.act(&action, &mut self.watch);
+        let (position, future) = (self.recorder.events().len(), self.recorder.take_future());
+        let result = self.engine.act(&action, &mut self.recorder);
         if !matches!(result, Ok(()) | Err(Error::Refused { .. })) {
-            self.watch.return_to_future(happened, future);
+            self.recorder.restore_future(position, future);
             return result;
         }
-        self.forget_future();
+        self.discard_future();
         self.actions.push(Done {
             at: self.engine.now,
             events: self.engine.events,
@@ -292,10 +292,10 @@ impl World {
         &self.actions[..self.done]
     }
 
-    pub(crate) fn forget_future(&mut self) {
-        self.watch.leave_future();
+    pub(crate) fn discard_future(&mut self) {
+        self.recorder.take_future();
         self.actions.truncate(self.done);
-        self.checkpoints.forget_after(self.engine.events);
+        self.checkpoints.discard_after(self.engine.events);
     }
 
     // ---- time travel
@@ -343,7 +343,7 @@ impl World {
                 break;
             }
         }
-        self.take_in(at);
+        self.queue_paused_inputs(at);
         self.engine.now = self.engine.now.max(at);
         Ok(())
     }
@@ -351,33 +351,33 @@ impl World {
     /// Restores the latest checkpoint that satisfies `wanted`. When seeking forwards, does so only if it is ahead of
     /// the current moment.
     fn restore(&mut self, is_back: bool, wanted: impl Fn(&Moment) -> bool) {
-        if let Some((moment, engine, seen)) = self.checkpoints.latest(wanted)
+        if let Some((moment, engine, recorded)) = self.checkpoints.latest(wanted)
             && (is_back || moment.events > self.engine.events)
         {
             self.engine = engine.clone();
             self.done = moment.actions;
-            self.watch.go_to(seen);
+            self.recorder.seek(recorded);
         }
     }
 
     /// Stops taking checkpoints. Running is then faster, and seeking backwards replays from the last one that was
     /// taken.
-    pub(crate) fn keep_no_checkpoints(&mut self) {
+    pub(crate) fn disable_checkpoints(&mut self) {
         self.checkpoints.stop();
     }
 
-    fn keep_checkpoint(&mut self) {
-        if self.checkpoints.wants(self.engine.events) {
+    fn checkpoint_if_due(&mut self) {
+        if self.checkpoints.is_due(self.engine.events) {
             let moment = self.moment();
             self.checkpoints
-                .keep(moment, self.engine.clone(), self.watch.events().len());
+                .push(moment, self.engine.clone(), self.recorder.events().len());
         }
     }
 
     /// Returns an independent copy of the world at the current moment, without its future.
     pub fn branch(&self) -> Self {
         let mut branch = self.clone();
-        branch.forget_future();
+        branch.discard_future();
         branch
     }
 
@@ -415,14 +415,20 @@ impl World {
 
     /// Returns the events recorded up to the current moment. Empty unless the world is watched.
     pub fn events(&self) -> &[Event] {
-        self.watch.events()
+        self.recorder.events()
     }
 
     /// Returns a text space-time diagram of the events between two times: time runs down, each machine is a lane, and
     /// each arrow is a message. Heartbeats and similar messages are counted, not drawn. It has no rows unless the world
     /// is watched.
     pub fn diagram(&self, from: Time, to: Time) -> String {
-        crate::diagram::draw(self.kind().drawing(), self.node_count(), self.watch.events(), from, to)
+        crate::diagram::draw(
+            self.kind().drawing(),
+            self.node_count(),
+            self.recorder.events(),
+            from,
+            to,
+        )
     }
 
     /// Returns the number of machines. They are numbered from 1.

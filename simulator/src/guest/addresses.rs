@@ -11,7 +11,7 @@ use crate::redis::{bulk, error, node_at, text};
 
 const LOOPBACK: &str = "127.0.0.1";
 /// The simulated ports of servers and of sentinels.
-const OWN: [&str; 2] = ["6379", "26379"];
+const SIMULATED_PORTS: [&str; 2] = ["6379", "26379"];
 
 /// The loopback port of each machine.
 #[derive(Clone, Debug, Default)]
@@ -54,7 +54,7 @@ impl Ports {
             let word = item
                 .as_bytes()
                 .map_or_else(|| item.as_int().unwrap_or(0).to_string(), text);
-            match (item, port.take_if(|_| OWN.contains(&&*word))) {
+            match (item, port.take_if(|_| SIMULATED_PORTS.contains(&&*word))) {
                 (Value::Integer(_), Some(port)) => Value::Integer(port.into()),
                 (_, Some(port)) => bulk(&port.to_string()),
                 _ => self.announce(item),
@@ -71,7 +71,9 @@ impl Ports {
             let between = [":", " ", ",port=", "\r\nmaster_port:"]
                 .into_iter()
                 .find(|between| rest.starts_with(between))?;
-            let rest = OWN.iter().find_map(|own| rest[between.len()..].strip_prefix(own))?;
+            let rest = SIMULATED_PORTS
+                .iter()
+                .find_map(|own| rest[between.len()..].strip_prefix(own))?;
             Some(format!("{LOOPBACK}{between}{}{rest}", self.of(node.parse().ok()?)?))
         };
         parts.fold(first, |text, part| {

@@ -8,7 +8,7 @@ use quorate::revision::gateway::{About, Front, FrontOutput};
 use quorate::revision::{Ask, Error, Reply, Request, Served, WatchResponse};
 
 use super::action::GuestAction;
-use super::lobby::{GuestOutput, Visit, in_network};
+use super::connections::{GuestContext, GuestOutput, network_id};
 use crate::network::Address;
 use crate::revision::keys::send;
 use crate::revision::payload::Body;
@@ -18,7 +18,7 @@ use crate::time::{MILLISECOND, SECOND, Time};
 const TIMEOUT: Time = 7 * SECOND;
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct EtcdEnd {
+pub(super) struct EtcdConnection {
     front: Front,
     /// The pending requests by simulated stream ID: the gateway's stream ID, the request, and its deadline.
     calls: BTreeMap<u64, (u32, Request, Time)>,
@@ -27,125 +27,137 @@ pub(super) struct EtcdEnd {
     cancelled: BTreeSet<i64>,
 }
 
-impl EtcdEnd {
-    pub(super) fn is_owed(&self) -> bool {
+impl EtcdConnection {
+    pub(super) fn has_pending_reply(&self) -> bool {
         !self.calls.is_empty()
     }
 
-    pub(super) fn act(&mut self, action: &GuestAction, visit: &mut Visit<'_>) -> bool {
+    pub(super) fn act(&mut self, action: &GuestAction, context: &mut GuestContext<'_>) -> bool {
         match action {
-            GuestAction::Connect(node) if visit.scene.is_up(*node) => visit.say(GuestOutput::Connected(visit.number)),
-            GuestAction::Connect(_) => return self.follow(visit),
+            GuestAction::Connect(node) if context.scene.is_up(*node) => {
+                context.emit(GuestOutput::Connected(context.number));
+            }
+            GuestAction::Connect(_) => return self.node_changed(context),
             GuestAction::Write(bytes) => self.front.received(bytes),
             GuestAction::Close => self.front.closed(),
         }
-        self.go_on(visit)
+        self.drain(context)
     }
 
-    pub(super) fn follow(&mut self, visit: &mut Visit<'_>) -> bool {
-        if !visit.scene.is_up(visit.node) {
-            visit.back_off();
-            visit.say(GuestOutput::Closed(visit.number));
+    pub(super) fn node_changed(&mut self, context: &mut GuestContext<'_>) -> bool {
+        if !context.scene.is_up(context.node) {
+            context.back_off();
+            context.emit(GuestOutput::Closed(context.number));
             return false;
         }
-        let late = self.calls.iter().filter(|(_, (.., until))| *until <= visit.here.now);
+        let late = self.calls.iter().filter(|(_, (.., until))| *until <= context.here.now);
         for stream in Vec::from_iter(late.map(|(stream, _)| *stream)) {
-            self.answer(stream, Body::Answer(Err(Error::Timeout)), visit);
+            self.deliver(stream, Body::Answer(Err(Error::Timeout)), context);
         }
-        self.front.tick(visit.here.now / MILLISECOND);
-        self.go_on(visit)
+        self.front.tick(context.here.now / MILLISECOND);
+        self.drain(context)
     }
 
-    pub(super) fn answer(&mut self, stream: u64, body: Body, visit: &mut Visit<'_>) -> bool {
-        let now = visit.here.now / MILLISECOND;
+    pub(super) fn deliver(&mut self, stream: u64, body: Body, context: &mut GuestContext<'_>) -> bool {
+        let now = context.here.now / MILLISECOND;
         match (self.calls.remove(&stream), body, self.watch) {
             // A follower forwards a request that only the leader can serve.
             (Some(call), Body::Refusal { lead }, _) if lead != 0 => {
                 send(
                     Address::Node(lead),
-                    in_network(stream),
+                    network_id(stream),
                     Body::Call(call.1.clone()),
-                    visit.effects,
+                    context.effects,
                 );
                 self.calls.insert(stream, call);
             }
-            (Some((own, ..)), body, _) => {
-                visit.shared.streams.remove(&stream);
+            (Some((gateway_stream, ..)), body, _) => {
+                context.shared.streams.remove(&stream);
                 if !matches!(body, Body::Answer(_)) {
-                    visit.back_off();
+                    context.back_off();
                 }
-                self.front.reply(own, body.into_reply(), now);
+                self.front.reply(gateway_stream, body.into_reply(), now);
             }
-            (_, Body::News(news), _) if self.cancelled.contains(&news.watch_id) => {}
-            (_, body, Some((_, own))) => self.front.reply(own, body.into_reply(), now),
+            (_, Body::News(response), _) if self.cancelled.contains(&response.watch_id) => {}
+            (_, body, Some((_, gateway_stream))) => self.front.reply(gateway_stream, body.into_reply(), now),
             _ => {}
         }
-        self.go_on(visit)
+        self.drain(context)
     }
 
-    fn go_on(&mut self, visit: &mut Visit<'_>) -> bool {
+    fn drain(&mut self, context: &mut GuestContext<'_>) -> bool {
         while let Some(output) = self.front.poll() {
             match output {
-                FrontOutput::Send(bytes) => visit.say(GuestOutput::Data(visit.number, bytes)),
-                FrontOutput::Close => visit.say(GuestOutput::Closed(visit.number)),
-                FrontOutput::Ask { stream, ask, .. } => self.ask(stream, ask, visit),
+                FrontOutput::Send(bytes) => context.emit(GuestOutput::Data(context.number, bytes)),
+                FrontOutput::Close => context.emit(GuestOutput::Closed(context.number)),
+                FrontOutput::Ask { stream, ask, .. } => self.ask(stream, ask, context),
             }
         }
         !self.front.is_over()
     }
 
-    fn ask(&mut self, own: u32, ask: Ask, visit: &mut Visit<'_>) {
-        let now = visit.here.now;
+    fn ask(&mut self, gateway_stream: u32, ask: Ask, context: &mut GuestContext<'_>) {
+        let now = context.here.now;
         let stream = match &ask {
-            Ask::Other { path, body } => return self.front.reply(own, about(path, body, visit), now / MILLISECOND),
+            Ask::Other { path, body } => {
+                return self
+                    .front
+                    .reply(gateway_stream, about(path, body, context), now / MILLISECOND);
+            }
             &Ask::Cancel(watch_id) => {
                 self.cancelled.insert(watch_id);
-                let news = WatchResponse {
+                let response = WatchResponse {
                     watch_id,
                     canceled: true,
                     ..WatchResponse::default()
                 };
-                return self.front.reply(own, Reply::News(news), now / MILLISECOND);
+                return self
+                    .front
+                    .reply(gateway_stream, Reply::News(response), now / MILLISECOND);
             }
             Ask::Call(request) => {
-                let stream = open(visit);
-                self.calls.insert(stream, (own, request.clone(), now + TIMEOUT));
+                let stream = open(context);
+                self.calls
+                    .insert(stream, (gateway_stream, request.clone(), now + TIMEOUT));
                 stream
             }
-            _ => self.watch.get_or_insert_with(|| (open(visit), own)).0,
+            _ => self.watch.get_or_insert_with(|| (open(context), gateway_stream)).0,
         };
         if ask == Ask::Close {
             (self.watch, self.cancelled) = Default::default();
-            visit.shared.streams.remove(&stream);
+            context.shared.streams.remove(&stream);
         }
         // Gateway clients do not require a leader, so a partitioned member keeps their watches open.
         send(
-            Address::Node(visit.node),
-            in_network(stream),
+            Address::Node(context.node),
+            network_id(stream),
             Body::of(ask, false),
-            visit.effects,
+            context.effects,
         );
     }
 }
 
-fn open(visit: &mut Visit<'_>) -> u64 {
-    visit.shared.last_stream += 1;
-    visit.shared.streams.insert(visit.shared.last_stream, visit.number);
-    visit.shared.last_stream
+fn open(context: &mut GuestContext<'_>) -> u64 {
+    context.shared.last_stream += 1;
+    context
+        .shared
+        .streams
+        .insert(context.shared.last_stream, context.number);
+    context.shared.last_stream
 }
 
-fn about(path: &str, body: &[u8], visit: &Visit<'_>) -> Reply {
-    let Some((store, leader)) = visit.scene.store(visit.node) else {
+fn about(path: &str, body: &[u8], context: &GuestContext<'_>) -> Reply {
+    let Some((store, leader)) = context.scene.store(context.node) else {
         return Reply::Lost;
     };
-    let url = |node| match visit.shared.ports.of(node) {
+    let url = |node| match context.shared.ports.of(node) {
         Some(port) => format!("http://127.0.0.1:{port}"),
         None => format!("http://{}:2379", crate::redis::host(node)),
     };
     let mut about = About::default();
     (about.leader, about.members) = (
         leader,
-        (1..=visit.here.config.setup.machines())
+        (1..=context.here.config.setup.machines())
             .map(|node| (node, url(node)))
             .collect(),
     );

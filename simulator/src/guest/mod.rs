@@ -4,7 +4,7 @@ pub(crate) mod action;
 #[cfg(feature = "all-kinds")]
 mod addresses;
 #[cfg(feature = "all-kinds")]
-mod door;
+pub(crate) mod connections;
 #[cfg(feature = "all-kinds")]
 mod etcd;
 #[cfg(feature = "all-kinds")]
@@ -12,6 +12,6 @@ pub(crate) mod faults;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod journal;
 #[cfg(feature = "all-kinds")]
-pub(crate) mod lobby;
-#[cfg(feature = "all-kinds")]
 mod redis;
+#[cfg(feature = "all-kinds")]
+mod world;

@@ -9,74 +9,74 @@ use quorate::cluster::{CommandFlag, CommandInfo};
 use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
 use super::action::{Escaped, GuestAction};
+use super::connections::{GuestContext, GuestOutput, network_id};
 use super::journal::Request;
-use super::lobby::{GuestOutput, Visit, in_network};
 use crate::network::Address;
 use crate::redis::payload::{Body, MESSAGE};
 use crate::redis::{Fact, error, guest_write, send, text};
 
 #[derive(Clone, Debug)]
-pub(super) struct RedisEnd {
+pub(super) struct RedisConnection {
     requests: RequestDecoder,
     protocol: Protocol,
     sent: u64,
-    owed: VecDeque<Owed>,
+    pending: VecDeque<PendingCommand>,
     /// The commands sent since `MULTI`, as text.
     transaction: Option<String>,
     /// The protocol error to send after the last pending reply, if the guest sent an invalid request.
-    farewell: Option<String>,
+    protocol_error: Option<String>,
 }
 
 /// A command that is waiting for its reply.
 #[derive(Clone, Debug)]
-struct Owed {
+struct PendingCommand {
     blocks: bool,
     names_machines: bool,
     switches_to: Option<Protocol>,
 }
 
-impl RedisEnd {
+impl RedisConnection {
     pub(super) fn new() -> Self {
         Self {
             requests: RequestDecoder::default(),
             protocol: Protocol::Resp2,
             sent: 0,
-            owed: VecDeque::new(),
+            pending: VecDeque::new(),
             transaction: None,
-            farewell: None,
+            protocol_error: None,
         }
     }
 
-    pub(super) fn is_owed(&self) -> bool {
-        self.owed.front().is_some_and(|owed| !owed.blocks)
+    pub(super) fn has_pending_reply(&self) -> bool {
+        self.pending.front().is_some_and(|pending| !pending.blocks)
     }
 
-    pub(super) fn act(&mut self, action: &GuestAction, visit: &mut Visit<'_>) -> bool {
+    pub(super) fn act(&mut self, action: &GuestAction, context: &mut GuestContext<'_>) -> bool {
         match action {
-            GuestAction::Connect(_) => post(Body::Connect, visit),
-            GuestAction::Close => post(Body::Close, visit),
+            GuestAction::Connect(_) => send_to_node(Body::Connect, context),
+            GuestAction::Close => send_to_node(Body::Close, context),
             GuestAction::Write(bytes) => self.requests.feed(bytes),
         }
-        while self.farewell.is_none() {
+        while self.protocol_error.is_none() {
             let argv: Vec<Bytes> = match self.requests.poll() {
                 Ok(Some(request)) => request.args().map(Bytes::from).collect(),
                 Ok(None) => break,
-                Err(wrong) => {
-                    self.farewell = Some(format!("ERR {wrong}"));
+                Err(cause) => {
+                    self.protocol_error = Some(format!("ERR {cause}"));
                     break;
                 }
             };
             if !argv.is_empty() {
-                self.command(argv, visit);
+                self.command(argv, context);
             }
         }
-        *action != GuestAction::Close && self.goes_on(visit)
+        *action != GuestAction::Close && self.stays_open(context)
     }
 
-    fn command(&mut self, argv: Vec<Bytes>, visit: &mut Visit<'_>) {
+    fn command(&mut self, argv: Vec<Bytes>, context: &mut GuestContext<'_>) {
         let info = CommandInfo::find(&argv);
         let name = info.map_or("", |info| info.name);
-        self.owed.push_back(Owed {
+        self.pending.push_back(PendingCommand {
             blocks: name != "wait" && info.is_some_and(|info| info.is(CommandFlag::Blocking)),
             names_machines: name.starts_with("cluster") || matches!(name, "info" | "role"),
             switches_to: match (name, argv.get(1).map(|word| &word[..])) {
@@ -94,34 +94,37 @@ impl RedisEnd {
         }
         self.sent += 1;
         let request = Request {
-            connection: visit.number,
-            node: visit.node,
-            at: visit.here.now,
+            connection: context.number,
+            node: context.node,
+            at: context.here.now,
             text,
         };
-        visit.shared.journal.sent(guest_write(visit.number, self.sent), request);
-        post(Body::Command(argv), visit);
+        context
+            .shared
+            .journal
+            .sent(guest_write(context.number, self.sent), request);
+        send_to_node(Body::Command(argv), context);
     }
 
-    pub(super) fn answer(&mut self, body: Body, visit: &mut Visit<'_>) -> bool {
+    pub(super) fn deliver(&mut self, body: Body, context: &mut GuestContext<'_>) -> bool {
         match body {
-            Body::Accept => visit.say(GuestOutput::Connected(visit.number)),
-            Body::Message(value) => self.say(&value, false, visit),
-            Body::Reply(MESSAGE, value) => self.say(&value, false, visit),
-            Body::Reply(_, value) => self.reply(&value, visit),
+            Body::Accept => context.emit(GuestOutput::Connected(context.number)),
+            Body::Message(value) => self.emit_value(&value, false, context),
+            Body::Reply(MESSAGE, value) => self.emit_value(&value, false, context),
+            Body::Reply(_, value) => self.reply(&value, context),
             _ => {
-                visit.back_off();
-                visit.say(GuestOutput::Closed(visit.number));
+                context.back_off();
+                context.emit(GuestOutput::Closed(context.number));
                 return false;
             }
         }
-        self.goes_on(visit)
+        self.stays_open(context)
     }
 
-    fn reply(&mut self, value: &Value, visit: &mut Visit<'_>) {
+    fn reply(&mut self, value: &Value, context: &mut GuestContext<'_>) {
         // A sentinel confirms each channel with a reply of its own.
-        let Some(owed) = self.owed.pop_front() else {
-            return self.say(value, false, visit);
+        let Some(pending) = self.pending.pop_front() else {
+            return self.emit_value(value, false, context);
         };
         let refusal = if let Value::SimpleError(reason) = value {
             text(reason)
@@ -131,46 +134,51 @@ impl RedisEnd {
         let code = refusal.split(' ').next().unwrap_or("");
         let redirect = matches!(code, "MOVED" | "ASK").then_some(&*refusal);
         match code {
-            "" => self.protocol = owed.switches_to.unwrap_or(self.protocol),
-            "CLUSTERDOWN" | "MASTERDOWN" | "NOREPLICAS" | "TRYAGAIN" => visit.back_off(),
+            "" => self.protocol = pending.switches_to.unwrap_or(self.protocol),
+            "CLUSTERDOWN" | "MASTERDOWN" | "NOREPLICAS" | "TRYAGAIN" => context.back_off(),
             _ => {}
         }
-        let write = guest_write(visit.number, self.sent - self.owed.len() as u64);
-        if visit.shared.journal.answered(write, redirect) {
-            visit.effects.redis.push(Fact::Acknowledged(write));
+        let write = guest_write(context.number, self.sent - self.pending.len() as u64);
+        if context.shared.journal.answered(write, redirect) {
+            context.effects.redis.push(Fact::Acknowledged(write));
         }
-        self.say(value, owed.names_machines || redirect.is_some(), visit);
+        self.emit_value(value, pending.names_machines || redirect.is_some(), context);
     }
 
-    fn say(&self, value: &Value, names_machines: bool, visit: &mut Visit<'_>) {
-        let is_sentinel = visit.node > visit.scene.servers().len() as u64;
-        let announced = (names_machines || is_sentinel).then(|| visit.shared.ports.announce(value));
+    fn emit_value(&self, value: &Value, names_machines: bool, context: &mut GuestContext<'_>) {
+        let is_sentinel = context.node > context.scene.servers().len() as u64;
+        let announced = (names_machines || is_sentinel).then(|| context.shared.ports.announce(value));
         let mut encoder = Encoder::new(self.protocol);
-        if let Err(wrong) = encoder.value(announced.as_ref().unwrap_or(value)) {
+        if let Err(cause) = encoder.value(announced.as_ref().unwrap_or(value)) {
             // This happens for an error that contains a line break, or a subscription inside a transaction.
-            return self.say(
+            return self.emit_value(
                 &error(&format!(
                     "ERR the simulated server cannot encode its reply: {}",
-                    wrong.code()
+                    cause.code()
                 )),
                 false,
-                visit,
+                context,
             );
         }
-        visit.say(GuestOutput::Data(visit.number, encoder.take()));
+        context.emit(GuestOutput::Data(context.number, encoder.take()));
     }
 
-    fn goes_on(&self, visit: &mut Visit<'_>) -> bool {
-        let Some(farewell) = self.farewell.as_ref().filter(|_| self.owed.is_empty()) else {
+    fn stays_open(&self, context: &mut GuestContext<'_>) -> bool {
+        let Some(protocol_error) = self.protocol_error.as_ref().filter(|_| self.pending.is_empty()) else {
             return true;
         };
-        self.say(&error(farewell), false, visit);
-        visit.say(GuestOutput::Closed(visit.number));
-        post(Body::Close, visit);
+        self.emit_value(&error(protocol_error), false, context);
+        context.emit(GuestOutput::Closed(context.number));
+        send_to_node(Body::Close, context);
         false
     }
 }
 
-fn post(body: Body, visit: &mut Visit<'_>) {
-    send(Address::Node(visit.node), in_network(visit.number), body, visit.effects);
+fn send_to_node(body: Body, context: &mut GuestContext<'_>) {
+    send(
+        Address::Node(context.node),
+        network_id(context.number),
+        body,
+        context.effects,
+    );
 }

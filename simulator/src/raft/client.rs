@@ -33,18 +33,18 @@ pub(crate) struct Client {
 struct Pending {
     request: Request,
     /// The operation's index in the history.
-    place: usize,
+    history_index: usize,
     attempts: u64,
 }
 
 /// A client's next step.
 pub(crate) enum Next {
     /// Send the request to the node, and wake up after the timeout.
-    Ask(u64, Request, Time),
+    Send(u64, Request, Time),
     /// Wake up after the delay.
     Wait(Time),
     /// Do nothing.
-    Rest,
+    Idle,
 }
 
 impl Client {
@@ -92,7 +92,7 @@ impl Client {
     pub(crate) fn think(&mut self, config: &Config) -> Next {
         match self.busy {
             true => Next::Wait(1 + self.random.below(config.think)),
-            false => Next::Rest,
+            false => Next::Idle,
         }
     }
 
@@ -109,10 +109,10 @@ impl Client {
         };
         self.pending = Some(Pending {
             request: request.clone(),
-            place: history.ask(self.id, self.serial, op, now),
+            history_index: history.ask(self.id, self.serial, op, now),
             attempts: 1,
         });
-        Next::Ask(self.target, request, config.timeout)
+        Next::Send(self.target, request, config.timeout)
     }
 
     /// Handles the expiry of the request timeout or the think time.
@@ -124,14 +124,14 @@ impl Client {
         now: Time,
     ) -> (Next, Option<Violation>) {
         if token != self.token {
-            return (Next::Rest, None);
+            return (Next::Idle, None);
         }
         if self.pending.is_some() {
             let target = self.target % self.machines + 1;
             return self.try_again(target, Fate::Unknown, config, history, now);
         }
         if !self.busy {
-            return (Next::Rest, None);
+            return (Next::Idle, None);
         }
         let op = Op::draw(&mut self.random, config, self.id, self.serial + 1);
         (self.ask(op, None, config, history, now), None)
@@ -151,11 +151,11 @@ impl Client {
             duplicated,
         } = here;
         let Some(pending) = self.pending.as_ref().filter(|pending| pending.request.serial == serial) else {
-            return (Next::Rest, None);
+            return (Next::Idle, None);
         };
         match outcome {
             Outcome::Done(value) => {
-                let violation = history.end(pending.place, Fate::Done(value), now);
+                let violation = history.end(pending.history_index, Fate::Done(value), now);
                 self.pending = None;
                 (self.think(config), violation)
             }
@@ -169,8 +169,8 @@ impl Client {
                     lead => lead,
                 };
                 // A refusal proves nothing about earlier attempts, or about a duplicate of this one.
-                let sure = pending.attempts == 1 && !duplicated;
-                let fate = if sure { Fate::Refused } else { Fate::Unknown };
+                let is_certain = pending.attempts == 1 && !duplicated;
+                let fate = if is_certain { Fate::Refused } else { Fate::Unknown };
                 self.try_again(target, fate, config, history, now)
             }
         }
@@ -185,15 +185,15 @@ impl Client {
         now: Time,
     ) -> (Next, Option<Violation>) {
         let Some(pending) = &mut self.pending else {
-            return (Next::Rest, None);
+            return (Next::Idle, None);
         };
         self.target = target;
         if pending.attempts > config.retries {
-            let violation = history.end(pending.place, fate, now);
+            let violation = history.end(pending.history_index, fate, now);
             self.pending = None;
             return (self.think(config), violation);
         }
         pending.attempts += 1;
-        (Next::Ask(target, pending.request.clone(), config.timeout), None)
+        (Next::Send(target, pending.request.clone(), config.timeout), None)
     }
 }

@@ -66,11 +66,11 @@ impl Disk {
     /// Completes the oldest write and returns it.
     pub(crate) fn complete(&mut self) -> Option<Write> {
         let write = self.writes.pop_front()?;
-        self.keep(&write);
+        self.store(&write);
         Some(write)
     }
 
-    fn keep(&mut self, write: &Write) {
+    fn store(&mut self, write: &Write) {
         if write.must_sync {
             self.synced = None;
         } else {
@@ -85,7 +85,7 @@ impl Disk {
             self.conf_state = snapshot.metadata.conf_state.clone();
             self.entries.clear();
         }
-        self.keep_entries(&write.entries);
+        self.store_entries(&write.entries);
         if let Some(hard_state) = write.hard_state {
             self.hard_state = hard_state;
         }
@@ -95,7 +95,7 @@ impl Disk {
     }
 
     /// Stores entries, replacing all stored ones from the first one's index on.
-    fn keep_entries(&mut self, entries: &[Entry]) {
+    fn store_entries(&mut self, entries: &[Entry]) {
         let Some(first) = entries.first() else {
             return;
         };
@@ -107,7 +107,7 @@ impl Disk {
 
     /// Stores a local snapshot and drops the entries that it covers. The snapshot is a separate file, written
     /// atomically.
-    pub(crate) fn keep_snapshot(&mut self, snapshot: Snapshot) {
+    pub(crate) fn store_snapshot(&mut self, snapshot: Snapshot) {
         let index = snapshot.metadata.index;
         self.conf_state = snapshot.metadata.conf_state.clone();
         self.entries.retain(|entry| entry.index > index);
@@ -125,10 +125,10 @@ impl Disk {
         let pick = |draw: u64, bound: usize| ((u128::from(draw) * (bound as u128 + 1)) >> 64) as usize;
         let whole = pick(whole, writes.len());
         for write in writes.iter().take(whole) {
-            self.keep(write);
+            self.store(write);
         }
         if let Some(write) = writes.get(whole).filter(|write| write.snapshot.is_none()) {
-            self.keep_entries(&write.entries[..pick(part, write.entries.len())]);
+            self.store_entries(&write.entries[..pick(part, write.entries.len())]);
         }
         let unsynced = self.hard_state.commit.saturating_sub(self.synced_commit);
         self.hard_state.commit -= pick(back, unsynced as usize) as u64;
@@ -148,7 +148,7 @@ impl Disk {
             return;
         }
         let whole = random.below(writes.len() as u64 + 1) as usize;
-        writes.iter().take(whole).for_each(|write| self.keep(write));
+        writes.iter().take(whole).for_each(|write| self.store(write));
         self.synced = None;
         let Some(torn) = writes.get(whole) else {
             return;
@@ -161,7 +161,7 @@ impl Disk {
             }
             self.entries.clear();
         }
-        self.keep_entries(&torn.entries[..random.below(torn.entries.len() as u64 + 1) as usize]);
+        self.store_entries(&torn.entries[..random.below(torn.entries.len() as u64 + 1) as usize]);
     }
 
     /// Returns whether nothing was ever written.
@@ -180,7 +180,7 @@ impl Disk {
     }
 
     /// Hashes the state that affects a restart or a completed write.
-    pub(crate) fn describe_future(&self, into: &mut crate::hash::Hasher) {
+    pub(crate) fn hash_relevant_state(&self, into: &mut crate::hash::Hasher) {
         let _ = write!(
             into,
             "{:?} {} {:?}",
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_leaves_a_first_part_and_never_loses_what_was_acknowledged() {
+    fn a_crash_keeps_a_prefix_and_all_acknowledged_writes() {
         let mut seen = [false; 6];
         for seed in 0..200 {
             let mut disk = Disk::new(Stored::default());

@@ -41,8 +41,8 @@ fn label(kind: &str, text: &str) -> String {
             }
         }
         "AppResp" => {
-            let what = text.split_once(' ').map_or("", |(_, what)| what);
-            format!("ok {what}").replace("ok no", "no")
+            let rest = text.split_once(' ').map_or("", |(_, rest)| rest);
+            format!("ok {rest}").replace("ok no", "no")
         }
         "Request" => text.split_once(' ').map_or(text, |(_, op)| op).to_string(),
         "Reply" => text.split_once(' ').map_or(text, |(_, outcome)| outcome).to_string(),

@@ -34,13 +34,13 @@ pub(super) struct Worst {
     /// The state machine's state that survived the last crash, if it has a disk of its own.
     pub(super) durable_state: Option<DurableState>,
     /// Whether the driver has stopped deferring work.
-    is_calm: bool,
-    life: Life,
+    is_prompt: bool,
+    incarnation: Incarnation,
 }
 
 /// The worst driver's state that a crash resets.
 #[derive(Clone, Debug, Default)]
-struct Life {
+struct Incarnation {
     reports_snapshots: bool,
     stalled_ticks: u64,
     has_unpolled: bool,
@@ -53,22 +53,22 @@ impl Worst {
         Self {
             random: Random::new(seed, 0xd0 << 32 | node),
             durable_state: None,
-            is_calm: false,
-            life: Life::default(),
+            is_prompt: false,
+            incarnation: Incarnation::default(),
         }
     }
 
     pub(super) fn restart(&mut self) {
-        self.life = Life {
+        self.incarnation = Incarnation {
             reports_snapshots: self.random.below(4) != 0,
-            ..Life::default()
+            ..Incarnation::default()
         };
     }
 }
 
 impl Pace {
     pub(super) fn reports_snapshots(&self) -> bool {
-        !matches!(self, Self::Worst(worst) if !worst.life.reports_snapshots)
+        !matches!(self, Self::Worst(worst) if !worst.incarnation.reports_snapshots)
     }
 
     pub(super) fn worst(&mut self) -> Option<&mut Worst> {
@@ -79,9 +79,9 @@ impl Pace {
     }
 
     /// Decides whether the worst driver defers some work, with a probability of 1 in `times`. If so, returns its state.
-    fn delays(&mut self, times: u64) -> Option<&mut Life> {
+    fn delays(&mut self, times: u64) -> Option<&mut Incarnation> {
         let worst = self.worst()?;
-        (!worst.is_calm && worst.random.below(times) == 0).then_some(&mut worst.life)
+        (!worst.is_prompt && worst.random.below(times) == 0).then_some(&mut worst.incarnation)
     }
 
     /// Returns how many of the waiting entries to apply now.
@@ -89,8 +89,8 @@ impl Pace {
         match self {
             Self::Prompt => waiting,
             Self::Stepped => 0,
-            Self::Worst(worst) if worst.is_calm => waiting,
-            Self::Worst(worst) if worst.life.stalled_ticks > 0 => 0,
+            Self::Worst(worst) if worst.is_prompt => waiting,
+            Self::Worst(worst) if worst.incarnation.stalled_ticks > 0 => 0,
             Self::Worst(worst) => (worst.random.below(2 * waiting as u64 + 1) as usize).min(waiting),
         }
     }
@@ -100,8 +100,8 @@ impl<S: Replicated> RaftMachine<S> {
     /// Handles the node's outputs after an input. The worst driver may first let more inputs come.
     pub(super) fn drain(&mut self, effects: &mut Effects) {
         match self.pace.delays(6) {
-            Some(life) => {
-                life.has_unpolled = true;
+            Some(incarnation) => {
+                incarnation.has_unpolled = true;
                 effects.raft.push(Fact::Unpolled(true));
             }
             None => self.drain_now(effects),
@@ -112,14 +112,14 @@ impl<S: Replicated> RaftMachine<S> {
         if self
             .pace
             .worst()
-            .is_some_and(|worst| core::mem::take(&mut worst.life.has_unpolled))
+            .is_some_and(|worst| core::mem::take(&mut worst.incarnation.has_unpolled))
         {
             effects.raft.push(Fact::Unpolled(false));
         }
         while let Some(output) = self.node.as_mut().and_then(Node::poll) {
             self.handle(output, effects);
         }
-        self.see_changes(effects);
+        self.record_changes(effects);
     }
 
     fn handle(&mut self, output: Output, effects: &mut Effects) {
@@ -163,25 +163,28 @@ impl<S: Replicated> RaftMachine<S> {
     /// Ends the worst driver's delays, which are too long for short leases and timeouts.
     pub(crate) fn stop_delaying(&mut self) {
         if let Some(worst) = self.pace.worst() {
-            worst.is_calm = true;
+            worst.is_prompt = true;
         }
     }
 
     /// Does some of the work that the worst driver has deferred. Called on each tick.
     pub(super) fn catch_up(&mut self, effects: &mut Effects) {
-        let Some(Worst { random, life, .. }) = self.pace.worst() else {
+        let Some(Worst {
+            random, incarnation, ..
+        }) = self.pace.worst()
+        else {
             return;
         };
-        life.stalled_ticks = match life.stalled_ticks {
+        incarnation.stalled_ticks = match incarnation.stalled_ticks {
             0 if random.below(30) == 0 => random.below(LONGEST_STALL),
             ticks => ticks.saturating_sub(1),
         };
-        let (write, apply) = (life.unreported_write.take(), life.unreported_apply.take());
+        let (write, apply) = (incarnation.unreported_write.take(), incarnation.unreported_apply.take());
         if let Some(index) = apply {
-            self.tell(|node| node.applied(index), effects);
+            self.notify_node(|node| node.applied(index), effects);
         }
         if let Some(ticket) = write {
-            self.tell(|node| node.persisted(ticket), effects);
+            self.notify_node(|node| node.persisted(ticket), effects);
         }
         let count = self.pace.entries_to_apply(self.applies.len());
         self.apply(count, effects);
@@ -189,7 +192,11 @@ impl<S: Replicated> RaftMachine<S> {
     }
 
     /// Gives the node an input that the contract allows, so any error is a bug in the node.
-    fn tell(&mut self, input: impl FnOnce(&mut Node) -> Result<(), quorate::raft::Error>, effects: &mut Effects) {
+    fn notify_node(
+        &mut self,
+        input: impl FnOnce(&mut Node) -> Result<(), quorate::raft::Error>,
+        effects: &mut Effects,
+    ) {
         if let Some(Err(error)) = self.node.as_mut().map(input) {
             effects.raft.push(Fact::Broken(error.to_string()));
         }
@@ -205,16 +212,18 @@ impl<S: Replicated> RaftMachine<S> {
             effects.raft.push(Fact::Voted { term, vote });
         }
         let skipped = write.snapshot.as_ref().map(|snapshot| self.load(snapshot, effects));
-        if let Some(life) = self.pace.delays(4) {
-            life.unreported_write = Some(write.ticket);
+        if let Some(incarnation) = self.pace.delays(4) {
+            incarnation.unreported_write = Some(write.ticket);
         } else {
             // This ticket covers the earlier ones too.
-            self.pace.worst().and_then(|worst| worst.life.unreported_write.take());
-            self.tell(|node| node.persisted(write.ticket), effects);
+            self.pace
+                .worst()
+                .and_then(|worst| worst.incarnation.unreported_write.take());
+            self.notify_node(|node| node.persisted(write.ticket), effects);
         }
         if let Some(skipped) = skipped {
             self.report_skipped(&skipped, effects);
-            self.loaded(&self.members, effects);
+            self.emit_loaded(&self.members, effects);
         }
         self.drain(effects);
     }
@@ -263,11 +272,13 @@ impl<S: Replicated> RaftMachine<S> {
     }
 
     fn report_applied(&mut self, index: u64, effects: &mut Effects) {
-        if let Some(life) = self.pace.delays(4) {
-            life.unreported_apply = Some(index);
+        if let Some(incarnation) = self.pace.delays(4) {
+            incarnation.unreported_apply = Some(index);
         } else {
-            self.pace.worst().and_then(|worst| worst.life.unreported_apply.take());
-            self.tell(|node| node.applied(index), effects);
+            self.pace
+                .worst()
+                .and_then(|worst| worst.incarnation.unreported_apply.take());
+            self.notify_node(|node| node.applied(index), effects);
         }
     }
 

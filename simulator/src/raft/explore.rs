@@ -124,7 +124,7 @@ impl Exploration {
     /// # Errors
     /// [`Error::InvalidConfig`].
     pub fn run_with(&self, pending: Pending) -> Result<Explored, Error> {
-        let first = self.first(pending)?;
+        let first = self.initial_state(pending)?;
         let mut found = Explored {
             states: 1,
             steps: 0,
@@ -134,25 +134,25 @@ impl Exploration {
             committed: 0,
             violation: None,
         };
-        let mut taken = Known::new();
-        let mut known = BTreeSet::from([first.hash()]);
+        let mut cache = TransitionCache::new();
+        let mut visited = BTreeSet::from([first.hash()]);
         // For each state, its predecessor and the step by which it was first reached.
-        let mut ways: Vec<(usize, String)> = Vec::from([(0, String::new())]);
+        let mut predecessors: Vec<(usize, String)> = Vec::from([(0, String::new())]);
         let mut level = Vec::from([(0, first)]);
         while !level.is_empty() {
             let mut next_level = Vec::new();
-            for (place, state) in &level {
+            for (index, state) in &level {
                 for step in self.steps(state) {
                     found.steps += 1;
-                    let (next, text) = self.take(state, step, &mut taken);
-                    if !known.insert(next.hash()) {
+                    let (next, text) = self.take_step(state, step, &mut cache);
+                    if !visited.insert(next.hash()) {
                         continue;
                     }
-                    ways.push((*place, text));
+                    predecessors.push((*index, text));
                     found.states += 1;
                     next.count(&mut found);
                     if let Some(violation) = next.checker.found().first() {
-                        found.violation = Some((violation.clone(), way(&ways)));
+                        found.violation = Some((violation.clone(), trace(&predecessors)));
                         found.complete = false;
                         return Ok(found);
                     }
@@ -160,7 +160,7 @@ impl Exploration {
                         found.complete = false;
                         return Ok(found);
                     }
-                    next_level.push((ways.len() - 1, next));
+                    next_level.push((predecessors.len() - 1, next));
                 }
             }
             found.depth += usize::from(!next_level.is_empty());
@@ -169,7 +169,7 @@ impl Exploration {
         Ok(found)
     }
 
-    fn first(&self, pending: Pending) -> Result<State, Error> {
+    fn initial_state(&self, pending: Pending) -> Result<State, Error> {
         let config = RaftConfig {
             timers: false,
             // One tick of a leader's clock sends heartbeats.
@@ -196,7 +196,7 @@ impl Exploration {
             state.machines.push(Arc::new(machine));
             state.hashes.push(0);
             // Unstarted machines all have the hash 0, so they must not share a cache.
-            state.input(id, Input::Start, &mut Known::new());
+            state.input(id, Input::Start, &mut TransitionCache::new());
         }
         Ok(state)
     }
@@ -207,14 +207,14 @@ impl Exploration {
             let Some(node) = machine.node() else {
                 continue;
             };
-            let (id, leads) = (node.id(), node.soft_state().role == Role::Leader);
-            if leads && state.proposals < self.proposals {
+            let (id, is_leader) = (node.id(), node.soft_state().role == Role::Leader);
+            if is_leader && state.proposals < self.proposals {
                 steps.push(Step::Propose(id));
             }
-            if leads && state.heartbeats < self.heartbeats {
+            if is_leader && state.heartbeats < self.heartbeats {
                 steps.push(Step::Heartbeat(id));
             }
-            if !leads && node.hard_state().term < self.last_term && !self.is_mirrored(state, id) {
+            if !is_leader && node.hard_state().term < self.last_term && !self.is_symmetric(state, id) {
                 steps.push(Step::Campaign(id));
             }
             if state.restarts < self.restarts {
@@ -232,7 +232,7 @@ impl Exploration {
 
     /// Returns whether a campaign by `id` is symmetric to another. In the initial state, only the first machine and the
     /// first one with a prompt driver need to campaign.
-    fn is_mirrored(&self, state: &State, id: u64) -> bool {
+    fn is_symmetric(&self, state: &State, id: u64) -> bool {
         let fresh = |machine: &Arc<RaftMachine>| machine.node().is_some_and(|node| node.hard_state().term == 1);
         id != 1
             && id != state.pending.machines + 1
@@ -241,11 +241,11 @@ impl Exploration {
             && state.machines.iter().all(fresh)
     }
 
-    fn take(&self, state: &State, step: Step, known: &mut Known) -> (State, String) {
+    fn take_step(&self, state: &State, step: Step, cache: &mut TransitionCache) -> (State, String) {
         let mut next = state.clone();
         let (id, input) = match step {
-            Step::Deliver(place) => {
-                let message = next.messages.remove(place);
+            Step::Deliver(index) => {
+                let message = next.messages.remove(index);
                 (message.to, Input::Deliver(message))
             }
             Step::Campaign(id) => (id, Input::Campaign),
@@ -265,7 +265,7 @@ impl Exploration {
             Step::Apply(id) => (id, Input::Apply),
         };
         let text = input.text(id);
-        next.input(id, input, known);
+        next.input(id, input, cache);
         (next, text)
     }
 }
@@ -283,7 +283,7 @@ enum Input {
 }
 
 /// The result of an input to a machine in a given state. It does not depend on the other machines.
-struct Taken {
+struct Transition {
     machine: Arc<RaftMachine>,
     hash: u64,
     facts: Vec<Fact>,
@@ -293,7 +293,7 @@ struct Taken {
 }
 
 /// The cached transitions, by the hash of the machine's state and the input's key.
-type Known = BTreeMap<(u64, u64), Arc<Taken>>;
+type TransitionCache = BTreeMap<(u64, u64), Arc<Transition>>;
 
 impl Input {
     fn key(&self) -> u64 {
@@ -326,7 +326,7 @@ impl Input {
     }
 
     /// Applies the input. A machine that refuses it is unchanged, and one that cannot start stays down.
-    fn carry_out(&self, machine: &mut RaftMachine, effects: &mut Effects) -> Result<(), Error> {
+    fn apply_to(&self, machine: &mut RaftMachine, effects: &mut Effects) -> Result<(), Error> {
         match self {
             Self::Start => machine.start(effects),
             Self::Deliver(message) => {
@@ -364,31 +364,31 @@ impl Input {
     }
 }
 
-fn way(ways: &[(usize, String)]) -> Vec<String> {
-    let mut way = Vec::new();
-    let mut place = ways.len() - 1;
-    while place > 0 {
-        let (before, text) = &ways[place];
-        way.push(text.clone());
-        place = *before;
+fn trace(predecessors: &[(usize, String)]) -> Vec<String> {
+    let mut trace = Vec::new();
+    let mut index = predecessors.len() - 1;
+    while index > 0 {
+        let (before, text) = &predecessors[index];
+        trace.push(text.clone());
+        index = *before;
     }
-    way.reverse();
-    way
+    trace.reverse();
+    trace
 }
 
 impl State {
-    fn input(&mut self, id: u64, input: Input, known: &mut Known) {
-        let place = id as usize - 1;
-        let key = (self.hashes[place], input.key());
-        let taken = known
+    fn input(&mut self, id: u64, input: Input, cache: &mut TransitionCache) {
+        let index = id as usize - 1;
+        let key = (self.hashes[index], input.key());
+        let transition = cache
             .entry(key)
-            .or_insert_with(|| Arc::new(take(id, &self.machines[place], &input, self.pending)));
-        self.machines[place] = taken.machine.clone();
-        self.hashes[place] = taken.hash;
-        if !taken.quiet {
-            Arc::make_mut(&mut self.checker).check(id, taken.machine.node(), &taken.facts);
+            .or_insert_with(|| Arc::new(compute_transition(id, &self.machines[index], &input, self.pending)));
+        self.machines[index] = transition.machine.clone();
+        self.hashes[index] = transition.hash;
+        if !transition.quiet {
+            Arc::make_mut(&mut self.checker).check(id, transition.machine.node(), &transition.facts);
         }
-        for message in &taken.messages {
+        for message in &transition.messages {
             if self.messages.iter().all(|other| other.hash != message.hash) {
                 self.messages.push(message.clone());
             }
@@ -424,10 +424,10 @@ impl State {
     }
 }
 
-fn take(id: u64, before: &RaftMachine, input: &Input, pending: Pending) -> Taken {
+fn compute_transition(id: u64, before: &RaftMachine, input: &Input, pending: Pending) -> Transition {
     let mut effects = Effects::default();
     let mut machine = before.clone();
-    let _ = input.carry_out(&mut machine, &mut effects);
+    let _ = input.apply_to(&mut machine, &mut effects);
     let pending = if id <= pending.machines {
         pending
     } else {
@@ -442,12 +442,12 @@ fn take(id: u64, before: &RaftMachine, input: &Input, pending: Pending) -> Taken
             (_, true) => Input::Apply,
             _ => break,
         };
-        let _ = overdue.carry_out(&mut machine, &mut effects);
+        let _ = overdue.apply_to(&mut machine, &mut effects);
     }
     let seen = |machine: &RaftMachine| machine.node().map(|node| (node.soft_state().role, node.hard_state()));
     let quiet = effects.raft.is_empty() && seen(before) == seen(&machine);
     let mut hasher = Hasher::new();
-    machine.describe_future(&mut hasher);
+    machine.hash_relevant_state(&mut hasher);
     let messages = effects.sends.into_iter().filter_map(|(to, payload)| match to {
         Address::Node(to) => {
             let payload::Payload::Raft(payload) = payload else {
@@ -464,7 +464,7 @@ fn take(id: u64, before: &RaftMachine, input: &Input, pending: Pending) -> Taken
         }
         Address::Client(_) => None,
     });
-    Taken {
+    Transition {
         hash: hasher.finish(),
         messages: messages.collect(),
         facts: effects.raft,

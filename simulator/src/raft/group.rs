@@ -75,26 +75,26 @@ impl Group {
         self.proposals += 1;
         let (client, serial) = (ANONYMOUS + self.proposals, 1);
         let op = op.clone();
-        let place = self.history.ask(client, serial, op.clone(), here.now);
+        let history_index = self.history.ask(client, serial, op.clone(), here.now);
         let command = Command::Propose(Request { client, serial, op }.to_string().into_bytes());
         let result = self.at(node).command(&command, effects);
         let fate = match result {
             Ok(()) => Fate::Unknown,
             Err(_) => Fate::Refused,
         };
-        self.history.end(place, fate, here.now);
+        self.history.end(history_index, fate, here.now);
         result
     }
 
     /// Performs a client's next step, and records the end of its operation if `ended` is true.
-    fn client_goes_on(&mut self, client: u64, ended: bool, next: Next, effects: &mut Effects) {
+    fn advance_client(&mut self, client: u64, ended: bool, next: Next, effects: &mut Effects) {
         if ended && let Some(operation) = self.history.last_of(client) {
             effects.see(|| operation.answered());
         }
         let wait = match next {
-            Next::Rest => return,
+            Next::Idle => return,
             Next::Wait(wait) => wait,
-            Next::Ask(node, request, wait) => {
+            Next::Send(node, request, wait) => {
                 effects.see(|| What::Asked {
                     client,
                     serial: request.serial,
@@ -107,7 +107,7 @@ impl Group {
         effects.wake = Some((self.clients[client as usize - 1].next_token(), wait));
     }
 
-    fn client_knows(&mut self, violation: Option<Violation>) {
+    fn record_violation(&mut self, violation: Option<Violation>) {
         if let Some(violation) = violation {
             self.checker.violated(violation);
         }
@@ -163,7 +163,7 @@ impl Scene for Group {
 
     fn begin(&mut self, client: u64, here: Here<'_>, effects: &mut Effects) {
         let next = self.clients[client as usize - 1].think(here.config);
-        self.client_goes_on(client, false, next, effects);
+        self.advance_client(client, false, next, effects);
     }
 
     fn is_waiting(&self, client: u64) -> bool {
@@ -173,7 +173,7 @@ impl Scene for Group {
     fn ask(&mut self, client: u64, op: &Op, node: Option<u64>, here: Here<'_>, effects: &mut Effects) {
         let state = &mut self.clients[client as usize - 1];
         let next = state.ask(op.clone(), node, here.config, &mut self.history, here.now);
-        self.client_goes_on(client, false, next, effects);
+        self.advance_client(client, false, next, effects);
     }
 
     fn answer(&mut self, client: u64, payload: payload::Payload, here: Here<'_>, effects: &mut Effects) {
@@ -186,8 +186,8 @@ impl Scene for Group {
         let waited = state.is_waiting();
         let (next, violation) = state.answered(serial, outcome, here, &mut self.history);
         let ended = waited && !state.is_waiting();
-        self.client_knows(violation);
-        self.client_goes_on(client, ended, next, effects);
+        self.record_violation(violation);
+        self.advance_client(client, ended, next, effects);
     }
 
     fn wake(&mut self, client: u64, token: u64, here: Here<'_>, effects: &mut Effects) -> bool {
@@ -197,9 +197,9 @@ impl Scene for Group {
         let waited = state.is_waiting();
         let (next, violation) = state.wake(token, here.config, &mut self.history, here.now);
         let ended = waited && !state.is_waiting();
-        let counts = ended || !matches!(next, Next::Rest);
-        self.client_knows(violation);
-        self.client_goes_on(client, ended, next, effects);
+        let counts = ended || !matches!(next, Next::Idle);
+        self.record_violation(violation);
+        self.advance_client(client, ended, next, effects);
         counts
     }
 
@@ -230,8 +230,8 @@ impl Scene for Group {
         self.at(action.node()).command(&command, effects)
     }
 
-    fn look(&mut self, who: Address, effects: &mut Effects) {
-        if let Address::Node(node) = who {
+    fn look(&mut self, target: Address, effects: &mut Effects) {
+        if let Address::Node(node) = target {
             let machine = self.machines.get((node as usize).wrapping_sub(1));
             self.checker
                 .check(node, machine.and_then(RaftMachine::node), &effects.raft);

@@ -31,17 +31,17 @@ pub(crate) const ALL: [Invariant; 10] = [
 
 /// The checker's copy of a node's log and role.
 #[derive(Clone, Debug, Default)]
-struct Ghost {
+struct NodeShadow {
     up: bool,
     has_unpolled: bool,
-    leads: bool,
+    is_leader: bool,
     term: u64,
     commit: u64,
     start: (u64, u64),
     log: Vec<Logged>,
 }
 
-impl Ghost {
+impl NodeShadow {
     fn last(&self) -> u64 {
         self.start.0 + self.log.len() as u64
     }
@@ -54,8 +54,8 @@ impl Ghost {
     }
 
     fn at(&self, index: u64) -> Option<Logged> {
-        let place = index.checked_sub(self.start.0 + 1)?;
-        self.log.get(place as usize).copied()
+        let position = index.checked_sub(self.start.0 + 1)?;
+        self.log.get(position as usize).copied()
     }
 }
 
@@ -82,11 +82,11 @@ struct Applied {
 }
 
 /// The bootstrap entry at index 1 of every log.
-const FOUNDING: Logged = Logged { term: 1, content: 0 };
+const BOOTSTRAP_ENTRY: Logged = Logged { term: 1, content: 0 };
 
 #[derive(Clone, Debug)]
 pub(crate) struct Checker {
-    nodes: Vec<Ghost>,
+    nodes: Vec<NodeShadow>,
     leaders: BTreeMap<u64, u64>,
     votes: BTreeMap<(u64, u64), u64>,
     /// Every entry that was ever in a log, by index and term.
@@ -101,17 +101,17 @@ pub(crate) struct Checker {
 impl Checker {
     pub(crate) fn new(nodes: u64) -> Self {
         Self {
-            nodes: vec![Ghost::default(); nodes as usize],
+            nodes: vec![NodeShadow::default(); nodes as usize],
             leaders: BTreeMap::new(),
             votes: BTreeMap::new(),
             entries: BTreeMap::new(),
             committed: vec![Committed {
-                entry: FOUNDING,
-                in_term: FOUNDING.term,
+                entry: BOOTSTRAP_ENTRY,
+                in_term: BOOTSTRAP_ENTRY.term,
                 node: 0,
             }],
             applied: vec![Applied {
-                entry: FOUNDING,
+                entry: BOOTSTRAP_ENTRY,
                 state: crate::hash::hash(b""),
                 node: 0,
             }],
@@ -143,27 +143,30 @@ impl Checker {
 
     /// Checks the effects of one event on one node.
     pub(crate) fn check(&mut self, id: u64, node: Option<&Node>, facts: &[Fact]) {
-        let Some(place) = (id as usize).checked_sub(1).filter(|place| *place < self.nodes.len()) else {
+        let Some(position) = (id as usize)
+            .checked_sub(1)
+            .filter(|position| *position < self.nodes.len())
+        else {
             return;
         };
-        let leads = node.is_some_and(|node| node.soft_state().role == Role::Leader);
+        let is_leader = node.is_some_and(|node| node.soft_state().role == Role::Leader);
         for fact in facts {
-            self.check_fact(id, place, leads, fact);
+            self.check_fact(id, position, is_leader, fact);
         }
         let Some(node) = node else {
-            self.nodes[place].up = false;
-            self.nodes[place].leads = false;
+            self.nodes[position].up = false;
+            self.nodes[position].is_leader = false;
             return;
         };
-        if self.nodes[place].has_unpolled {
+        if self.nodes[position].has_unpolled {
             return;
         }
         let (hard, last) = (node.hard_state(), node.last());
-        let ghost = &mut self.nodes[place];
-        let before = core::mem::replace(&mut ghost.commit, hard.commit);
-        let newly_leads = leads && !(ghost.leads && ghost.term == hard.term);
-        (ghost.leads, ghost.term) = (leads, hard.term);
-        let known_last = ghost.last();
+        let shadow = &mut self.nodes[position];
+        let before = core::mem::replace(&mut shadow.commit, hard.commit);
+        let became_leader = is_leader && !(shadow.is_leader && shadow.term == hard.term);
+        (shadow.is_leader, shadow.term) = (is_leader, hard.term);
+        let known_last = shadow.last();
         if hard.commit < before || hard.commit > last.index {
             let text = format!(
                 "node {id} moved its commit index from {before} to {}; its last index is {}",
@@ -179,42 +182,41 @@ impl Checker {
             self.violate(Invariant::Fence, &[id], hard.term, last.index, text);
         }
         if hard.commit > before {
-            self.check_committed(id, place, hard.term, before + 1..=hard.commit);
+            self.check_committed(id, position, hard.term, before + 1..=hard.commit);
         }
-        if newly_leads {
-            self.check_leader(id, place, hard.term);
+        if became_leader {
+            self.check_leader(id, position, hard.term);
         }
     }
 
-    fn check_fact(&mut self, id: u64, place: usize, leads: bool, fact: &Fact) {
+    fn check_fact(&mut self, id: u64, position: usize, is_leader: bool, fact: &Fact) {
         match fact {
             Fact::Started { start, log, vote } => {
-                self.nodes[place] = Ghost {
+                self.nodes[position] = NodeShadow {
                     up: true,
                     has_unpolled: false,
-                    leads: false,
+                    is_leader: false,
                     term: vote.term,
                     commit: vote.commit,
                     start: *start,
                     log: log.clone(),
                 };
             }
-            Fact::Logged { first, entries } => self.check_logged(id, place, leads, *first, entries),
+            Fact::Logged { first, entries } => self.check_logged(id, position, is_leader, *first, entries),
             Fact::Restored { index, term } => {
-                let ghost = &mut self.nodes[place];
-                ghost.start = (*index, *term);
-                ghost.log.clear();
+                let shadow = &mut self.nodes[position];
+                shadow.start = (*index, *term);
+                shadow.log.clear();
             }
             Fact::Voted { term, vote } => self.check_vote(id, *term, *vote),
             Fact::Applied { index, entry, state } => self.check_applied(id, *index, *entry, *state),
             Fact::Loaded { index, state } => self.check_loaded(id, *index, *state),
             Fact::Configured { index, applied, config } => self.check_config(id, *index, *applied, config),
             Fact::StaleMembers { term } => {
-                let text =
-                    format!("node {id} campaigns in term {term} with two unapplied membership changes");
+                let text = format!("node {id} campaigns in term {term} with two unapplied membership changes");
                 self.violate(Invariant::ConfigurationSafety, &[id], *term, 0, text);
             }
-            Fact::Unpolled(has_unpolled) => self.nodes[place].has_unpolled = *has_unpolled,
+            Fact::Unpolled(has_unpolled) => self.nodes[position].has_unpolled = *has_unpolled,
             Fact::Broken(text) => {
                 let text = format!("node {id}: {text}");
                 self.violate(Invariant::Fence, &[id], 0, 0, text);
@@ -224,13 +226,13 @@ impl Checker {
 
     /// Checks leader append-only and log matching. The latter follows by induction if each entry has the same content
     /// and the same previous term in every log.
-    fn check_logged(&mut self, id: u64, place: usize, leads: bool, first: u64, entries: &[Logged]) {
-        let ghost = &mut self.nodes[place];
-        let (last, term) = (ghost.last(), ghost.term);
-        ghost.log.truncate(first.saturating_sub(ghost.start.0 + 1) as usize);
-        let mut previous_term = ghost.term_at(first.saturating_sub(1)).unwrap_or(0);
-        ghost.log.extend_from_slice(entries);
-        if leads && first <= last {
+    fn check_logged(&mut self, id: u64, position: usize, is_leader: bool, first: u64, entries: &[Logged]) {
+        let shadow = &mut self.nodes[position];
+        let (last, term) = (shadow.last(), shadow.term);
+        shadow.log.truncate(first.saturating_sub(shadow.start.0 + 1) as usize);
+        let mut previous_term = shadow.term_at(first.saturating_sub(1)).unwrap_or(0);
+        shadow.log.extend_from_slice(entries);
+        if is_leader && first <= last {
             let text = format!("leader {id} overwrote its log from index {first} to {last}");
             self.violate(Invariant::LeaderAppendOnly, &[id], term, first, text);
         }
@@ -242,12 +244,12 @@ impl Checker {
             };
             let known = *self.entries.entry((index, entry.term)).or_insert(seen);
             if known.entry != *entry || known.previous_term != previous_term {
-                let what = match known.entry != *entry {
+                let difference = match known.entry != *entry {
                     true => "different contents",
                     false => "a different previous term",
                 };
                 let text = format!(
-                    "node {id} has an entry of term {} at {index}, but node {} had {what}",
+                    "node {id} has an entry of term {} at {index}, but node {} had {difference}",
                     entry.term, known.node
                 );
                 self.violate(Invariant::LogMatching, &[id, known.node], entry.term, index, text);
@@ -268,7 +270,7 @@ impl Checker {
     }
 
     /// Checks election safety and leader completeness.
-    fn check_leader(&mut self, id: u64, place: usize, term: u64) {
+    fn check_leader(&mut self, id: u64, position: usize, term: u64) {
         if self.leaders.get(&term) == Some(&id) {
             let text = format!("node {id} was elected twice in term {term}");
             self.violate(Invariant::ElectionSafety, &[id], term, 0, text);
@@ -278,9 +280,9 @@ impl Checker {
             let text = format!("nodes {first} and {id} were both elected in term {term}");
             self.violate(Invariant::ElectionSafety, &[first, id], term, 0, text);
         }
-        let ghost = &self.nodes[place];
+        let shadow = &self.nodes[position];
         let missing = self.committed.iter().zip(1..).find(|(committed, index)| {
-            *index > ghost.start.0 && committed.in_term < term && ghost.at(*index) != Some(committed.entry)
+            *index > shadow.start.0 && committed.in_term < term && shadow.at(*index) != Some(committed.entry)
         });
         if let Some((committed, index)) = missing {
             let text = format!(
@@ -292,9 +294,9 @@ impl Checker {
         }
     }
 
-    fn check_committed(&mut self, id: u64, place: usize, term: u64, indices: RangeInclusive<u64>) {
+    fn check_committed(&mut self, id: u64, position: usize, term: u64, indices: RangeInclusive<u64>) {
         for index in indices {
-            let Some(entry) = self.nodes[place].at(index) else {
+            let Some(entry) = self.nodes[position].at(index) else {
                 continue;
             };
             match self.committed.get(index as usize - 1) {
@@ -338,13 +340,14 @@ impl Checker {
     }
 
     fn check_loaded(&mut self, id: u64, index: u64, state: u64) {
-        let Some(place) = (index as usize).checked_sub(1) else {
+        let Some(position) = (index as usize).checked_sub(1) else {
             return;
         };
-        let known = self.applied.get(place).map(|applied| (applied.state, applied.node));
+        let known = self.applied.get(position).map(|applied| (applied.state, applied.node));
         if known.is_none_or(|(known, _)| known != state) {
             let node = known.map_or(id, |(_, node)| node);
-            let text = format!("node {id} loaded a snapshot at {index} that differs from the state after entry {index}");
+            let text =
+                format!("node {id} loaded a snapshot at {index} that differs from the state after entry {index}");
             self.violate(Invariant::StateMachineSafety, &[id, node], 0, index, text);
         }
     }

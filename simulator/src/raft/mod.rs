@@ -173,7 +173,7 @@ pub(crate) struct RaftMachine<S = Registers> {
     applies: VecDeque<Entry>,
     pace: Pace,
     /// The number of starts. It is mixed into the seed, so that each incarnation has different timeouts.
-    lives: u64,
+    starts: u64,
     soft_state: SoftState,
     hard_state: HardState,
 }
@@ -192,7 +192,7 @@ impl<S: Replicated> RaftMachine<S> {
             members: ConfState::default(),
             applies: VecDeque::new(),
             pace: Pace::Prompt,
-            lives: 0,
+            starts: 0,
             soft_state: SoftState::default(),
             hard_state: HardState::default(),
         }
@@ -230,7 +230,7 @@ impl<S: Replicated> RaftMachine<S> {
 
     /// Emits the facts for a state machine that has loaded a snapshot. The node may be ahead of it, with a newer
     /// snapshot still being written.
-    fn loaded(&self, members: &ConfState, effects: &mut Effects) {
+    fn emit_loaded(&self, members: &ConfState, effects: &mut Effects) {
         effects.raft.push(Fact::Loaded {
             index: self.applied,
             state: self.state.hash_at(self.applied),
@@ -246,7 +246,7 @@ impl<S: Replicated> RaftMachine<S> {
 
     fn node_config(&self, trace: bool) -> quorate::raft::Config {
         let config = &self.config;
-        let seed = self.seed ^ self.lives.wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        let seed = self.seed ^ self.starts.wrapping_mul(0x9e37_79b9_7f4a_7c15);
         quorate::raft::Config {
             election_tick: config.election_ticks,
             heartbeat_tick: config.heartbeat_ticks,
@@ -272,7 +272,7 @@ impl<S: Replicated> RaftMachine<S> {
         // With timers off, only the leader ticks, so that it sends heartbeats.
         if self.config.timers || self.soft_state.role == Role::Leader {
             let result = node.tick();
-            self.note(result, effects);
+            self.record_error(result, effects);
             self.drain(effects);
         }
         self.catch_up(effects);
@@ -297,29 +297,29 @@ impl<S: Replicated> RaftMachine<S> {
         }
         if let Some(node) = &mut self.node {
             let result = node.step(message);
-            self.note(result, effects);
+            self.record_error(result, effects);
         }
     }
 
     /// Proposes an entry. If the node refuses, the error is the leader that it knows, or 0.
     pub(crate) fn propose(&mut self, data: &[u8], effects: &mut Effects) -> Result<(), u64> {
-        self.ask(effects, |node| node.propose(data).map(drop))
+        self.try_request(effects, |node| node.propose(data).map(drop))
     }
 
     /// Requests a read index. If the node refuses, the error is the leader that it knows, or 0.
     pub(crate) fn read_index(&mut self, context: &[u8], effects: &mut Effects) -> Result<(), u64> {
-        self.ask(effects, |node| node.read_index(context))
+        self.try_request(effects, |node| node.read_index(context))
     }
 
-    fn ask(
+    fn try_request(
         &mut self,
         effects: &mut Effects,
-        question: impl FnOnce(&mut Node) -> Result<(), RaftError>,
+        request: impl FnOnce(&mut Node) -> Result<(), RaftError>,
     ) -> Result<(), u64> {
         let node = self.node.as_mut().ok_or(0u64)?;
-        let taken = question(node).map_err(|_| node.soft_state().lead);
+        let accepted = request(node).map_err(|_| node.soft_state().lead);
         self.drain(effects);
-        taken
+        accepted
     }
 
     pub(crate) fn report(&mut self, peer: u64, ok: bool, effects: &mut Effects) {
@@ -327,7 +327,7 @@ impl<S: Replicated> RaftMachine<S> {
             && self.pace.reports_snapshots()
         {
             let result = node.report_snapshot(peer, ok);
-            self.note(result, effects);
+            self.record_error(result, effects);
         }
         self.drain(effects);
     }
@@ -355,7 +355,7 @@ impl<S: Replicated> RaftMachine<S> {
     }
 
     /// Records an error that the node returned for an input.
-    fn note(&self, result: Result<(), RaftError>, effects: &mut Effects) {
+    fn record_error(&self, result: Result<(), RaftError>, effects: &mut Effects) {
         let node = self.id;
         match result {
             Ok(()) => {}
@@ -367,7 +367,7 @@ impl<S: Replicated> RaftMachine<S> {
         }
     }
 
-    fn see_changes(&mut self, effects: &mut Effects) {
+    fn record_changes(&mut self, effects: &mut Effects) {
         let Some(node) = &self.node else {
             return;
         };
@@ -381,8 +381,8 @@ impl<S: Replicated> RaftMachine<S> {
                 lead: soft_state.lead,
             });
         }
-        let stands = matches!(soft_state.role, Role::PreCandidate | Role::Candidate);
-        if stands && (soft_state.role, hard_state.term) != (self.soft_state.role, self.hard_state.term) {
+        let is_candidate = matches!(soft_state.role, Role::PreCandidate | Role::Candidate);
+        if is_candidate && (soft_state.role, hard_state.term) != (self.soft_state.role, self.hard_state.term) {
             let unapplied = node.entries(self.applied + 1, node.last().index + 1);
             if unapplied.iter().filter(|entry| entry.kind != EntryKind::Normal).count() > 1 {
                 effects.raft.push(Fact::StaleMembers { term: hard_state.term });
@@ -414,12 +414,12 @@ impl<S: Replicated> RaftMachine<S> {
                 term,
             },
         };
-        let taken = node.snapshot_taken(snapshot.clone());
-        if let Err(error @ RaftError::InvalidSnapshot { .. }) = &taken {
+        let accepted = node.snapshot_taken(snapshot.clone());
+        if let Err(error @ RaftError::InvalidSnapshot { .. }) = &accepted {
             effects.raft.push(Fact::Broken(error.to_string()));
         }
-        if taken.is_ok() {
-            self.disk.keep_snapshot(snapshot);
+        if accepted.is_ok() {
+            self.disk.store_snapshot(snapshot);
             // An error means that the index is already compacted, which is harmless.
             let _ = node.compact(index.saturating_sub(self.config.snapshot_keep));
             let node = self.id;
@@ -432,7 +432,7 @@ impl<S: Replicated> RaftMachine<S> {
     }
 
     /// Hashes all state that determines the machine's future behaviour, except timers and randomness.
-    pub(crate) fn describe_future(&self, into: &mut Hasher) {
+    pub(crate) fn hash_relevant_state(&self, into: &mut Hasher) {
         let Some(node) = &self.node else {
             return;
         };
@@ -443,7 +443,7 @@ impl<S: Replicated> RaftMachine<S> {
         let _ = write!(into, "{status:?} {entries:?}");
         if matches!(self.pace, Pace::Stepped) {
             let _ = write!(into, "{:?}", self.applies);
-            self.disk.describe_future(into);
+            self.disk.hash_relevant_state(into);
             // The messages that wait for the writes.
             if self.disk.is_writing() {
                 into.u64(node.state_hash());
@@ -453,7 +453,7 @@ impl<S: Replicated> RaftMachine<S> {
 
     /// Writes the machine's state as text, for state hashes.
     pub(crate) fn describe(&self, into: &mut String) {
-        let _ = writeln!(into, "node {} lives {}", self.id, self.lives);
+        let _ = writeln!(into, "node {} lives {}", self.id, self.starts);
         self.disk.describe(into);
         let Some(node) = &self.node else {
             return;

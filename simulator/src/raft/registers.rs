@@ -99,7 +99,7 @@ impl RaftMachine {
         }
         let serial = request.serial;
         let text = request.to_string();
-        let taken = if request.op.is_get() && self.config.reads != Reads::Log {
+        let accepted = if request.op.is_get() && self.config.reads != Reads::Log {
             if self.config.reads == Reads::Local {
                 let value = self.state.get(request.op.key());
                 reply(from, serial, Outcome::Done(value), effects);
@@ -117,13 +117,13 @@ impl RaftMachine {
                 return;
             }
             self.state.waiting.insert((request.client, serial));
-            let taken = self.propose(text.as_bytes(), effects);
-            if taken.is_err() {
+            let accepted = self.propose(text.as_bytes(), effects);
+            if accepted.is_err() {
                 self.state.waiting.remove(&(request.client, serial));
             }
-            taken
+            accepted
         };
-        if let Err(lead) = taken {
+        if let Err(lead) = accepted {
             reply(from, serial, Outcome::Refused { lead }, effects);
         }
     }

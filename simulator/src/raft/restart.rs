@@ -52,7 +52,7 @@ impl<S: Replicated> RaftMachine<S> {
                 node: self.id,
                 reason: error.to_string(),
             })?;
-        self.lives += 1;
+        self.starts += 1;
         self.state.load(&state.data);
         (self.applied, self.members) = (state.applied, state.members);
         (self.soft_state, self.hard_state) = (node.soft_state(), node.hard_state());
@@ -63,7 +63,7 @@ impl<S: Replicated> RaftMachine<S> {
             .map(Logged::of)
             .collect();
         effects.raft.push(Fact::Started { start, log, vote });
-        self.loaded(&self.members, effects);
+        self.emit_loaded(&self.members, effects);
         let (read, kept) = (node.membership(), membership(&self.members));
         if *read != kept {
             effects

@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_is_read() {
+    fn requests_and_stores_round_trip() {
         let mut store = Store::default();
         for (serial, op) in [(1, "x=1"), (2, "y+=2"), (3, "empty="), (4, "x?")] {
             store.apply(&request(serial, op), true);
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_answers_again_and_does_nothing_twice() {
+    fn a_session_deduplicates_repeated_requests() {
         for (sessions, twice) in [(true, "1"), (false, "11")] {
             let mut store = Store::default();
             store.apply(&request(1, "x+=1"), sessions);

@@ -29,7 +29,7 @@ pub(crate) const PATIENCE: Time = 10 * SECOND;
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut storm = match seed % 8 {
-        0 => whirl(&mut draw, seed),
+        0 => leader_churn(&mut draw, seed),
         2 => reboots(&mut draw, seed),
         4 => reconfigurations(&mut draw, seed),
         _ => mixed(&mut draw, seed),
@@ -52,7 +52,7 @@ fn mixed(draw: &mut Draw, seed: u64) -> Storm {
 /// Makes one machine after another lead briefly, often with its appends dropped. So the same indices are filled in many
 /// terms, as in figure 3.7 of Ongaro's dissertation. Each message carries one entry, so that one may arrive while the
 /// next is lost.
-fn whirl(draw: &mut Draw, seed: u64) -> Storm {
+fn leader_churn(draw: &mut Draw, seed: u64) -> Storm {
     let group = RaftConfig {
         nodes: 3,
         // Long enough that no timer expires before the next `timeout` action.
@@ -79,9 +79,9 @@ fn whirl(draw: &mut Draw, seed: u64) -> Storm {
             (0, RaftAction::Timeout(node).into()),
             // The first campaign may have been for a term that is already taken.
             (again, RaftAction::Timeout(node).into()),
-            (silent, silence(node, Some(Rule::Drop))),
+            (silent, drop_appends(node, Some(Rule::Drop))),
             (ends, Action::Crash(node)),
-            (ends, silence(node, None)),
+            (ends, drop_appends(node, None)),
         ] {
             actions.push((at + after, action));
         }
@@ -214,7 +214,7 @@ fn push_steps(
 }
 
 /// Returns an action that drops a machine's appends or, without `rule`, lets them through again.
-fn silence(node: u64, rule: Option<Rule>) -> Action {
+fn drop_appends(node: u64, rule: Option<Rule>) -> Action {
     let (kind, from, to) = (MessageKind::named("App"), Vec::from([Address::Node(node)]), Vec::new());
     match rule {
         Some(rule) => Action::Rule { rule, kind, from, to },

@@ -10,82 +10,82 @@ use crate::payload::Effects;
 use crate::time::Time;
 
 #[derive(Clone)]
-pub(crate) struct Watch {
-    on: bool,
+pub(crate) struct Recorder {
+    enabled: bool,
     /// All recorded events, including those after the current moment.
     events: Vec<Event>,
     /// The number of recorded events up to the current moment.
-    happened: usize,
+    position: usize,
     pub(crate) effects: Effects,
 }
 
-impl Watch {
-    pub(crate) fn new(on: bool) -> Self {
+impl Recorder {
+    pub(crate) fn new(enabled: bool) -> Self {
         let effects = Effects {
-            watched: on,
+            watched: enabled,
             ..Effects::default()
         };
         Self {
-            on,
+            enabled,
             events: Vec::new(),
-            happened: 0,
+            position: 0,
             effects,
         }
     }
 
     /// Returns the events up to the current moment.
     pub(crate) fn events(&self) -> &[Event] {
-        &self.events[..self.happened]
+        &self.events[..self.position]
     }
 
     /// Returns whether new events are stored: recording is on, and this is not a replay.
-    pub(crate) fn is_curious(&self) -> bool {
-        self.on && self.happened == self.events.len()
+    pub(crate) fn is_recording(&self) -> bool {
+        self.enabled && self.position == self.events.len()
     }
 
     /// Records an event. `number` is the count of events that the engine has processed.
-    pub(crate) fn see(&mut self, number: u64, at: Time, what: impl FnOnce() -> What) {
-        if !self.on {
+    pub(crate) fn record(&mut self, number: u64, at: Time, what: impl FnOnce() -> What) {
+        if !self.enabled {
             return;
         }
-        if self.is_curious() {
+        if self.is_recording() {
             let what = what();
             self.events.push(Event { number, at, what });
         }
-        self.go_to(self.happened + 1);
+        self.seek(self.position + 1);
     }
 
     /// Records the events that a machine or a client emitted while it handled an input.
-    pub(crate) fn take(&mut self, effects: &mut Effects, number: u64, at: Time) {
+    pub(crate) fn record_effects(&mut self, effects: &mut Effects, number: u64, at: Time) {
         for what in effects.seen.drain(..) {
-            self.see(number, at, || what);
+            self.record(number, at, || what);
         }
-        self.go_to(self.happened + core::mem::take(&mut effects.known));
+        self.seek(self.position + core::mem::take(&mut effects.replayed));
     }
 
     /// Takes the effects buffer back for reuse.
-    pub(crate) fn put_back(&mut self, mut effects: Effects) {
+    pub(crate) fn recycle(&mut self, mut effects: Effects) {
         effects.clear();
         self.effects = effects;
-        self.go_to(self.happened);
+        self.seek(self.position);
     }
 
     /// Moves the current moment to just after the given number of recorded events.
-    pub(crate) fn go_to(&mut self, happened: usize) {
-        self.happened = happened.min(self.events.len());
-        self.effects.is_known = self.on && !self.is_curious();
+    pub(crate) fn seek(&mut self, position: usize) {
+        self.position = position.min(self.events.len());
+        self.effects.is_replay = self.enabled && !self.is_recording();
     }
 
     /// Removes and returns the events after the current moment, because an action may change the future.
-    pub(crate) fn leave_future(&mut self) -> Vec<Event> {
-        self.effects.is_known = false;
-        self.events.split_off(self.happened)
+    pub(crate) fn take_future(&mut self) -> Vec<Event> {
+        self.effects.is_replay = false;
+        self.events.split_off(self.position)
     }
 
-    /// Undoes `leave_future` after a rejected action: truncates the log to the given length and appends `future`.
-    pub(crate) fn return_to_future(&mut self, happened: usize, future: Vec<Event>) {
-        self.events.truncate(happened);
+    /// Undoes `take_future` after a rejected action: truncates the log to the given length and appends `future`.
+    pub(crate) fn restore_future(&mut self, position: usize, future: Vec<Event>) {
+        self.events.truncate(position);
         self.events.extend(future);
-        self.go_to(happened);
+        self.seek(position);
     }
 }

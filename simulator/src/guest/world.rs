@@ -3,8 +3,8 @@
 use alloc::format;
 
 use super::action::GuestAction;
+use super::connections::GuestOutput;
 use super::journal::Findings;
-use super::lobby::GuestOutput;
 use crate::action::Action;
 use crate::error::Error;
 use crate::time::{SECOND, Time};
@@ -33,13 +33,15 @@ impl World {
         let host = address.split(':').next().unwrap_or(address);
         let node = host.parse().ok().or_else(|| crate::redis::node_at(host));
         let node = node.ok_or_else(|| {
-            Error::InvalidAction(format!("expected a machine such as 1 or 10.0.0.1:6379, found {address:?}"))
+            Error::InvalidAction(format!(
+                "expected a machine such as 1 or 10.0.0.1:6379, found {address:?}"
+            ))
         })?;
         self.engine.guests.shared.outputs.get_or_insert_default();
         let link = self.engine.guests.last + 1;
         self.apply(Action::Guest(link, GuestAction::Connect(node)))?;
         // An external program cannot be rewound, so checkpoints are of no use.
-        self.keep_no_checkpoints();
+        self.disable_checkpoints();
         Ok(link)
     }
 
@@ -110,7 +112,7 @@ impl World {
                 let _ = self.apply(action);
             }
             let guests = &self.engine.guests;
-            let wanted = if guests.is_owed() {
+            let wanted = if guests.has_pending_reply() {
                 Time::MAX
             } else {
                 guests.shared.busy_until
@@ -129,12 +131,12 @@ impl World {
     /// Lost writes show only after recovery, so this runs a copy of the world: for 30 seconds as it is, and then with
     /// all faults healed and all machines up until they converge.
     pub fn findings(&self) -> Findings {
-        let (mut end, journal) = (self.branch(), &self.engine.guests.shared.journal);
+        let (mut copy, journal) = (self.branch(), &self.engine.guests.shared.journal);
         if journal.has_writes() {
-            end.run_for(30 * SECOND);
-            crate::storm::calm_down(&mut end);
+            copy.run_for(30 * SECOND);
+            crate::storm::heal_and_recover(&mut copy);
         }
-        let masters = end
+        let masters = copy
             .engine
             .scene
             .servers()

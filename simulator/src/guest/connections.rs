@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 
 use super::action::GuestAction;
 use super::addresses::Ports;
-use super::etcd::EtcdEnd;
+use super::etcd::EtcdConnection;
 use super::journal::Journal;
-use super::redis::RedisEnd;
+use super::redis::RedisConnection;
 use crate::error::Error;
 use crate::kind::Kind;
 use crate::network::{Address, GUESTS, Numbers};
@@ -32,9 +32,9 @@ pub enum GuestOutput {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Lobby {
+pub(crate) struct Guests {
     /// The open connections by number, each with its machine.
-    ends: BTreeMap<u64, (u64, End)>,
+    connections: BTreeMap<u64, (u64, Connection)>,
     pub(super) last: u64,
     pub(super) shared: Shared,
     /// The scheduled actions, in order of time.
@@ -42,9 +42,9 @@ pub(crate) struct Lobby {
 }
 
 #[derive(Clone, Debug)]
-enum End {
-    Redis(Box<RedisEnd>),
-    Etcd(Box<EtcdEnd>),
+enum Connection {
+    Redis(Box<RedisConnection>),
+    Etcd(Box<EtcdConnection>),
 }
 
 /// The state that all connections share.
@@ -62,7 +62,7 @@ pub(super) struct Shared {
 }
 
 /// The context for handling one input to a connection.
-pub(super) struct Visit<'a> {
+pub(super) struct GuestContext<'a> {
     pub(super) number: u64,
     pub(super) node: u64,
     pub(super) shared: &'a mut Shared,
@@ -71,8 +71,8 @@ pub(super) struct Visit<'a> {
     pub(super) effects: &'a mut Effects,
 }
 
-impl Visit<'_> {
-    pub(super) fn say(&mut self, output: GuestOutput) {
+impl GuestContext<'_> {
+    pub(super) fn emit(&mut self, output: GuestOutput) {
         let Some(outputs) = &mut self.shared.outputs else {
             return;
         };
@@ -91,11 +91,11 @@ impl Visit<'_> {
 }
 
 /// Returns the network's ID for a guest's connection or stream.
-pub(super) fn in_network(number: u64) -> u64 {
+pub(super) fn network_id(number: u64) -> u64 {
     Numbers::of(GUESTS).last + number
 }
 
-impl Lobby {
+impl Guests {
     pub(crate) fn check(&self, number: u64, action: &GuestAction, config: &crate::config::Config) -> Result<(), Error> {
         match action {
             _ if config.kind() == Kind::Raft => Err(Error::InvalidAction(
@@ -122,11 +122,11 @@ impl Lobby {
         effects: &mut Effects,
     ) {
         if let GuestAction::Connect(node) = *action {
-            let end = match here.config.kind() {
-                Kind::Revision => End::Etcd(Box::default()),
-                _ => End::Redis(Box::new(RedisEnd::new())),
+            let connection = match here.config.kind() {
+                Kind::Revision => Connection::Etcd(Box::default()),
+                _ => Connection::Redis(Box::new(RedisConnection::new())),
             };
-            self.ends.insert(number, (node, end));
+            self.connections.insert(number, (node, connection));
             self.last = number;
         }
         // Allow for one round trip.
@@ -134,27 +134,31 @@ impl Lobby {
             .shared
             .busy_until
             .max(here.now + 2 * (here.config.latency + here.config.jitter));
-        self.visit(number, scene, here, effects, |end, visit| match end {
-            End::Redis(end) => end.act(action, visit),
-            End::Etcd(end) => end.act(action, visit),
+        self.with_connection(number, scene, here, effects, |connection, context| match connection {
+            Connection::Redis(connection) => connection.act(action, context),
+            Connection::Etcd(connection) => connection.act(action, context),
         });
     }
 
-    pub(crate) fn answer(&mut self, payload: Payload, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
-        let named = payload.connection().unwrap_or(0).wrapping_sub(in_network(0));
+    pub(crate) fn deliver(&mut self, payload: Payload, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
+        let id = payload.connection().unwrap_or(0).wrapping_sub(network_id(0));
         let number = match payload {
-            Payload::Revision(_) => self.shared.streams.get(&named).copied().unwrap_or(0),
-            _ => named,
+            Payload::Revision(_) => self.shared.streams.get(&id).copied().unwrap_or(0),
+            _ => id,
         };
-        self.visit(number, scene, here, effects, |end, visit| match (end, payload) {
-            (End::Redis(end), Payload::Redis(payload)) => end.answer(payload.body, visit),
-            (End::Etcd(end), Payload::Revision(payload)) => end.answer(named, payload.body, visit),
-            _ => true,
+        self.with_connection(number, scene, here, effects, |connection, context| {
+            match (connection, payload) {
+                (Connection::Redis(connection), Payload::Redis(payload)) => connection.deliver(payload.body, context),
+                (Connection::Etcd(connection), Payload::Revision(payload)) => {
+                    connection.deliver(id, payload.body, context)
+                }
+                _ => true,
+            }
         });
     }
 
     /// Called when a machine has ticked or crashed. An etcd gateway is part of its member, so it does the same.
-    pub(crate) fn follow(&mut self, node: u64, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
+    pub(crate) fn node_changed(&mut self, node: u64, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
         if !scene.is_up(node) {
             // Let the crash reach the guests before they do anything else.
             self.shared.busy_until = self
@@ -163,13 +167,13 @@ impl Lobby {
                 .max(here.now + here.config.latency + here.config.jitter);
         }
         let at_node = self
-            .ends
+            .connections
             .iter()
-            .filter(|(_, (at, end))| *at == node && matches!(end, End::Etcd(_)));
+            .filter(|(_, (at, connection))| *at == node && matches!(connection, Connection::Etcd(_)));
         for number in Vec::from_iter(at_node.map(|(number, _)| *number)) {
-            self.visit(number, scene, here, effects, |end, visit| {
-                if let End::Etcd(end) = end {
-                    end.follow(visit)
+            self.with_connection(number, scene, here, effects, |connection, context| {
+                if let Connection::Etcd(connection) = connection {
+                    connection.node_changed(context)
                 } else {
                     true
                 }
@@ -177,8 +181,8 @@ impl Lobby {
         }
     }
 
-    pub(crate) fn look(&mut self, who: Address, effects: &Effects) {
-        for fact in effects.redis.iter().filter(|_| who != GUESTS && self.last > 0) {
+    pub(crate) fn observe(&mut self, target: Address, effects: &Effects) {
+        for fact in effects.redis.iter().filter(|_| target != GUESTS && self.last > 0) {
             if let crate::redis::Fact::GuestWrote(write) = fact {
                 self.shared.journal.executed(*write);
             }
@@ -186,28 +190,28 @@ impl Lobby {
     }
 
     /// Returns whether some guest is waiting for a reply that does not depend on another guest.
-    pub(super) fn is_owed(&self) -> bool {
-        self.ends.values().any(|(_, end)| match end {
-            End::Redis(end) => end.is_owed(),
-            End::Etcd(end) => end.is_owed(),
+    pub(super) fn has_pending_reply(&self) -> bool {
+        self.connections.values().any(|(_, connection)| match connection {
+            Connection::Redis(connection) => connection.has_pending_reply(),
+            Connection::Etcd(connection) => connection.has_pending_reply(),
         })
     }
 
-    /// Calls `turn` on a connection, and removes the connection if it returns false.
-    fn visit(
+    /// Calls `handle` on a connection, and removes the connection if it returns false.
+    fn with_connection(
         &mut self,
         number: u64,
         scene: &dyn Scene,
         here: Here<'_>,
         effects: &mut Effects,
-        turn: impl FnOnce(&mut End, &mut Visit<'_>) -> bool,
+        handle: impl FnOnce(&mut Connection, &mut GuestContext<'_>) -> bool,
     ) {
-        let Some((node, end)) = self.ends.get_mut(&number) else {
+        let Some((node, connection)) = self.connections.get_mut(&number) else {
             return;
         };
-        if !turn(
-            end,
-            &mut Visit {
+        if !handle(
+            connection,
+            &mut GuestContext {
                 number,
                 node: *node,
                 shared: &mut self.shared,
@@ -216,7 +220,7 @@ impl Lobby {
                 effects,
             },
         ) {
-            self.ends.remove(&number);
+            self.connections.remove(&number);
             self.shared.streams.retain(|_, of| *of != number);
         }
     }
