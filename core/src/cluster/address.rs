@@ -1,4 +1,4 @@
-//! Where a node listens for clients.
+//! The address at which a node listens for clients.
 
 use alloc::borrow::ToOwned;
 use alloc::string::String;
@@ -6,19 +6,19 @@ use core::fmt;
 
 use crate::hash::pinned;
 
-/// A host and a port. The host is an IP address or a name, without brackets.
+/// A node's host and client port. The host is an IP address or a host name, without brackets.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Address {
-    /// An IP address or a name.
+    /// The IP address or host name.
     pub host: String,
-    /// The port for clients.
+    /// The port that clients connect to.
     pub port: u16,
 }
 
 impl Address {
-    /// That host and port.
+    /// Creates an address from a host and a port.
     pub fn new(host: impl Into<String>, port: u16) -> Self {
         Self {
             host: host.into(),
@@ -26,8 +26,8 @@ impl Address {
         }
     }
 
-    /// Reads `host:port` as servers write it: the port stands after the last colon, so that an IPv6 address needs no brackets. It
-    /// may have them. The host may be empty.
+    /// Parses `host:port` as servers write it, or returns `None` if it is invalid. The port follows the last colon, so
+    /// brackets around an IPv6 address are optional. The host may be empty.
     ///
     /// ```
     /// use quorate::cluster::Address;
@@ -44,7 +44,7 @@ impl Address {
         Some(Self::new(host, number(port.as_bytes())?)).filter(|address| is_host(&address.host))
     }
 
-    /// The same address, at `host` if this one names no host: the server means the one that was asked.
+    /// Replaces an empty host with `host`. A server omits the host to mean the one that the client connected to.
     pub(super) fn or_host(mut self, host: &str) -> Self {
         if self.host.is_empty() {
             host.clone_into(&mut self.host);
@@ -53,15 +53,17 @@ impl Address {
     }
 }
 
-/// Whether a text may be a host: a URL or a list of addresses is none, nor is the front of an IPv6 address that has no port behind it.
+/// Returns whether `text` can be a host. Rejects URLs, address lists and the prefix of an IPv6 address that had no
+/// port.
 fn is_host(text: &str) -> bool {
     let is_plain = !text.contains(|c: char| c.is_whitespace() || c.is_control() || "/,@".contains(c));
     let address = text.split_once('%').map_or(text, |(address, _)| address);
     is_plain && (!text.contains(':') || address.parse::<core::net::Ipv6Addr>().is_ok())
 }
 
-/// What a server says of a port that it has not, such as the plain one where all is TLS (`clusterNodeClientPort`). The one that was asked is
-/// reachable, and the others have most often the same (go-redis#3726). Nothing for both is a node that nobody reached (redis#3905).
+/// Replaces port 0 with `asked`, the port of the queried node. A server reports 0 for a port that it lacks, such as the
+/// plaintext port in a TLS-only cluster (`clusterNodeClientPort`). The queried port works, and the other nodes usually
+/// use the same one (go-redis#3726). Port 0 with an empty host is kept: that node was never reached (redis#3905).
 pub(super) fn port_or(port: u16, host: &str, asked: u16) -> u16 {
     match port {
         0 if !host.is_empty() => asked,
@@ -69,7 +71,7 @@ pub(super) fn port_or(port: u16, host: &str, asked: u16) -> u16 {
     }
 }
 
-/// `host:port`; an IPv6 address has brackets, as URLs have them.
+/// Formats as `host:port`. An IPv6 address is put in brackets, as in a URL.
 impl fmt::Display for Address {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.host.contains(':') {
@@ -79,7 +81,7 @@ impl fmt::Display for Address {
     }
 }
 
-/// A number of digits alone that fits.
+/// Parses an unsigned decimal number. Returns `None` unless `text` is all digits and the value fits in `T`.
 pub(super) fn number<T: TryFrom<u64>>(text: &[u8]) -> Option<T> {
     if text.is_empty() || text.len() > 20 {
         return None;

@@ -1,4 +1,4 @@
-//! What changed between two maps, and why.
+//! Compares two slot maps.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,72 +9,73 @@ use super::address::Address;
 use super::map::{ClusterNode, Health, NodeRole, SlotMap};
 use crate::hash::pinned;
 
-/// Why slots changed hands.
+/// The reason why slots changed owner.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Why {
-    /// A node of the same shard took over.
+    /// A replica of the same shard was promoted.
     Failover,
-    /// Another shard has them now.
+    /// The slots moved to another shard.
     Migration,
-    /// They had nobody.
+    /// The slots had no owner before.
     Assigned,
-    /// They have nobody.
+    /// The slots no longer have an owner.
     Unassigned,
 }
 
-/// Something that differs between two maps. Nodes go by their names, or by their addresses where they have none.
+/// A difference between two slot maps. A node is identified by its ID, or by its address if it has no ID.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Change {
-    /// Slots have another primary.
+    /// A range of slots changed owner.
     Slots {
-        /// Which.
+        /// The range of slots, inclusive.
         slots: RangeInclusive<u16>,
-        /// Whose they were.
+        /// The ID or address of the previous owner, if there was one.
         from: Option<String>,
-        /// Whose they are.
+        /// The ID or address of the new owner, if there is one.
         to: Option<String>,
-        /// Why.
+        /// The reason for the change.
         why: Why,
     },
-    /// A node is there that was not.
+    /// The node with this ID or address was added.
     Joined(String),
-    /// A node is not there any more.
+    /// The node with this ID or address was removed.
     Left(String),
-    /// A node's part in its shard changed.
+    /// A node changed from primary to replica, or from replica to primary.
     Role {
-        /// Which node.
+        /// The node's ID, or its address if it has no ID.
         node: String,
-        /// What it is now.
+        /// The new role.
         role: NodeRole,
     },
-    /// A node does better or worse.
+    /// A node's health changed.
     Health {
-        /// Which node.
+        /// The node's ID, or its address if it has no ID.
         node: String,
-        /// How it does now.
+        /// The new health.
         health: Health,
     },
-    /// A node is somewhere else.
+    /// A node's address changed.
     Address {
-        /// Which node.
+        /// The node's ID, or its address if it has no ID.
         node: String,
-        /// Where it was.
+        /// The previous address, if it was known.
         from: Option<Address>,
-        /// Where it is.
+        /// The new address, if it is known.
         to: Option<Address>,
     },
 }
 
-/// Whose a slot was and is: places in the shards of either map.
+/// A slot's shard index in the old map and in the new map.
 type Shards = (Option<u16>, Option<u16>);
 
 impl SlotMap {
-    /// What changed since `old`: slots in order, then nodes in the order of this map, then those that left.
+    /// Returns the changes since `old`: slot changes in ascending order, then node changes in this map's order, then
+    /// the removed nodes.
     pub fn diff(&self, old: &Self) -> Vec<Change> {
         let mut changes = self.slot_changes(old);
         for node in self.nodes() {
@@ -112,7 +113,7 @@ impl SlotMap {
     }
 
     fn slot_changes(&self, old: &Self) -> Vec<Change> {
-        // Which shards are compared matters, not which slots: each pair is looked at once.
+        // The reason depends only on the pair of shards, so it is computed once per pair.
         let mut seen: Vec<(Shards, Option<Why>)> = Vec::new();
         let mut runs: Vec<(RangeInclusive<u16>, Shards, Why)> = Vec::new();
         for slot in 0..SLOTS {
@@ -140,7 +141,7 @@ impl SlotMap {
         runs.into_iter().map(change).collect()
     }
 
-    /// Why a slot changed hands, if it did.
+    /// Returns why a slot changed owner, or `None` if it did not.
     fn why(&self, old: &Self, slot: u16) -> Option<Why> {
         match (old.node_for_slot(slot), self.node_for_slot(slot)) {
             (None, None) => None,

@@ -1,4 +1,4 @@
-//! Which node serves which slot, as somebody sees it.
+//! The slot map: one view of which node serves each slot.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -11,67 +11,67 @@ use super::address::Address;
 use super::{SLOTS, key_slot};
 use crate::hash::{Pinned, Text, pinned};
 
-/// What a node is for its shard.
+/// A node's role in its shard.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum NodeRole {
-    /// It serves the slots of its shard.
+    /// The node serves its shard's slots.
     Primary,
-    /// It copies the primary.
+    /// The node replicates its shard's primary.
     Replica,
 }
 
-/// How a node does, as the one that was asked sees it.
+/// A node's health, as seen by the queried node.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Health {
-    /// Nothing is known against it.
+    /// No failure is reported for the node.
     Online,
-    /// It reads its data, and will be there.
+    /// The node is loading its dataset and is not ready yet.
     Loading,
-    /// The one that was asked cannot reach it (`fail?`, PFAIL).
+    /// The queried node cannot reach the node (`fail?`, PFAIL).
     Suspected,
-    /// A majority cannot reach it (`fail`, FAIL).
+    /// A majority of primaries cannot reach the node (`fail`, FAIL).
     Failed,
 }
 
-/// A node of a cluster, as far as the answer told. `CLUSTER NODES` tells most.
+/// A cluster node, as described by `CLUSTER SLOTS`, `SHARDS` or `NODES`. `CLUSTER NODES` fills in the most fields.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ClusterNode {
-    /// Its name of 40 hex digits; empty where a server of before 4.0 did not say it.
+    /// The node ID, 40 hex digits. Empty if the reply had none, as from servers before 4.0.
     pub id: String,
-    /// Where clients reach it. `None` where the server does not know (`?`, `noaddr`).
+    /// The address that clients connect to. Absent if the server does not know it (`?`, `noaddr`).
     pub address: Option<Address>,
-    /// Its IP address, where it was told apart from the address.
+    /// The IP address, if the reply lists it separately from the address.
     pub ip: Option<String>,
-    /// Its name in the network, where it was told apart from the address.
+    /// The host name, if the reply lists it separately from the address.
     pub hostname: Option<String>,
-    /// Its availability zone, where the server tells it.
+    /// The availability zone, if the server reports one.
     pub zone: Option<String>,
-    /// The port for clients over TLS, where the answer told a plain one too.
+    /// The TLS client port, if the reply also lists a plaintext port.
     pub tls_port: Option<u16>,
-    /// The port of the cluster bus.
+    /// The cluster bus port, if the reply lists it.
     pub bus_port: Option<u16>,
-    /// What it is for its shard.
+    /// The node's role: primary or replica.
     pub role: NodeRole,
-    /// How it does.
+    /// The node's health, as seen by the queried node.
     pub health: Health,
-    /// Its config epoch (a replica's is its primary's). Only `CLUSTER NODES` tells it.
+    /// The config epoch; for a replica, that of its primary. Only `CLUSTER NODES` reports it.
     pub config_epoch: Option<u64>,
-    /// How far its replication is. Only `CLUSTER SHARDS` tells it.
+    /// The replication offset in bytes. Only `CLUSTER SHARDS` reports it.
     pub replication_offset: Option<u64>,
-    /// Whether it is the node that was asked. Only `CLUSTER NODES` tells it.
+    /// Whether this is the queried node. Only `CLUSTER NODES` reports it.
     pub myself: bool,
-    /// Whether the one that was asked is linked to it. Only `CLUSTER NODES` tells it.
+    /// Whether the queried node's bus link to this node is connected. Only `CLUSTER NODES` reports it.
     pub linked: Option<bool>,
 }
 
 impl ClusterNode {
-    /// A node of which no more is known.
+    /// Creates an online node with the given ID, address and role. The other fields are unset.
     pub fn new(id: impl Into<String>, address: Option<Address>, role: NodeRole) -> Self {
         Self {
             id: id.into(),
@@ -90,7 +90,7 @@ impl ClusterNode {
         }
     }
 
-    /// What it is called: its id, or its address where it has none.
+    /// Returns the node ID, or the address if the ID is empty.
     pub fn name(&self) -> String {
         match (&self.address, self.id.is_empty()) {
             (Some(address), true) => alloc::format!("{address}"),
@@ -98,7 +98,7 @@ impl ClusterNode {
         }
     }
 
-    /// Whether both are the same node: by name, or by address where one has no name.
+    /// Returns whether `other` is the same node. Compares IDs, or addresses if either ID is empty.
     pub fn is(&self, other: &Self) -> bool {
         match self.id.is_empty() || other.id.is_empty() {
             true => self.address.is_some() && self.address == other.address,
@@ -107,75 +107,76 @@ impl ClusterNode {
     }
 }
 
-/// A primary and its replicas. Nodes are places in [`SlotMap::nodes`].
+/// A primary and its replicas, as indices into [`SlotMap::nodes`].
 #[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Shard {
-    /// Who serves its slots. `None` if nobody is known to.
+    /// The node index of the primary, if one is known.
     pub primary: Option<u16>,
-    /// Who copies the primary.
+    /// The node indices of the replicas.
     pub replicas: Vec<u16>,
 }
 
-/// A slot on its way from one node to another.
+/// A slot that the queried node is migrating or importing.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct OpenSlot {
-    /// Which.
+    /// The hash slot, from 0 to 16383.
     pub slot: u16,
-    /// Whether the node that was asked gives it away.
+    /// Whether the queried node is migrating or importing the slot.
     pub way: OpenWay,
-    /// The name of the other node.
+    /// The ID of the other node: the target when migrating, the source when importing.
     pub peer: String,
 }
 
-/// Which way a slot goes.
+/// The direction of a slot migration, as seen by the queried node.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum OpenWay {
-    /// Away from the node that was asked.
+    /// The queried node is the source (`MIGRATING`).
     Migrating,
-    /// To the node that was asked.
+    /// The queried node is the target (`IMPORTING`).
     Importing,
 }
 
-/// Slots, one after the other, that one shard serves.
+/// A range of consecutive slots that one shard serves.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SlotRange {
-    /// The first and the last.
+    /// The range of slots, inclusive.
     pub slots: RangeInclusive<u16>,
-    /// Whose they are: a place in [`SlotMap::shards`].
+    /// The owning shard, as an index into [`SlotMap::shards`].
     pub shard: u16,
 }
 
-/// Which slots are served.
+/// A summary of which slots are assigned and served.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Coverage {
-    /// How many slots have a shard.
+    /// The number of slots that are assigned to a shard.
     pub assigned: u16,
-    /// Those that have none.
+    /// The ranges of unassigned slots.
     pub missing: Vec<RangeInclusive<u16>>,
-    /// How many have a shard whose primary failed or is unknown.
+    /// The number of assigned slots whose primary has failed or is unknown.
     pub unserved: u16,
 }
 
 impl Coverage {
-    /// Whether every slot has a shard.
+    /// Returns whether every slot is assigned to a shard.
     pub fn is_full(&self) -> bool {
         self.assigned == SLOTS
     }
 }
 
-/// Nobody's slot.
+/// The shard index of an unassigned slot.
 pub(super) const NONE: u16 = u16::MAX;
 
-/// Which node serves which slot, as one node told it or as several were merged. A lookup is one load.
+/// A map from hash slots to shards and nodes, read from one node or merged from several. Finding a slot's shard is one
+/// array access.
 ///
 /// ```
 /// use quorate::cluster::{Address, SlotMap};
@@ -215,14 +216,15 @@ impl Default for SlotMap {
 }
 
 impl SlotMap {
-    /// A map of no nodes.
+    /// Creates a map with no nodes, in which all slots are unassigned.
     pub fn new() -> Self {
         Self::default()
     }
 
-    // ---- making
+    // ---- construction
 
-    /// Adds a node, and says its place. There is room for 65,534: a bus message names no more.
+    /// Adds a node and returns its index, or `None` if the map is full. Indices go up to 65,534: a bus message cannot
+    /// list more nodes.
     pub(super) fn add_node(&mut self, node: ClusterNode) -> Option<u16> {
         let place = u16::try_from(self.nodes.len()).ok().filter(|place| *place < NONE)?;
         self.nodes.push(node);
@@ -247,7 +249,7 @@ impl SlotMap {
         self.open.push(open);
     }
 
-    /// Gives a slot to a shard, or to nobody with [`NONE`]. Says who had it.
+    /// Assigns a slot to a shard, or unassigns it with [`NONE`]. Returns the previous shard index.
     pub(super) fn set(&mut self, slot: u16, shard: u16) -> u16 {
         match self.table.get_mut(usize::from(slot)) {
             Some(place) => core::mem::replace(place, shard),
@@ -255,10 +257,11 @@ impl SlotMap {
         }
     }
 
-    /// Gives the slots from `first` to `last` to a shard, unless one belongs to another: then it says which.
+    /// Assigns the slots `first..=last` to a shard. If one belongs to another shard, returns that slot and changes
+    /// nothing.
     pub(super) fn claim(&mut self, first: u16, last: u16, shard: u16) -> Option<u16> {
         let slots = self.table.get_mut(usize::from(first)..=usize::from(last))?;
-        // Most often they are nobody's yet, and have all bits. Without a way out of the middle the loop takes many slots at once.
+        // Usually all are still `NONE`, which has all bits set. A loop without an early exit can be vectorised.
         if slots.iter().fold(NONE, |all, owner| all & owner) != NONE {
             let others = |owner: &u16| *owner != NONE && *owner != shard;
             if let Some(place) = slots.iter().position(others) {
@@ -269,9 +272,9 @@ impl SlotMap {
         None
     }
 
-    // ---- looking up
+    // ---- lookups
 
-    /// The place of the shard that serves `slot`.
+    /// Returns the index of the shard that serves `slot`, or `None` if the slot is unassigned or out of range.
     #[inline]
     pub fn shard_index(&self, slot: u16) -> Option<u16> {
         self.table
@@ -280,29 +283,29 @@ impl SlotMap {
             .filter(|shard| *shard != NONE)
     }
 
-    /// The shard that serves `slot`.
+    /// Returns the shard that serves `slot`, if any.
     #[inline]
     pub fn shard_for_slot(&self, slot: u16) -> Option<&Shard> {
         self.shards.get(usize::from(self.shard_index(slot)?))
     }
 
-    /// The node that serves `slot`.
+    /// Returns the primary that serves `slot`, if any.
     #[inline]
     pub fn node_for_slot(&self, slot: u16) -> Option<&ClusterNode> {
         self.node(self.shard_for_slot(slot)?.primary?)
     }
 
-    /// The node that serves the slot of `key`.
+    /// Returns the primary that serves the hash slot of `key`, if any.
     pub fn node_for_key(&self, key: &[u8]) -> Option<&ClusterNode> {
         self.node_for_slot(key_slot(key))
     }
 
-    /// The node at that place.
+    /// Returns the node with the given index into [`nodes`](Self::nodes), or `None` if it is out of range.
     pub fn node(&self, place: u16) -> Option<&ClusterNode> {
         self.nodes.get(usize::from(place))
     }
 
-    /// The place of the node that clients reach at `address`.
+    /// Returns the index of the node whose client address is `address`, if any.
     pub fn find_address(&self, address: &Address) -> Option<u16> {
         let found = self
             .nodes
@@ -311,13 +314,13 @@ impl SlotMap {
         found.and_then(|place| u16::try_from(place).ok())
     }
 
-    /// The place of the node of that name.
+    /// Returns the index of the node with this ID, if any.
     pub fn find_id(&self, id: &str) -> Option<u16> {
         let found = self.nodes.iter().position(|node| node.id == id && !id.is_empty());
         found.and_then(|place| u16::try_from(place).ok())
     }
 
-    /// The place of the shard that a node belongs to.
+    /// Returns the index of the shard that contains the node with index `node`, if any.
     pub fn shard_of_node(&self, node: u16) -> Option<u16> {
         let found = self
             .shards
@@ -326,27 +329,27 @@ impl SlotMap {
         found.and_then(|place| u16::try_from(place).ok())
     }
 
-    /// The shards, those without slots too.
+    /// Returns all shards, including those without slots.
     pub fn shards(&self) -> &[Shard] {
         &self.shards
     }
 
-    /// The nodes, in the order in which they were told.
+    /// Returns all nodes, in the order of the reply.
     pub fn nodes(&self) -> &[ClusterNode] {
         &self.nodes
     }
 
-    /// The slots on their way, as the node that was asked told of itself. Only `CLUSTER NODES` tells them.
+    /// Returns the slots that the queried node is migrating or importing. Only `CLUSTER NODES` reports them.
     pub fn open_slots(&self) -> &[OpenSlot] {
         &self.open
     }
 
-    /// The shard of each slot, 65535 for nobody's: what a caller copies who wants to look slots up by itself.
+    /// Returns the shard index of every slot, with 65535 for an unassigned slot. Copy it to do your own lookups.
     pub fn table(&self) -> &[u16] {
         &self.table
     }
 
-    /// The slots in order, in as few ranges as there are.
+    /// Returns the assigned slots in ascending order, in as few ranges as possible.
     pub fn ranges(&self) -> Vec<SlotRange> {
         let mut ranges: Vec<SlotRange> = Vec::new();
         for slot in 0..SLOTS {
@@ -364,7 +367,7 @@ impl SlotMap {
         ranges
     }
 
-    /// Which slots are served, and which are not.
+    /// Returns a summary of the assigned, unassigned and unserved slots.
     pub fn coverage(&self) -> Coverage {
         let mut coverage = Coverage {
             assigned: 0,
@@ -387,7 +390,7 @@ impl SlotMap {
         coverage
     }
 
-    /// How many slots each shard has, by the shard's place.
+    /// Returns the number of slots of each shard, by shard index. Shards without slots are omitted.
     pub fn slot_counts(&self) -> BTreeMap<u16, u16> {
         let mut counts = BTreeMap::new();
         for &shard in self.table.iter().filter(|shard| **shard != NONE) {
@@ -397,7 +400,7 @@ impl SlotMap {
     }
 }
 
-/// A map as serde writes it: ranges in place of the table.
+/// The serialized form of a map, with ranges instead of the table.
 #[cfg(feature = "serde")]
 #[crate::hash::serde_names("Saved nodes shards ranges open")]
 #[derive(serde::Serialize, serde::Deserialize)]
@@ -429,7 +432,7 @@ impl From<Saved> for SlotMap {
             open: saved.open,
             ..Self::default()
         };
-        // They are in order, so that each slot is given once at the most, whatever they say.
+        // Ranges are expected in order. Skipping overlaps assigns each slot at most once, whatever the input.
         let mut next = 0;
         for range in saved.ranges {
             let end = range.slots.end().saturating_add(1).min(SLOTS);

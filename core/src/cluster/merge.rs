@@ -1,4 +1,4 @@
-//! From what several nodes say to one map: by the epochs of the slots' owners, or as clients vote.
+//! Combines several nodes' views into one slot map, by config epoch or by plurality vote.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -8,45 +8,46 @@ use super::SLOTS;
 use super::address::Address;
 use super::map::{ClusterNode, NONE, NodeRole, Shard, SlotMap};
 
-/// Several views as one.
+/// The result of merging several nodes' views of a cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Merged {
-    /// What they say together.
+    /// The merged slot map.
     pub map: SlotMap,
-    /// Slots that two nodes claim at one epoch, in order. The cluster settles this by itself, by a bump of one of the epochs; until
-    /// then the node of the lower name is believed, for it will have the higher epoch.
+    /// The slots that two nodes claim with the same config epoch, in ascending order. The cluster resolves such a
+    /// collision itself by bumping one epoch. The node with the lower ID wins here, because it will get the higher
+    /// epoch.
     pub disputed: Vec<u16>,
-    /// Slots about which an older view said something else, in order.
+    /// The slots for which a view names a different owner with a lower config epoch, in ascending order.
     pub outdated: Vec<u16>,
 }
 
-/// Why clients' plurality rule chose no view.
+/// The reason why a plurality vote among slot maps chose none.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum NoPlurality {
-    /// There is no view.
+    /// No views were given.
     #[error("there is no view to choose from")]
     NoViews,
-    /// Several views came equally often, and there are enough of them to ask again.
+    /// Several views are tied for most frequent, among at least three. Query the nodes again.
     #[error("{views} views and no agreement: {tied} of them came equally often")]
     Tied {
-        /// How many views there are.
+        /// The number of views.
         views: usize,
-        /// How many different ones came most often.
+        /// The number of distinct views that are tied.
         tied: usize,
     },
-    /// No view came often enough.
+    /// The most frequent view makes up less than a fifth of all views.
     #[error("the commonest of {views} views came only {count} times")]
     TooRare {
-        /// How many views there are.
+        /// The number of views.
         views: usize,
-        /// How often the commonest one came.
+        /// The number of occurrences of the most frequent view.
         count: usize,
     },
 }
 
 impl NoPlurality {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::NoViews => "no_views",
@@ -57,11 +58,13 @@ impl NoPlurality {
 }
 
 impl SlotMap {
-    /// Merges what several nodes say, slot by slot, as nodes themselves do (`clusterUpdateSlotsConfigWith`): a slot belongs to whoever
-    /// claims it at the highest config epoch. Views are those of `CLUSTER NODES`, which tells epochs; without one, 0 is assumed.
+    /// Merges several nodes' views slot by slot, as the nodes themselves do (`clusterUpdateSlotsConfigWith`): a slot
+    /// belongs to the node that claims it with the highest config epoch. Use views from `CLUSTER NODES`, which includes
+    /// epochs. A missing epoch counts as 0.
     ///
-    /// This is the only sound rule: how many nodes say something is of no account, for one that was cut off may have company. A view
-    /// in which a slot has nobody does not speak against one in which it has. The result has the open slots of all views.
+    /// This is the only sound rule. The number of nodes that agree is irrelevant, because several may be partitioned
+    /// off together. A view in which a slot is unassigned does not override one in which it has an owner. The result
+    /// has the open slots of all views.
     pub fn merge(views: &[Self]) -> Merged {
         let mut merged = Merged::default();
         let mut nodes: BTreeMap<String, (u16, u64)> = BTreeMap::new();
@@ -70,7 +73,7 @@ impl SlotMap {
                 let epoch = node.config_epoch.unwrap_or(0);
                 let key = node.name();
                 match nodes.get_mut(&key) {
-                    // What a node says of itself is best, then what is said at a later epoch.
+                    // The record with the highest epoch wins. In a tie, the node's own record does.
                     Some((place, best)) if epoch > *best || (node.myself && epoch == *best) => {
                         *best = epoch;
                         if let Some(known) = merged.map.node_mut(*place) {
@@ -97,12 +100,14 @@ impl SlotMap {
         merged
     }
 
-    /// Which of several views clients of Valkey GLIDE's kind would take: the one that came most often, if it came in a fifth of the
-    /// answers. It looks at no epoch; [`merge`](Self::merge) does. If several came equally often, the one that covers most slots is
-    /// taken where there are fewer than three answers or asking again is over (`last_try`); else it is an error, and one asks again.
+    /// Chooses a view by plurality vote, as clients such as Valkey GLIDE do, and returns its index. The most frequent
+    /// view wins if it makes up at least a fifth of `views`. Unlike [`merge`](Self::merge), this ignores epochs.
+    ///
+    /// In a tie, the view that covers the most slots wins if there are fewer than three views or `last_try` is set.
+    /// Otherwise a tie is an error, and the caller should query the nodes again.
     ///
     /// # Errors
-    /// [`NoPlurality`].
+    /// [`NoPlurality`] if there are no views, a tie, or no view that is frequent enough.
     pub fn plurality(views: &[Self], last_try: bool) -> Result<usize, NoPlurality> {
         let shapes: Vec<_> = views.iter().map(shape).collect();
         let counts: Vec<usize> = shapes
@@ -110,7 +115,7 @@ impl SlotMap {
             .map(|shape| shapes.iter().filter(|other| *other == shape).count())
             .collect();
         let count = counts.iter().copied().max().ok_or(NoPlurality::NoViews)?;
-        // The first of each kind stands for it.
+        // The first of several equal views represents them.
         let first = |place: &usize| shapes.iter().position(|shape| *shape == shapes[*place]) == Some(*place);
         let best: Vec<usize> = (0..views.len())
             .filter(|place| counts[*place] == count)
@@ -129,7 +134,7 @@ impl SlotMap {
             });
         }
         let covers = |place: &usize| views[*place].coverage().assigned;
-        // Of equals the first: `max_by_key` takes the last.
+        // Reversed so that the first wins a tie: `max_by_key` returns the last maximum.
         best.iter()
             .rev()
             .copied()
@@ -138,7 +143,7 @@ impl SlotMap {
     }
 }
 
-/// Slots, whose they are, and who else has them: what two views must have in common.
+/// The slot ranges with the addresses of their primaries and replicas. Views with the same shape count as equal.
 type Shape = Vec<(u16, u16, Option<Address>, Vec<Address>)>;
 
 fn shape(view: &SlotMap) -> Shape {
@@ -155,11 +160,11 @@ fn shape(view: &SlotMap) -> Shape {
     ranges.collect()
 }
 
-/// A shard for each node that is a primary in the merged map, by the node's place. Who replicates it is believed of the view in
-/// which the replica's epoch is the highest.
+/// Adds a shard for each node that is a primary in any view. Returns the shard indices by the primary's node index. A
+/// replica's primary is taken from the view in which the replica has the highest epoch.
 fn merge_shards(map: &mut SlotMap, views: &[SlotMap], nodes: &BTreeMap<String, (u16, u64)>) -> BTreeMap<u16, u16> {
     let place_of = |node: &ClusterNode| nodes.get(&node.name()).map(|(place, _)| *place);
-    // Who owns slots may be a replica in the latest view, which then claims them no more; so owners count too.
+    // A slot's owner may be a replica in the latest view, which no longer claims the slot. It still needs a shard.
     let mut shards = BTreeMap::new();
     for view in views {
         for shard in view.shards() {

@@ -1,32 +1,34 @@
 //! Redis Cluster: which of the 16384 hash slots a key belongs to, and which node serves it.
 //!
-//! A cluster deals its keys out by slot: the CRC-16 of the key, modulo 16384. A key that contains a tag, `{...}`, is hashed by
-//! the tag alone, so that related keys meet in one slot and one command may name them all. Which node serves a slot, nodes tell:
-//! [`SlotMap`] reads what they say, [`SlotMap::merge`] finds out who is right, and [`Redirect`] what an error means for the map.
+//! A cluster distributes its keys by slot: the CRC-16 of the key, modulo 16384. If a key contains a hash tag, `{...}`,
+//! only the tag is hashed, so related keys share a slot and one command can use them all. [`SlotMap`] parses a node's
+//! view of the slot owners, [`SlotMap::merge`] reconciles several views, and [`Redirect`] parses errors such as
+//! `MOVED`.
 //!
-//! What a member of a cluster does is [`node`], and what members tell each other, [`bus`].
+//! [`node`] implements a cluster member, and [`bus`] the messages that members exchange.
 //!
 //! # Contract
 //!
-//! Slots, keys, plans and decisions are pure functions. [`Router`], [`ShardSubscriptions`] and [`node::Node`] are machines: tell them
-//! what happened, and do what `poll` says. A key is bytes, not text: any value is allowed, NUL and invalid UTF-8 too. Nothing fails but
-//! what says so, and slots are those of the server's `CLUSTER KEYSLOT` and `keyHashSlot`.
+//! Slots, keys, plans and decisions are pure functions. [`Router`], [`ShardSubscriptions`] and [`node::Node`] are state
+//! machines: call a method for each input, and carry out the outputs of `poll`. A key is bytes, not text: any value is
+//! allowed, including NUL and invalid UTF-8. A function fails only where that is documented. Slots match the server's
+//! `CLUSTER KEYSLOT` and `keyHashSlot`.
 //!
 //! ```
 //! use quorate::cluster;
 //!
 //! assert_eq!(cluster::key_slot(b"foo"), 12182);                                    // one key
-//! assert_eq!(cluster::hash_tag(b"{user1000}.following"), b"user1000");             // what of it is hashed
+//! assert_eq!(cluster::hash_tag(b"{user1000}.following"), b"user1000");             // the hashed part
 //! const FOO: u16 = cluster::key_slot_const(b"foo");                                // a literal, at compile time
 //! assert_eq!(FOO, 12182);
 //!
 //! let keys = ["{a}1", "b", "{a}2"];
 //! assert_eq!(cluster::key_slots(&keys), [15495, 3300, 15495]);                     // many at once
-//! for (slot, indices) in &cluster::group_by_slot(&keys) {                          // one command a slot
+//! for (slot, indices) in &cluster::group_by_slot(&keys) {                          // one command per slot
 //!     println!("slot {slot}: {:?}", indices.iter().map(|&i| keys[i as usize]).collect::<Vec<_>>());
 //! }
 //!
-//! let tag = cluster::tag_for_slot(15495)?;                                         // a tag that lands where you want
+//! let tag = cluster::tag_for_slot(15495)?;                                         // a tag for a given slot
 //! assert_eq!(cluster::key_slot(format!("{{{tag}}}:queue").as_bytes()), 15495);
 //! # Ok::<(), cluster::UnknownSlot>(())
 //! ```

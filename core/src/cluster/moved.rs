@@ -1,4 +1,4 @@
-//! What one `MOVED` says about a map.
+//! Updates a slot map from a `MOVED` redirect.
 
 use alloc::vec::Vec;
 
@@ -6,28 +6,29 @@ use super::SLOTS;
 use super::address::Address;
 use super::map::{ClusterNode, NodeRole, Shard, SlotMap};
 
-/// What a `MOVED` changed.
+/// The change that a `MOVED` redirect made to a slot map.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Moved {
-    /// Nothing: the map says so already.
+    /// No change: the map already had this owner.
     Known,
-    /// A replica of the slot's shard is its primary now, and the primary a replica: a failover, so all slots of the shard went along.
+    /// A failover: a replica of the slot's shard swapped roles with the primary, and now serves all of the shard's
+    /// slots.
     Failover,
-    /// The slot belongs to another shard that is known: a migration.
+    /// A migration: the slot now belongs to another known shard.
     Migrated,
-    /// The slot belongs to a node that was another shard's replica. It makes a shard of its own.
+    /// The slot now belongs to a former replica of another shard, which becomes the primary of a new shard.
     ReplicaLeft,
-    /// The slot belongs to a node that was not known. It makes a shard of its own.
+    /// The slot now belongs to a previously unknown node, which becomes the primary of a new shard.
     NewNode,
-    /// There is no such slot, or the map is full. Nothing changed.
+    /// No change: the slot number is invalid, or the map is full.
     Ignored,
 }
 
 impl SlotMap {
-    /// Takes in that `slot` is served at `address`, as `MOVED` says, as far as one slot tells about the others. The address is a
-    /// whole one: see [`Redirect::seen_from`](super::Redirect::seen_from).
+    /// Applies a `MOVED` redirect of `slot` to `address`, and returns the kind of change. A failover also moves the
+    /// shard's other slots. `address` must include the host; see [`Redirect::seen_from`](super::Redirect::seen_from).
     ///
     /// ```
     /// use quorate::cluster::{Address, Moved, SlotMap};

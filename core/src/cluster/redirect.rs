@@ -1,54 +1,56 @@
-//! The errors by which a node sends a client elsewhere, and those by which it asks for patience.
+//! Parses the error replies that redirect a client or ask it to retry.
 
 use core::fmt;
 
 use super::SLOTS;
 use super::address::{Address, number, port_or};
 
-/// What an error of the server means for the command that it answers.
+/// An error reply that affects routing: a redirect, or a refusal that depends on the state of the node or cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Redirect {
-    /// `MOVED`: the slot belongs to another node, from now on. The map is out of date.
+    /// `MOVED`: the slot now belongs to another node. The slot map is stale.
     Moved {
-        /// Which slot.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// Whose it is. The host is empty where the server means the one that was asked.
+        /// The address of the slot's owner. An empty host means the host of the node that replied.
         address: Address,
     },
-    /// `ASK`: this command alone goes to another node, right behind `ASKING`. The map stays as it is.
+    /// `ASK`: send only this command to another node, directly after `ASKING`. The slot map does not change.
     Ask {
-        /// Which slot.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// Who has it, or will. The host is empty where the server means the one that was asked.
+        /// The address of the node that is importing the slot. An empty host means the host of the node that replied.
         address: Address,
     },
-    /// `TRYAGAIN`: the slot is on its way, and the keys of the command are not all on one side. The same again, later.
+    /// `TRYAGAIN`: the slot is being migrated, and the command's keys are not all on one node. Retry later.
     TryAgain,
-    /// `CLUSTERDOWN`: the cluster, or the slot, is not served. The same again, later.
+    /// `CLUSTERDOWN`: the cluster is down, or the slot is not served. Retry later.
     ClusterDown,
-    /// `MASTERDOWN`: a replica that has lost its primary and serves no stale data. The same again, later.
+    /// `MASTERDOWN`: the node is a replica that has lost its primary and does not serve stale data. Retry later.
     MasterDown,
-    /// `LOADING`: the node reads its data from the disk.
+    /// `LOADING`: the node is loading its dataset from disk.
     Loading,
-    /// `READONLY`: a write came to a replica. The map is out of date.
+    /// `READONLY`: a write was sent to a replica. The slot map is stale.
     ReadOnly,
-    /// `CROSSSLOT`: the keys belong to several slots. Trying again is of no use.
+    /// `CROSSSLOT`: the keys hash to different slots. Retrying does not help.
     CrossSlot,
-    /// `UNBLOCKED`: the node became a replica while the command waited there (`disconnectAllBlockedClients`). Nothing was taken from any key:
-    /// the same again, elsewhere. Who was woken by `CLIENT UNBLOCK` was meant, and gets no such thing.
+    /// `UNBLOCKED`: the node became a replica while the command was blocked (`disconnectAllBlockedClients`). The
+    /// command consumed nothing, so retry it on the new primary. The error from `CLIENT UNBLOCK` is deliberate, and is
+    /// not parsed as this.
     Unblocked,
-    /// `REDIRECT`, of Valkey 8 outside of clusters, to connections that said `CLIENT CAPA redirect`: a replica names its primary.
+    /// `REDIRECT`: a replica names its primary. Valkey 8 sends it outside cluster mode, to connections that sent
+    /// `CLIENT CAPA redirect`.
     Redirect {
-        /// Where the primary is.
+        /// The address of the primary.
         address: Address,
     },
 }
 
 impl Redirect {
-    /// Reads an error, without the `-` and the line's end. `None` for any other error, and for one whose slot or address cannot be
-    /// used: a server that does not know the other's name says `?`.
+    /// Parses an error reply, given without the leading `-` and the line ending. Returns `None` for any other error,
+    /// and if the slot or address is unusable, such as the `?` that a server sends for an unknown host name.
     ///
     /// ```
     /// use quorate::cluster::{Address, Redirect};
@@ -83,7 +85,7 @@ impl Redirect {
         })
     }
 
-    /// Whether only a replica says so. Who took it for the primary has to look for that anew.
+    /// Returns whether only a replica sends this error. A client that expected a primary must discover it again.
     pub(crate) fn is_of_a_replica(&self) -> bool {
         matches!(
             self,
@@ -91,12 +93,12 @@ impl Redirect {
         )
     }
 
-    /// Whether the server cannot even be read from now, while others that have the same data may.
+    /// Returns whether the server cannot even serve reads now, though other servers with the same data may.
     pub(crate) fn is_of_no_reader(&self) -> bool {
         matches!(self, Self::Loading | Self::MasterDown)
     }
 
-    /// The redirect, with `asked` in place of a host that the server left out.
+    /// Returns the redirect with an empty host replaced by `asked`, the host of the node that replied.
     #[must_use]
     pub fn seen_from(self, asked: &str) -> Self {
         match self {
@@ -115,8 +117,8 @@ impl Redirect {
         }
     }
 
-    /// The redirect as it is meant for whoever reached the server at `asked`: its port is also that of a server which has not the kind of port
-    /// that was asked, and says 0.
+    /// Returns the redirect with its address completed from `asked`, the address of the node that replied. That
+    /// replaces an empty host, and port 0, which a server reports if it lacks the requested kind of port.
     #[must_use]
     pub(crate) fn seen_at(mut self, asked: &Address) -> Self {
         if let Self::Moved { address, .. } | Self::Ask { address, .. } | Self::Redirect { address } = &mut self {
@@ -126,7 +128,7 @@ impl Redirect {
     }
 }
 
-/// As the server writes it, so far as it matters.
+/// Formats the error code, slot and address as the server does, without any explanatory text.
 impl fmt::Display for Redirect {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -1,16 +1,16 @@
-//! From keys to slots: the tag rule and the modulo of the server's `keyHashSlot`, one key or many at a time.
+//! Maps keys to hash slots as the server's `keyHashSlot` does, one at a time or in batches.
 
 use alloc::vec::Vec;
 
 use super::crc16::{self, Kernel};
 
-/// How many hash slots a cluster has. Slots are numbered from 0.
+/// The number of hash slots in a cluster. Slots are numbered from 0.
 pub const SLOTS: u16 = 16384;
 
-/// The bytes of `key` that are hashed: its tag if it has one, else all of it.
+/// Returns the part of `key` that is hashed: its hash tag if it has one, otherwise the whole key.
 ///
-/// The tag is what stands between the first `{` and the first `}` after it. Only that pair counts: if it is missing or
-/// encloses nothing, the whole key is hashed, even if another pair follows.
+/// The tag is the bytes between the first `{` and the first `}` after it. Only that pair counts: if it is missing or
+/// empty, the whole key is hashed, even if another pair follows.
 ///
 /// ```
 /// use quorate::cluster::hash_tag;
@@ -33,7 +33,7 @@ pub const fn hash_tag(key: &[u8]) -> &[u8] {
     }
 }
 
-/// The slot of `key`, below [`SLOTS`]: what the server's `CLUSTER KEYSLOT` answers. Linear in the key's length.
+/// Returns the hash slot of `key`, below [`SLOTS`], as `CLUSTER KEYSLOT` does. Takes time linear in the key's length.
 ///
 /// ```
 /// assert_eq!(quorate::cluster::key_slot(b"foo{bar}"), quorate::cluster::key_slot(b"bar"));
@@ -43,7 +43,7 @@ pub fn key_slot(key: &[u8]) -> u16 {
     Kernel::best().key_checksum(key) % SLOTS
 }
 
-/// [`key_slot`], for keys that are known when the program is compiled. At run time the plain one is faster.
+/// Returns the hash slot of a key that is known at compile time. At run time, [`key_slot`] is faster.
 ///
 /// ```
 /// const JOBS: u16 = quorate::cluster::key_slot_const(b"{jobs}:ready");
@@ -53,7 +53,7 @@ pub const fn key_slot_const(key: &[u8]) -> u16 {
     crc16::checksum_const(hash_tag(key)) % SLOTS
 }
 
-/// The slot of each key, in the order of the keys. Several times as fast as one call a key.
+/// Returns the hash slot of each key, in order. Several times faster than calling [`key_slot`] for each key.
 ///
 /// ```
 /// assert_eq!(quorate::cluster::key_slots(&["foo", "bar"]), [12182, 5061]);
@@ -64,10 +64,10 @@ pub fn key_slots<K: AsRef<[u8]>>(keys: &[K]) -> Vec<u16> {
     slots
 }
 
-/// [`key_slots`] into a buffer of the caller's: `out[i]` becomes the slot of `keys[i]`; what `out` has beyond is left alone.
+/// Writes the hash slot of `keys[i]` to `out[i]`, without allocating. Any further elements of `out` are unchanged.
 ///
 /// # Errors
-/// [`SlotsError::BufferTooSmall`] if `out` has fewer places than there are keys; nothing is written then.
+/// [`SlotsError::BufferTooSmall`] if `out` is shorter than `keys`. Nothing is written in that case.
 ///
 /// ```
 /// let mut slots = [0; 2];
@@ -92,22 +92,22 @@ fn fill<K: AsRef<[u8]>>(keys: &[K], out: &mut [u16]) {
     }
 }
 
-/// Why [`key_slots_into`] refused.
+/// An error from [`key_slots_into`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum SlotsError {
-    /// There are more keys than places for their slots.
+    /// The output buffer has fewer elements than there are keys.
     #[error("the buffer must hold {needed} slots, found room for {found}")]
     BufferTooSmall {
-        /// How many keys there are.
+        /// The number of keys.
         needed: usize,
-        /// How many slots the buffer holds.
+        /// The length of the buffer, in slots.
         found: usize,
     },
 }
 
 impl SlotsError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::BufferTooSmall { .. } => "buffer_too_small",
@@ -115,10 +115,10 @@ impl SlotsError {
     }
 }
 
-/// Sorts keys by slot: which of `keys`, by index, belong to each slot that occurs.
+/// Groups keys by hash slot. Returns the indices into `keys` for each slot that occurs.
 ///
-/// This is the first step of every command that is split over a cluster: the server takes keys of one slot only. Linear in the
-/// keys for many, `n log n` for few.
+/// This is the first step in splitting a command across a cluster, because a server only accepts keys of one slot per
+/// command. Takes linear time for many keys, and `n log n` for few.
 ///
 /// # Panics
 /// If there are more than `u32::MAX` keys: the indices are 32 bits wide.
@@ -137,22 +137,22 @@ pub fn group_by_slot<K: AsRef<[u8]>>(keys: &[K]) -> SlotGroups {
     SlotGroups::new(&key_slots(keys))
 }
 
-/// Keys by slot, as [`group_by_slot`] found them. Groups come in the order of their slots; the indices in a group are in the
-/// order of the keys; no group is empty.
+/// Key indices grouped by hash slot, returned by [`group_by_slot`]. Groups are in ascending slot order, the indices
+/// within a group are ascending, and no group is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SlotGroups {
     /// The slots that occur, ascending.
     slots: Vec<u16>,
-    /// Where each slot's indices end in `indices`; they begin where the one's before end.
+    /// The end of each group in `indices`. A group starts where the previous one ends.
     ends: Vec<u32>,
     indices: Vec<u32>,
 }
 
 impl SlotGroups {
-    /// Below so many keys, sorting them costs less than a counter for each of the 16384 slots.
+    /// Below this number of keys, sorting is cheaper than keeping a counter for each of the 16384 slots.
     const FEW: usize = 1024;
 
-    /// The slots are fewer than 2^32, and each is below [`SLOTS`].
+    /// Requires fewer than 2^32 slots, each below [`SLOTS`].
     pub(super) fn new(slots: &[u16]) -> Self {
         if slots.len() < Self::FEW {
             Self::by_sorting(slots)
@@ -188,7 +188,7 @@ impl SlotGroups {
         let mut groups = Self::default();
         let mut end = 0;
         for (slot, count) in (0..).zip(&mut next) {
-            // From the number of keys in a slot to where its first goes.
+            // Turn each slot's key count into the offset of its first key.
             let begin = end;
             end += *count;
             *count = begin;
@@ -206,27 +206,27 @@ impl SlotGroups {
         groups
     }
 
-    /// How many different slots there are.
+    /// Returns the number of distinct slots.
     pub fn len(&self) -> usize {
         self.slots.len()
     }
 
-    /// Whether there was no key at all.
+    /// Returns whether there are no keys.
     pub fn is_empty(&self) -> bool {
         self.slots.is_empty()
     }
 
-    /// The indices of the keys in `slot`; none if no key is in it.
+    /// Returns the indices of the keys in `slot`, or an empty slice if it has none.
     pub fn get(&self, slot: u16) -> &[u32] {
         self.slots.binary_search(&slot).map_or(&[], |group| self.group(group))
     }
 
-    /// Each slot with the indices of its keys.
+    /// Returns an iterator over the slots, each with the indices of its keys.
     pub fn iter(&self) -> SlotGroupsIter<'_> {
         SlotGroupsIter { groups: self, next: 0 }
     }
 
-    /// The indices of the keys in the slot that is at that place among those that occur.
+    /// Returns the key indices of the group with index `group`.
     pub(super) fn group(&self, group: usize) -> &[u32] {
         let begin = if group == 0 { 0 } else { self.ends[group - 1] };
         &self.indices[begin as usize..self.ends[group] as usize]
@@ -242,7 +242,7 @@ impl<'a> IntoIterator for &'a SlotGroups {
     }
 }
 
-/// The groups of a [`SlotGroups`], in the order of their slots.
+/// An iterator over the groups of a [`SlotGroups`], in ascending slot order.
 #[derive(Clone, Debug)]
 pub struct SlotGroupsIter<'a> {
     groups: &'a SlotGroups,
@@ -266,9 +266,9 @@ impl<'a> Iterator for SlotGroupsIter<'a> {
 
 impl ExactSizeIterator for SlotGroupsIter<'_> {}
 
-/// Where `byte`, which is not zero, first stands in `bytes`; eight bytes a step.
+/// Returns the index of the first `byte` in `bytes`, scanning eight bytes at a time. `byte` must not be zero.
 ///
-/// Keys are short and constants are hashed too: a call into a vectorised search costs more than it saves, and is not `const`.
+/// A vectorised search is not `const`, and for short keys its call costs more than it saves.
 const fn position(bytes: &[u8], byte: u8) -> Option<usize> {
     let mut rest = bytes;
     while let Some((word, after)) = rest.split_first_chunk::<8>() {
@@ -280,7 +280,7 @@ const fn position(bytes: &[u8], byte: u8) -> Option<usize> {
     if rest.is_empty() {
         return None;
     }
-    // What is left goes with what was seen before it, or with zeros after it.
+    // Fill the last word by overlapping bytes that were already scanned, or by padding with zeros.
     let (word, start) = match bytes.last_chunk::<8>() {
         Some(last) => (u64::from_le_bytes(*last), bytes.len() - 8),
         None => ((crc16::short(bytes) << (64 - 8 * bytes.len())).swap_bytes(), 0),
@@ -291,10 +291,10 @@ const fn position(bytes: &[u8], byte: u8) -> Option<usize> {
     }
 }
 
-/// Which byte of `word`, counted from its low end, is the first to equal `byte`.
+/// Returns the index of the first byte of `word` that equals `byte`, counting from the least significant.
 const fn position_in_word(word: u64, byte: u8) -> Option<usize> {
     const ONES: u64 = u64::MAX / 255;
-    // Bytes that equal `byte` become zero, and of all the high bits that are set here, the lowest is that of a zero byte.
+    // Matching bytes become zero. The lowest bit set in `found` always belongs to a zero byte.
     let zeroes = word ^ (ONES * byte as u64);
     let found = zeroes.wrapping_sub(ONES) & !zeroes & (ONES << 7);
     if found == 0 {
@@ -310,7 +310,7 @@ mod tests {
     use alloc::string::ToString;
     use proptest::prelude::*;
 
-    /// The rule as the server's `keyHashSlot` spells it out, a byte at a time.
+    /// The hash tag rule of the server's `keyHashSlot`, one byte at a time.
     fn naive_tag(key: &[u8]) -> &[u8] {
         let Some(open) = key.iter().position(|&byte| byte == b'{') else {
             return key;
@@ -325,7 +325,7 @@ mod tests {
         ::crc16::State::<::crc16::XMODEM>::calculate(naive_tag(key)) % SLOTS
     }
 
-    /// Answers of a real server, `CLUSTER KEYSLOT` on 7.0.15.
+    /// Replies of Redis 7.0.15 to `CLUSTER KEYSLOT`.
     const SERVER: &[(&[u8], u16)] = &[
         (b"", 0),
         (b"123456789", 12739),
@@ -368,7 +368,7 @@ mod tests {
         ),
     ];
 
-    /// What client libraries expect in their own tests.
+    /// Vectors from the tests of client libraries.
     const CLIENTS: &[(&str, u16)] = &[
         ("123465", 1492),
         ("foobar", 12325),
@@ -429,7 +429,8 @@ mod tests {
 
     #[test]
     fn every_string_of_braces_hashes_like_the_naive_rule() {
-        // All strings of up to six of these, which holds every order of braces; and with a front that moves them over words.
+        // All strings of up to six of these bytes, which covers every order of braces. The prefixes shift them across
+        // word boundaries.
         for len in 0..=if cfg!(miri) { 3 } else { 6 } {
             for number in 0..4usize.pow(len) {
                 let key: Vec<u8> = (0..len)
@@ -489,7 +490,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig { cases: if cfg!(miri) { 4 } else { 256 }, ..ProptestConfig::default() })]
 
-        /// Any keys, brace-heavy ones among them, hash like the naive rule: one by one, as constants and in a batch.
+        /// Arbitrary keys, many with braces, match the naive rule: singly, through the `const` function and in a batch.
         #[test]
         fn any_keys_hash_like_the_naive_rule(
             keys in prop::collection::vec(
@@ -506,7 +507,7 @@ mod tests {
             }
         }
 
-        /// Both ways to group give each key once, by slot and in order.
+        /// Both grouping algorithms list each key once, by slot and in order.
         #[test]
         fn groups_hold_each_key_once(slots in prop::collection::vec(prop_oneof![0..SLOTS, 0..8u16], 0..300)) {
             for groups in [SlotGroups::by_sorting(&slots), SlotGroups::by_counting(&slots)] {

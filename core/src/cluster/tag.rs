@@ -1,4 +1,4 @@
-//! From slots back to keys: a tag for every slot.
+//! Finds a hash tag for a given slot.
 
 use core::fmt;
 use core::ops::Deref;
@@ -6,11 +6,12 @@ use core::ops::Deref;
 use super::SLOTS;
 use super::crc16::checksum_const;
 
-/// A tag that hashes to `slot`: the shortest of letters and digits, and of those the first in the order `0-9A-Za-z`.
+/// Returns the shortest alphanumeric hash tag that hashes to `slot`. Of several, it returns the first in the order
+/// `0-9A-Za-z`.
 ///
-/// Put it in braces into a key's name to choose where the key lives: to spread work over all slots, or to test each node. The
-/// server keeps a table of such strings for the same purpose. At most three characters are needed for any slot. The cost
-/// is a search of at most 3,907 short steps.
+/// Put the tag in braces in a key to choose the key's slot, for example to spread work over all slots or to test each
+/// node. The server keeps a table of such strings for the same purpose. No slot needs more than three characters. The
+/// search takes at most 3,907 short steps.
 ///
 /// # Errors
 /// [`UnknownSlot`] if `slot` is not below [`SLOTS`].
@@ -34,7 +35,8 @@ pub fn tag_for_slot(slot: u16) -> Result<Tag, UnknownSlot> {
         .chain(one)
         .chain(two)
         .find_map(|(prefix, len)| {
-            // Linear as the checksum is, the prefix followed by a zero byte and the last byte alone add up to the slot.
+            // The checksum is linear, so the slot is the xor of two checksums: that of the prefix followed by a zero
+            // byte, and that of the last byte alone.
             let [a, b] = prefix;
             let last = byte_for(slot ^ checksum_const(&[[a, b, 0], [0, a, 0]][usize::from(len == 1)]))?;
             let mut bytes = [a, b, 0];
@@ -49,9 +51,9 @@ pub fn tag_for_slot(slot: u16) -> Result<Tag, UnknownSlot> {
 
 const ALPHABET: [u8; 62] = *b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-/// The letter or digit whose checksum agrees with `crc` in the bits that make a slot, if there is one.
+/// Returns the letter or digit whose checksum equals `crc` modulo [`SLOTS`], if there is one.
 const fn byte_for(crc: u16) -> Option<u8> {
-    // The checksum of a byte is q ^ q << 5 ^ q << 12 with q = byte ^ byte >> 4: its low eight bits tell all of q.
+    // The checksum of a byte is q ^ q << 5 ^ q << 12 with q = byte ^ byte >> 4. Its low eight bits determine q.
     let q = crc as u8;
     let q = q ^ q << 5;
     let byte = q ^ q >> 4;
@@ -62,7 +64,7 @@ const fn byte_for(crc: u16) -> Option<u8> {
     }
 }
 
-/// A short string of letters and digits, as [`tag_for_slot`] gives it. Derefs to `str`.
+/// A hash tag of up to three letters and digits, returned by [`tag_for_slot`]. Derefs to `str`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Tag {
     bytes: [u8; 3],
@@ -96,16 +98,16 @@ impl fmt::Debug for Tag {
     }
 }
 
-/// A number that is not a slot: 16384 or more.
+/// The error for a slot number of 16384 or more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("slots are numbered 0 to 16383, found {0}")]
 pub struct UnknownSlot(
-    /// The number.
+    /// The invalid slot number.
     pub u16,
 );
 
 impl UnknownSlot {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "unknown_slot"
     }
@@ -118,7 +120,7 @@ mod tests {
     use alloc::string::{String, ToString};
     use alloc::vec::Vec;
 
-    /// The first string for each slot, found by hashing them all, the shortest first.
+    /// Returns the first tag for each slot by hashing all strings, shortest first.
     fn by_brute_force() -> Vec<Option<String>> {
         let mut tags = alloc::vec![None; usize::from(SLOTS)];
         for len in 1..=3u32 {

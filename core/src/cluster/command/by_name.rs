@@ -1,4 +1,4 @@
-//! Commands in saved states: by their names, for the table is everywhere.
+//! Serializes a command by name, because every build contains the table.
 
 use alloc::string::String;
 
@@ -27,7 +27,7 @@ pub(in crate::cluster) fn deserialize<'de, D: Deserializer<'de>>(
         .map_err(|_| D::Error::custom("a command of the table"))
 }
 
-/// The name alone.
+/// Deserializes a command, and returns only its name.
 pub(in crate::cluster) fn name<'de, D: Deserializer<'de>>(deserializer: D) -> Result<CommandName, D::Error> {
     deserialize(deserializer).map(|command| command.name)
 }

@@ -1,25 +1,25 @@
-//! What commands mean for the connection that they go over, which others share: some change it for all, some hold it up.
+//! Classifies the commands that affect a shared connection, by changing its state or by blocking it.
 
 use core::fmt;
 
 use super::Folded;
 use crate::hash::pinned;
 
-/// The right way for a command that would change a connection for all who share it.
+/// The alternative to a command that is rejected because it would change the state of a shared connection.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Instead {
-    /// `MULTI`, `EXEC`, `DISCARD`: a transaction is submitted as a whole.
+    /// `MULTI`, `EXEC`, `DISCARD`: submit the whole transaction in one call.
     Transaction,
-    /// `WATCH`, subscriptions, `MONITOR` and their like: a connection of the caller's own, to the node that serves the key.
+    /// `WATCH`, subscriptions, `MONITOR` and similar: open a dedicated connection to the node that serves the key.
     OwnConnection,
-    /// `SELECT`, `AUTH`, `HELLO`, `CLIENT SETNAME` and their like: whoever opens connections says it over each, before anything else.
+    /// `SELECT`, `AUTH`, `HELLO`, `CLIENT SETNAME` and similar: send it in the handshake of each new connection.
     Opening,
-    /// `QUIT`, `RESET`: whoever opened a connection closes it.
+    /// `QUIT`, `RESET`: close the connection in the code that opened it.
     Closing,
-    /// `ASKING`, `READONLY`, `READWRITE`: they go out of themselves, where they are needed.
+    /// `ASKING`, `READONLY`, `READWRITE`: do nothing, because these are sent automatically when needed.
     Nothing,
 }
 
@@ -35,8 +35,8 @@ impl fmt::Display for Instead {
     }
 }
 
-/// Commands after which the server treats a connection otherwise (what `multi.c`, `pubsub.c`, `networking.c`, `replication.c` and `cluster.c` set
-/// in `client`), sorted by name; subcommands behind a `|`.
+/// The commands that change a connection's state (the fields of `client` that `multi.c`, `pubsub.c`, `networking.c`,
+/// `replication.c` and `cluster.c` set). Sorted by name, with subcommands after a `|`.
 static CHANGES: &[(&str, Instead)] = &[
     ("asking", Instead::Nothing),
     ("auth", Instead::Opening),
@@ -74,10 +74,11 @@ static CHANGES: &[(&str, Instead)] = &[
     ("watch", Instead::OwnConnection),
 ];
 
-/// What is right instead of a command that changes its connection, with the command's name. `None` for one that changes nothing there.
+/// Returns the name of a command that changes its connection's state, and the alternative to it. Returns `None` for
+/// other commands.
 pub(crate) fn instead_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<(&'static str, Instead)> {
     let (name, sub) = (argv.first()?.as_ref(), argv.get(1).map(AsRef::as_ref));
-    // Most commands are others, and begin otherwise.
+    // Fast path: the first letter rules out most commands.
     if !b"acdehmpqrsuw".contains(&name.first()?.to_ascii_lowercase()) {
         return None;
     }
@@ -87,22 +88,23 @@ pub(crate) fn instead_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<(&'static str, In
     }
     let place = CHANGES.binary_search_by(|(known, _)| known.as_bytes().cmp(folded.as_bytes()));
     let found = place.ok().map(|place| CHANGES[place]);
-    // Alone it changes nothing, and says what the connection is.
+    // Without arguments, `HELLO` only describes the connection.
     found.filter(|(name, _)| *name != "hello" || sub.is_some())
 }
 
-/// How long a command may keep its connection waiting, by its own word: milliseconds, or `None` for ever.
+/// Whether a command blocks its connection, with its timeout in milliseconds. `None` means no timeout.
 #[pinned("No, Alone, InLine")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(crate) enum Waits {
-    /// Not at all.
+    /// The command does not block.
     #[default]
     No,
-    /// It waits for others, and wants a connection of its own so that nobody waits for it.
+    /// The command waits for other clients. It needs a dedicated connection, so that it does not delay other commands.
     Alone(Option<u64>),
-    /// `WAIT` and `WAITAOF` are about what was written over the same connection (`client.woff`): over one of its own they would say yes at
-    /// once, to nothing. So they go where the writes went, and what is behind them waits.
+    /// `WAIT` and `WAITAOF` refer to earlier writes on the same connection (`client.woff`). On a dedicated connection
+    /// they would succeed at once and prove nothing. So they share the connection of the writes, and delay later
+    /// commands.
     InLine(Option<u64>),
 }
 
@@ -111,7 +113,7 @@ impl Waits {
         matches!(self, Self::Alone(_))
     }
 
-    /// The most milliseconds that it waits. `None` if there is no most.
+    /// Returns the longest time that the command blocks, in milliseconds, or `None` if there is no limit.
     pub(crate) fn most(self) -> Option<u64> {
         match self {
             Self::No => Some(0),
@@ -120,14 +122,14 @@ impl Waits {
     }
 }
 
-/// What a command says of how long it waits, where the server reads it.
+/// Returns whether and how long a command blocks, reading its timeout from the same argument as the server.
 pub(crate) fn waits_of<A: AsRef<[u8]>>(argv: &[A]) -> Waits {
     let Some(name) = argv.first().map(AsRef::as_ref) else {
         return Waits::No;
     };
     let is = |names: &[&str]| names.iter().any(|known| name.eq_ignore_ascii_case(known.as_bytes()));
     let last = argv.last().map(AsRef::as_ref).unwrap_or_default();
-    // Nearly all commands are others, and begin otherwise.
+    // Fast path: the first letter rules out most commands.
     match name.first().map(u8::to_ascii_lowercase) {
         Some(b'b') if is(&["blpop", "brpop", "brpoplpush", "blmove", "bzpopmin", "bzpopmax"]) => {
             Waits::Alone(time(last, 1000.0))
@@ -143,7 +145,7 @@ pub(crate) fn waits_of<A: AsRef<[u8]>>(argv: &[A]) -> Waits {
     }
 }
 
-/// What stands behind `BLOCK` among the options in front of `STREAMS` (`xreadCommand`).
+/// Returns the value of the `BLOCK` option, if it comes before `STREAMS` (`xreadCommand`).
 fn block_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<&[u8]> {
     let mut place = 1;
     while let Some(word) = argv.get(place).map(AsRef::as_ref) {
@@ -159,13 +161,14 @@ fn block_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<&[u8]> {
     None
 }
 
-/// A time in units of so many milliseconds; 0 is for ever. What is none is refused at once.
+/// Parses a timeout in units of `unit` milliseconds. Returns milliseconds plus 1, or `None` for 0, which means no
+/// timeout.
 fn time(text: &[u8], unit: f64) -> Option<u64> {
     let time = core::str::from_utf8(text)
         .ok()
         .and_then(|text| text.parse::<f64>().ok());
     let time = time.unwrap_or(-1.0);
-    // What is not a number, or negative, becomes 0.
+    // The server rejects a negative or non-numeric timeout at once. The cast turns it into 0.
     (time != 0.0).then_some(((time * unit) as u64).saturating_add(1))
 }
 

@@ -1,4 +1,4 @@
-//! Which arguments of a command are keys (`getKeysFromCommandWithSpecs`), from data alone.
+//! Finds the keys among a command's arguments (`getKeysFromCommandWithSpecs`), without a server.
 
 use alloc::vec::Vec;
 
@@ -9,7 +9,7 @@ use crate::hash::pinned;
 
 macro_rules! access {
     ($($(#[doc = $doc:literal])+ $name:ident = $bit:literal, $text:literal;)+) => {
-        /// What a command does to a key. The names are the server's.
+        /// A key specification flag, which describes how a command accesses a key. Named as in the reply to `COMMAND`.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u32)]
         pub enum KeyAccess {
@@ -17,85 +17,85 @@ macro_rules! access {
         }
 
         impl KeyAccess {
-            /// All of them, by the names that the server gives them.
+            /// All flags, each with the server's name for it.
             pub const ALL: &'static [(&'static str, Self)] = &[$(($text, Self::$name)),+];
         }
     };
 }
 
 access! {
-    /// It is read.
+    /// The key is only read (`RO`).
     ReadOnly = 0, "RO";
-    /// It is read and written.
+    /// The key is read and written (`RW`).
     ReadWrite = 1, "RW";
-    /// It is written over, whatever it was.
+    /// The key is overwritten, regardless of its value (`OW`).
     Overwrite = 2, "OW";
-    /// It is removed.
+    /// The key is removed (`RM`).
     Remove = 3, "RM";
-    /// What it holds is told or copied.
+    /// The key's value is returned or copied.
     Access = 4, "access";
-    /// What it holds changes, or is told after it changed.
+    /// The key's value is updated, and the new value may be returned.
     Update = 5, "update";
-    /// Something is added to it, whatever it holds.
+    /// Data is added to the key's value, regardless of its contents.
     Insert = 6, "insert";
-    /// Something is taken from it.
+    /// Data is deleted from the key's value.
     Delete = 7, "delete";
-    /// It is no key, but hashed like one: the channel of sharded pub/sub.
+    /// The argument is not a key but is hashed like one, such as a sharded pub/sub channel.
     NotKey = 8, "not_key";
-    /// The rule may not find all keys.
+    /// The key specification may not find all keys.
     Incomplete = 9, "incomplete";
-    /// What is done to it depends on other arguments.
+    /// The kind of access depends on other arguments.
     VariableFlags = 10, "variable_flags";
 }
 
-/// A key among the arguments.
+/// The position of a key among a command's arguments, and how the key is accessed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct KeyPosition {
-    /// Which argument, the command's name being 0.
+    /// The argument index. The command name is 0.
     pub index: u32,
-    /// What is done to it, as a set of [`KeyAccess`].
+    /// How the key is accessed, as a bit set of [`KeyAccess`].
     pub access: u32,
 }
 
 impl KeyPosition {
-    /// Whether that is done to it.
+    /// Returns whether the key has the flag `access`.
     pub const fn is(&self, access: KeyAccess) -> bool {
         self.access & access as u32 != 0
     }
 }
 
-/// Why a command's keys cannot be told.
+/// The reason why a command's keys cannot be determined.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum KeysError {
-    /// The server has no such command, or had none when the table was made.
+    /// The command is not in the built-in table. It may belong to a module or a newer server.
     #[error("there is no such command")]
     UnknownCommand,
-    /// There are too few or too many arguments for it.
+    /// The command has too few or too many arguments.
     #[error("{name} takes {arity} arguments (at least so many, if negative), found {found}")]
     WrongArity {
-        /// The command.
+        /// The command name, in lowercase.
         #[cfg_attr(feature = "serde", serde(deserialize_with = "by_name::name"))]
         name: CommandName,
-        /// How many it takes, its name included; at least so many, if negative.
+        /// The expected number of arguments, including the command name. A negative arity `-n` means at least `n`.
         arity: i8,
-        /// How many there are.
+        /// The actual number of arguments, including the command name.
         found: usize,
     },
-    /// The arguments are not as the command needs them: it says that there are more keys than there are arguments.
+    /// The arguments are invalid, for example because `numkeys` exceeds the number of arguments.
     #[error("the arguments of {name} are not as it needs them, so that its keys cannot be told")]
     InvalidArguments {
-        /// The command.
+        /// The command name, in lowercase.
         #[cfg_attr(feature = "serde", serde(deserialize_with = "by_name::name"))]
         name: CommandName,
     },
 }
 
 impl KeysError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::UnknownCommand => "unknown_command",
@@ -105,13 +105,14 @@ impl KeysError {
     }
 }
 
-/// The keys of a command, in the order in which the server finds them, and what is done to each. A command without keys has none;
-/// channels of sharded pub/sub are among them, with [`KeyAccess::NotKey`], for they are hashed like keys.
+/// Returns the positions and access flags of a command's keys, in the order in which the server finds them. The list is
+/// empty for a command without keys. Sharded pub/sub channels are included with [`KeyAccess::NotKey`], because they are
+/// hashed like keys.
 ///
-/// What the server's `COMMAND GETKEYSANDFLAGS` says, without asking it.
+/// This is a local equivalent of `COMMAND GETKEYSANDFLAGS`.
 ///
 /// # Errors
-/// [`KeysError`].
+/// [`KeysError`] if the command is unknown or its arguments are invalid.
 ///
 /// ```
 /// use quorate::cluster::keys_of;
@@ -125,7 +126,7 @@ pub fn keys_of<A: AsRef<[u8]>>(argv: &[A]) -> Result<Vec<KeyPosition>, KeysError
     known_keys(CommandInfo::find(argv).ok_or(KeysError::UnknownCommand)?, argv)
 }
 
-/// [`keys_of`], of a command that was looked up already.
+/// Like [`keys_of`], for a command that was already looked up.
 pub(in crate::cluster) fn known_keys<A: AsRef<[u8]>>(
     info: &'static CommandInfo,
     argv: &[A],
@@ -149,7 +150,7 @@ pub(in crate::cluster) fn known_keys<A: AsRef<[u8]>>(
                     return Err(KeysError::InvalidArguments { name: info.name });
                 }
                 Some(()) => {}
-                // A script whose number of keys is none is refused by whoever gets it.
+                // Any node rejects a script with an invalid number of keys, so it needs no slot.
                 None if info.is(CommandFlag::NoMandatoryKeys) => keys.clear(),
                 None => return Err(KeysError::InvalidArguments { name: info.name }),
             }
@@ -192,7 +193,7 @@ fn has_word<A: AsRef<[u8]>>(argv: &[A], from: usize, word: &[u8]) -> bool {
     argv.iter().skip(from).any(|argument| is_word(argument, word))
 }
 
-/// `bitfieldGetKeys`: it only reads if every operation is `GET type offset`.
+/// Returns whether every `BITFIELD` operation is `GET type offset` (`bitfieldGetKeys`).
 fn only_reads<A: AsRef<[u8]>>(argv: &[A]) -> bool {
     let mut place = 2;
     while place < argv.len() {
@@ -204,7 +205,7 @@ fn only_reads<A: AsRef<[u8]>>(argv: &[A]) -> bool {
     true
 }
 
-/// The keys that one rule finds; `None` if the arguments are not as it needs them.
+/// Appends the keys that one key specification finds. Returns `None` if the arguments do not fit it.
 fn spec_keys<A: AsRef<[u8]>>(spec: &KeySpec, argv: &[A], keys: &mut Vec<KeyPosition>) -> Option<()> {
     let begin = match spec.begin {
         BeginSearch::Index(index) => usize::from(index),
@@ -236,11 +237,11 @@ fn spec_keys<A: AsRef<[u8]>>(spec: &KeySpec, argv: &[A], keys: &mut Vec<KeyPosit
         FindKeys::Unknown => return Some(()),
     };
     let step = usize::from(step).max(1);
-    // No more than there are arguments, whatever a number says.
+    // The count comes from the caller's arguments, and must not reach past them.
     if count > 0 && first.checked_add((count - 1).checked_mul(step)?)? >= argv.len() {
         return None;
     }
-    // All are among the arguments, whose places are numbers of 32 bits.
+    // Every index is below `argv.len()`, so this check makes the casts to `u32` lossless.
     u32::try_from(argv.len()).ok()?;
     keys.extend((0..count).map(|nth| KeyPosition {
         index: (first + nth * step) as u32,
@@ -249,7 +250,8 @@ fn spec_keys<A: AsRef<[u8]>>(spec: &KeySpec, argv: &[A], keys: &mut Vec<KeyPosit
     Some(())
 }
 
-/// The place of a word, looked for from an argument on, or backwards from the end. It is not the last one: something follows it.
+/// Returns the index of a keyword, searching forwards from `from`, or backwards from the end if `from` is negative. A
+/// forward search skips the last argument, because a key must follow the keyword.
 fn find_keyword<A: AsRef<[u8]>>(argv: &[A], word: &str, from: i8) -> Option<usize> {
     let is = |place: &usize| {
         argv.get(*place)
@@ -264,7 +266,8 @@ fn find_keyword<A: AsRef<[u8]>>(argv: &[A], word: &str, from: i8) -> Option<usiz
     }
 }
 
-/// `sortGetKeys`: the key, and what the last `STORE` names. What other words take is not looked at.
+/// Appends the key of `SORT` and the destination of its last `STORE` (`sortGetKeys`). Skips the values of other
+/// options.
 fn sort_keys<A: AsRef<[u8]>>(argv: &[A], keys: &mut Vec<KeyPosition>) {
     keys.push(KeyPosition {
         index: 1,
@@ -290,7 +293,8 @@ fn sort_keys<A: AsRef<[u8]>>(argv: &[A], keys: &mut Vec<KeyPosition>) {
     }));
 }
 
-/// `migrateGetKeys`: the third argument, or, if that is empty, all behind `KEYS`.
+/// Appends the keys of `MIGRATE`: the third argument or, if that is empty, all arguments after `KEYS`
+/// (`migrateGetKeys`).
 fn migrate_keys<A: AsRef<[u8]>>(argv: &[A], keys: &mut Vec<KeyPosition>) {
     let (mut first, mut end) = (3, 4);
     let mut place = 6;
@@ -315,7 +319,7 @@ fn migrate_keys<A: AsRef<[u8]>>(argv: &[A], keys: &mut Vec<KeyPosition>) {
 }
 
 impl CommandInfo {
-    /// Whether its keys stand where the table says, whatever else is among the arguments.
+    /// Returns whether the command's keys are at fixed positions, which do not depend on its other arguments.
     pub fn has_fixed_keys(&self) -> bool {
         !self.is(CommandFlag::Movablekeys)
     }

@@ -1,4 +1,4 @@
-//! What is known of each command of the server: what it does to which of its arguments, and how a cluster takes it.
+//! Command metadata: which arguments are keys, how they are accessed, and how a cluster routes the command.
 
 #[cfg(feature = "serde")]
 pub(super) mod by_name;
@@ -19,7 +19,8 @@ pub use keys::{KeyAccess, KeyPosition, KeysError, keys_of};
 #[cfg(feature = "client")]
 pub(crate) use recent::{Nature, Recent};
 
-/// What a command is, as the server's `COMMAND` tells it. [`CommandInfo::find`] looks one up, without a server.
+/// A command's metadata, as reported by `COMMAND`. [`CommandInfo::find`] looks it up in a built-in table, without a
+/// server.
 ///
 /// ```
 /// use quorate::cluster::{CommandInfo, RequestPolicy};
@@ -32,26 +33,26 @@ pub(crate) use recent::{Nature, Recent};
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommandInfo {
-    /// Its name in small letters; a subcommand's behind a `|`.
+    /// The command name in lowercase. A subcommand follows a `|`, as in `config|get`.
     pub name: &'static str,
-    /// How many arguments it has, its name included; at least so many if it is negative.
+    /// The number of arguments, including the command name. A negative arity `-n` means at least `n`.
     pub arity: i8,
-    /// What it is, as a set of [`CommandFlag`]s.
+    /// The command's flags, as a bit set of [`CommandFlag`]s.
     pub flags: u32,
-    /// Where its keys are.
+    /// The key specifications, which locate the keys among the arguments.
     pub keys: &'static [KeySpec],
-    /// Which nodes it goes to.
+    /// The nodes that the command is sent to.
     pub request_policy: RequestPolicy,
-    /// What becomes of several replies.
+    /// The rule for combining replies from several nodes.
     pub response_policy: ResponsePolicy,
 }
 
-/// A command's name, as [`CommandInfo::name`] has it.
+/// A command name in lowercase, such as `get` or `config|get`, as in [`CommandInfo::name`].
 pub type CommandName = &'static str;
 
 macro_rules! flags {
     ($($(#[doc = $doc:literal])+ $name:ident = $bit:literal, $text:literal;)+) => {
-        /// What a command is. The names are the server's.
+        /// A command flag, named as in the reply to `COMMAND`.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u32)]
         pub enum CommandFlag {
@@ -59,148 +60,150 @@ macro_rules! flags {
         }
 
         impl CommandFlag {
-            /// All of them, by the names that the server gives them.
+            /// All flags, each with the server's name for it.
             pub const ALL: &'static [(&'static str, Self)] = &[$(($text, Self::$name)),+];
         }
     };
 }
 
 flags! {
-    /// It writes.
+    /// The command may modify data.
     Write = 0, "write";
-    /// It only reads.
+    /// The command only reads data.
     Readonly = 1, "readonly";
-    /// It is refused when memory is full.
+    /// The command is rejected when the server is out of memory.
     Denyoom = 2, "denyoom";
-    /// It is for those who run the server.
+    /// The command is administrative.
     Admin = 3, "admin";
-    /// It is about pub/sub.
+    /// The command is part of pub/sub.
     Pubsub = 4, "pubsub";
-    /// Scripts may not call it.
+    /// The command is not allowed in scripts.
     Noscript = 5, "noscript";
-    /// It may block the client.
+    /// The command may block the client.
     Blocking = 6, "blocking";
-    /// It is taken while the server loads its data.
+    /// The command is allowed while the server loads its dataset.
     Loading = 7, "loading";
-    /// It is taken by a replica whose data are stale.
+    /// The command is allowed on a replica with stale data.
     Stale = 8, "stale";
-    /// Monitors do not see it.
+    /// The command is not shown by `MONITOR`.
     SkipMonitor = 9, "skip_monitor";
-    /// The slow log does not keep it.
+    /// The command is not recorded in the slow log.
     SkipSlowlog = 10, "skip_slowlog";
-    /// It counts as sent behind `ASKING`.
+    /// The command implies a preceding `ASKING`.
     Asking = 11, "asking";
-    /// It is quick.
+    /// The command runs in constant or logarithmic time.
     Fast = 12, "fast";
-    /// It needs no authentication.
+    /// The command does not require authentication.
     NoAuth = 13, "no_auth";
-    /// Its keys are not in fixed places.
+    /// The positions of the command's keys depend on its other arguments.
     Movablekeys = 14, "movablekeys";
-    /// It may not be in a transaction.
+    /// The command is not allowed in a transaction.
     NoMulti = 15, "no_multi";
-    /// Its keys may be left out.
+    /// The command's keys are optional.
     NoMandatoryKeys = 16, "no_mandatory_keys";
-    /// It is taken while a script runs.
+    /// The command is allowed while a script is running.
     AllowBusy = 17, "allow_busy";
-    /// It is not taken while data are loaded beside the old ones.
+    /// The command is rejected during asynchronous loading, when a replica loads a new dataset alongside the old one.
     NoAsyncLoading = 18, "no_async_loading";
 }
 
-/// How one kind of keys is found among the arguments, and what is done to them.
+/// A key specification: how to find one group of keys among a command's arguments, and how they are accessed.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct KeySpec {
-    /// Where the search begins.
+    /// The start of the search for keys (`begin_search`).
     pub begin: BeginSearch,
-    /// Which arguments from there on are keys.
+    /// The rule that selects the keys from that start (`find_keys`).
     pub find: FindKeys,
-    /// What is done to them, as a set of [`KeyAccess`].
+    /// How the keys are accessed, as a bit set of [`KeyAccess`].
     pub access: u32,
 }
 
-/// Where the search for keys begins.
+/// The first step of a key specification (`begin_search`): the argument at which the search for keys starts.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BeginSearch {
-    /// At that argument.
+    /// Start at the argument with this index. The command name is 0.
     Index(u8),
-    /// Behind that word, looked for from an argument on; from the end and backwards if it is negative.
+    /// Start after this keyword, which is searched for from the given index. A negative index counts from the end, and
+    /// the search then runs backwards.
     Keyword(&'static str, i8),
-    /// No rule can say.
+    /// The start cannot be described by a rule.
     Unknown,
 }
 
-/// Which arguments are keys.
+/// The second step of a key specification (`find_keys`): which arguments from the start of the search are keys.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FindKeys {
-    /// From the beginning to `last` (counted from there, or from the end if it is negative), each `step`-th. A `limit` of 2 or more
-    /// is the part of the rest in which they are: the first half, the first third.
+    /// Every `step`-th argument from the start of the search to `last`.
     Range {
-        /// The last, from the beginning on; negative: from the end.
+        /// The offset of the last key from the start of the search. A negative value counts from the end: -1 is the
+        /// last argument.
         last: i8,
-        /// How many arguments a key comes with.
+        /// The distance from one key to the next, in arguments.
         step: u8,
-        /// Which part of the rest.
+        /// With a negative `last`, the fraction of the remaining arguments that holds the keys: 2 for the first half, 3
+        /// for the first third. 0 and 1 mean all.
         limit: u8,
     },
-    /// As many as an argument says.
+    /// An argument such as `numkeys` gives the number of keys.
     KeyNum {
-        /// Which argument says it, from the beginning on.
+        /// The offset of the argument with the number of keys, from the start of the search.
         number: u8,
-        /// The first key, from the beginning on.
+        /// The offset of the first key from the start of the search.
         first: u8,
-        /// How many arguments a key comes with.
+        /// The distance from one key to the next, in arguments.
         step: u8,
     },
-    /// No rule can say.
+    /// The keys cannot be described by a rule.
     Unknown,
 }
 
-/// Which nodes a command goes to (`request_policy` among the command's tips).
+/// The nodes that a command is sent to (the command tip `request_policy`).
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum RequestPolicy {
-    /// The node of its keys; any, if it has none.
+    /// The node that serves the command's keys, or any node if it has no keys.
     Default,
-    /// All nodes, replicas too.
+    /// All nodes, including replicas.
     AllNodes,
     /// All primaries.
     AllShards,
-    /// The nodes of its keys, a command for each slot.
+    /// The nodes that serve the command's keys, with one command per slot.
     MultiShard,
-    /// Its own rule, as `SCAN` has.
+    /// A command-specific rule, as for `SCAN`.
     Special,
 }
 
-/// What becomes of the replies to a command that went to several nodes (`response_policy` among the command's tips).
+/// The rule for combining the replies to a command that was sent to several nodes (the command tip `response_policy`).
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ResponsePolicy {
-    /// Arrays are joined; with keys, each reply's part goes where its key stands.
+    /// Arrays are concatenated. If the command has keys, the values are put in the order of the keys.
     Default,
-    /// The first that is no error.
+    /// The first reply that is not an error.
     OneSucceeded,
-    /// Any of them, if none is an error.
+    /// Any one reply, provided that none is an error.
     AllSucceeded,
-    /// Whether all say 1.
+    /// The logical AND of the replies: 1 if all are 1.
     AggLogicalAnd,
-    /// Whether one says 1.
+    /// The logical OR of the replies: 1 if any is 1.
     AggLogicalOr,
-    /// The least.
+    /// The minimum of the integer replies.
     AggMin,
-    /// The greatest.
+    /// The maximum of the integer replies.
     AggMax,
-    /// The sum.
+    /// The sum of the integer replies.
     AggSum,
-    /// Its own rule.
+    /// A command-specific rule, as for `INFO`.
     Special,
 }
 
 impl RequestPolicy {
-    /// All but the default, by the names that the server gives them.
+    /// All policies except the default, each with the server's name for it.
     pub const NAMES: &'static [(&'static str, Self)] = &[
         ("all_nodes", Self::AllNodes),
         ("all_shards", Self::AllShards),
@@ -210,7 +213,7 @@ impl RequestPolicy {
 }
 
 impl ResponsePolicy {
-    /// All but the default, by the names that the server gives them.
+    /// All policies except the default, each with the server's name for it.
     pub const NAMES: &'static [(&'static str, Self)] = &[
         ("one_succeeded", Self::OneSucceeded),
         ("all_succeeded", Self::AllSucceeded),
@@ -223,7 +226,7 @@ impl ResponsePolicy {
     ];
 }
 
-/// Where in the table the names of each letter begin, and where those of the last end.
+/// For each letter, the table index of the first name that starts with it. The last element is the end of `z`.
 static LETTERS: [u16; 27] = {
     let mut letters = [0; 27];
     let (mut letter, mut place) = (0, 0);
@@ -237,7 +240,7 @@ static LETTERS: [u16; 27] = {
     letters
 };
 
-/// A command's name in small letters, a subcommand's behind a `|`, as the tables have it.
+/// A command name in the tables' format: lowercase, with a subcommand after a `|`.
 pub(super) struct Folded {
     bytes: [u8; Self::LONGEST],
     len: usize,
@@ -247,7 +250,7 @@ impl Folded {
     /// No name in the tables is longer.
     const LONGEST: usize = 32;
 
-    /// `None` for what is longer than any.
+    /// Returns `None` if the name is longer than `LONGEST`.
     pub(super) fn new(name: &[u8], sub: Option<&[u8]>) -> Option<Self> {
         let mut bytes = [0; Self::LONGEST];
         bytes.get_mut(..name.len())?.copy_from_slice(name);
@@ -268,10 +271,10 @@ impl Folded {
 }
 
 impl CommandInfo {
-    /// All commands of Redis 8.8 and Valkey 9.1, sorted by name; subcommands too.
+    /// All commands and subcommands of Redis 8.8 and Valkey 9.1, sorted by name.
     pub const ALL: &'static [Self] = table::COMMANDS;
 
-    /// What is taken of a command that is not in the table: that it writes, and no more.
+    /// The fallback for a command that is not in the table. It is assumed to write.
     pub(super) const UNKNOWN: Self = Self {
         name: "",
         arity: -1,
@@ -281,16 +284,16 @@ impl CommandInfo {
         response_policy: ResponsePolicy::Default,
     };
 
-    /// The same of one that only reads.
+    /// The fallback for a read-only command that is not in the table.
     pub(super) const UNKNOWN_READ: Self = Self {
         flags: CommandFlag::Readonly as u32,
         ..Self::UNKNOWN
     };
 
-    /// The command that begins so, in any case; if it has subcommands, the one that is named. `None` if the server has no such
-    /// command or subcommand.
+    /// Looks up the command in `argv`, ignoring case. For a command with subcommands, returns the subcommand that the
+    /// second argument names. Returns `None` if the command or subcommand is unknown.
     pub fn find<A: AsRef<[u8]>>(argv: &[A]) -> Option<&'static Self> {
-        // The table's own way to write a subcommand is no way to call one.
+        // `config|get` is the table's notation, not a valid command name.
         let name = argv.first().map(AsRef::as_ref).filter(|name| !name.contains(&b'|'))?;
         let place = Self::place(&Folded::new(name, None)?)?;
         match argv.get(1) {
@@ -302,7 +305,7 @@ impl CommandInfo {
         }
     }
 
-    /// Whether its second argument is a command of its own.
+    /// Returns whether the command's second argument is a subcommand, as in `CONFIG GET`.
     pub fn has_subcommands(&self) -> bool {
         let place = Self::ALL.binary_search_by(|info| info.name.cmp(self.name));
         place.is_ok_and(Self::has_subcommands_at)
@@ -327,17 +330,17 @@ impl CommandInfo {
         Some(from + place.ok()?)
     }
 
-    /// Whether it is that.
+    /// Returns whether the command has `flag`.
     pub const fn is(&self, flag: CommandFlag) -> bool {
         self.flags & flag as u32 != 0
     }
 
-    /// Whether it only reads, so that a replica may answer it.
+    /// Returns whether the command only reads, so that a replica may serve it.
     pub const fn is_readonly(&self) -> bool {
         self.is(CommandFlag::Readonly)
     }
 
-    /// Whether so many arguments, the name included, are allowed.
+    /// Returns whether the command's arity allows this number of arguments, including the command name.
     pub const fn takes(&self, arguments: usize) -> bool {
         let arity = self.arity.unsigned_abs() as usize;
         match self.arity >= 0 {

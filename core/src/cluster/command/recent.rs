@@ -1,16 +1,16 @@
-//! What was asked of commands before: nearly all traffic is of a few, and looking one up takes as long as the rest of sending it.
+//! A cache of command lookups. Most traffic uses a few commands, and a lookup takes as long as the rest of a send.
 
 use super::connection::{Instead, Waits, instead_of, waits_of};
 use super::{CommandFlag, CommandInfo, CommandName};
 
-/// What a client has to know of a command before it sends it.
+/// The properties of a command that a client needs before sending it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Nature {
-    /// What is right instead, if it would change the connection.
+    /// The command's name and the alternative to it, if it would change the connection's state.
     pub(crate) instead: Option<(&'static str, Instead)>,
     pub(crate) waits: Waits,
     pub(crate) is_readonly: bool,
-    /// What tables call it; nothing if they do not know it.
+    /// The name in the command table, or empty if the command is unknown.
     pub(crate) name: CommandName,
 }
 
@@ -28,12 +28,12 @@ impl Nature {
 
 const PLACES: usize = 16;
 
-/// Commands that were met lately, as they were written, of which the name says all.
+/// A direct-mapped cache of recent commands whose properties depend only on the name. Keys are case-sensitive.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Recent([(u128, bool, CommandName); PLACES]);
 
 impl Recent {
-    /// What a command is.
+    /// Returns the properties of a command.
     pub(crate) fn nature(&mut self, argv: &[&[u8]]) -> Nature {
         let Some((name, (key, place))) = argv.first().and_then(|name| Some((*name, packed(name)?))) else {
             return Nature::of(argv);
@@ -55,7 +55,7 @@ impl Recent {
     }
 }
 
-/// A short name as a number, which is never 0, and where it has its place.
+/// Packs a name of 1 to 15 bytes into a nonzero cache key. Returns the key and its index in the cache.
 fn packed(name: &[u8]) -> Option<(u128, usize)> {
     let mut bytes = [0; 16];
     let (len, text) = bytes.split_first_mut()?;
@@ -66,7 +66,7 @@ fn packed(name: &[u8]) -> Option<(u128, usize)> {
     Some((key, (mixed >> 60) as usize))
 }
 
-/// Whether no argument changes what a command means for its connection.
+/// Returns whether a command neither blocks nor changes the connection's state, whatever its arguments.
 fn is_plain(name: &[u8]) -> bool {
     let some = [name, b"x"];
     let info = CommandInfo::find(&some[..1]);

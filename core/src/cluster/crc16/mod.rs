@@ -1,22 +1,22 @@
 //! CRC-16/XMODEM, the checksum that Redis Cluster hashes keys with.
 //!
-//! Polynomial `x^16 + x^12 + x^5 + 1` (0x1021), initial value 0, nothing reflected, nothing xored at the end; the checksum of
-//! `"123456789"` is 0x31C3. With both ends zero the checksum is linear: that of `a ^ b` is the xor of theirs, and zero bytes
-//! in front of a message change nothing. All kernels rest on these two facts: they pad a message at its front to whole words
-//! and take the words apart at will.
+//! The polynomial is `x^16 + x^12 + x^5 + 1` (0x1021), with initial value 0, no reflection and no final xor. The
+//! checksum of `"123456789"` is 0x31C3. Because the initial value and the final xor are zero, the checksum is linear:
+//! that of `a ^ b` is the xor of those of `a` and `b`, and leading zero bytes do not change it. All kernels rely on
+//! both facts: they pad the front of a message to whole words, and process the words separately.
 //!
-//! Which [`Kernel`] runs is found out once, from the CPU.
+//! The CPU's features are detected once, to select a [`Kernel`].
 
 mod portable;
 
 pub(super) use portable::short;
 
-/// Carry-less multiplication, the only unsafe code of the crate: loads by pointer, and calls that need a CPU feature.
+/// Carry-less multiplication. This is the crate's only unsafe code: pointer loads, and calls that need a CPU feature.
 #[cfg(all(target_arch = "x86_64", not(target_env = "sgx"), not(miri)))]
 #[allow(unsafe_code)]
 mod x86;
 
-/// The CRC-16 of `bytes`. Linear in their number.
+/// Returns the CRC-16 of `bytes`, in linear time.
 ///
 /// ```
 /// assert_eq!(quorate::cluster::crc16::checksum(b"123456789"), 0x31C3);
@@ -26,7 +26,7 @@ pub fn checksum(bytes: &[u8]) -> u16 {
     Kernel::best().checksum(bytes)
 }
 
-/// [`checksum`], for constants. At run time the plain one is faster.
+/// Returns the CRC-16 of `bytes` at compile time. At run time, [`checksum`] is faster.
 ///
 /// ```
 /// const CHECK: u16 = quorate::cluster::crc16::checksum_const(b"123456789");
@@ -36,7 +36,7 @@ pub const fn checksum_const(bytes: &[u8]) -> u16 {
     portable::checksum(bytes)
 }
 
-/// One way to compute the checksum. All give the same answers; they are public so that they can be compared.
+/// An implementation of the CRC-16. All kernels return the same results; they are public so that they can be compared.
 ///
 /// A value exists only for a kernel that the running CPU can execute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,7 +50,7 @@ enum Level {
 }
 
 impl Kernel {
-    /// The fastest kernel for the running CPU.
+    /// Returns the fastest kernel for the running CPU.
     #[inline]
     pub fn best() -> Self {
         #[cfg(all(target_arch = "x86_64", not(target_env = "sgx"), not(miri)))]
@@ -60,7 +60,7 @@ impl Kernel {
         Self(Level::Portable)
     }
 
-    /// Every kernel that the running CPU can execute, the slowest first.
+    /// Returns every kernel that the running CPU supports, slowest first.
     pub fn available() -> impl Iterator<Item = Self> {
         let portable = core::iter::once(Self(Level::Portable));
         #[cfg(all(target_arch = "x86_64", not(target_env = "sgx"), not(miri)))]
@@ -68,7 +68,7 @@ impl Kernel {
         portable
     }
 
-    /// `"portable"`, `"pclmulqdq"` or `"vpclmulqdq"`.
+    /// Returns the kernel's name: `"portable"`, `"pclmulqdq"` or `"vpclmulqdq"`.
     pub fn name(self) -> &'static str {
         match self.0 {
             Level::Portable => "portable",
@@ -77,7 +77,7 @@ impl Kernel {
         }
     }
 
-    /// The CRC-16 of `bytes`, by this kernel.
+    /// Returns the CRC-16 of `bytes`, computed by this kernel.
     #[inline]
     pub fn checksum(self, bytes: &[u8]) -> u16 {
         match self.0 {
@@ -87,7 +87,8 @@ impl Kernel {
         }
     }
 
-    /// The CRC-16 of the part of `key` that Redis Cluster hashes (see [`hash_tag`](super::hash_tag)), by this kernel.
+    /// Returns the CRC-16 of the part of `key` that Redis Cluster hashes (see [`hash_tag`](super::hash_tag)), computed
+    /// by this kernel.
     #[inline]
     pub fn key_checksum(self, key: &[u8]) -> u16 {
         match self.0 {
@@ -97,9 +98,9 @@ impl Kernel {
         }
     }
 
-    /// [`key_checksum`](Self::key_checksum) of each key, into the place of the same index. Stops at the end of the shorter.
+    /// Writes the [`key_checksum`](Self::key_checksum) of `keys[i]` to `out[i]`. Stops at the end of the shorter slice.
     ///
-    /// The loop stands inside the kernel, so that the work on one key overlaps with that on the next.
+    /// The loop runs inside the kernel, so that the CPU can overlap the work on consecutive keys.
     #[inline]
     pub fn key_checksums<K: AsRef<[u8]>>(self, keys: &[K], out: &mut [u16]) {
         match self.0 {

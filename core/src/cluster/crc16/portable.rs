@@ -1,4 +1,4 @@
-//! The kernel for any CPU, and for constants: no table, no multiplication, shifts and xors only.
+//! The kernel for any CPU and for `const` evaluation. It uses only shifts and xors: no table and no multiplication.
 //!
 //! In GF(2) squaring a sum squares its terms, so `P^(2^k)` has four terms like `P` itself:
 //!
@@ -8,13 +8,13 @@
 //! P^16 = x^256 + x^192 + x^80 + 1
 //! ```
 //!
-//! What is reduced modulo one of the powers is still right modulo `P`, and reduction by `x^n + x^(3n/4) + x^(5n/16) + 1` is
-//! cheap. To reduce `a * x^n`, the quotient is `a / (1 + u)` with `u = x^(-n/4) + x^(-11n/16)`; as `1 / (1 + u)` is
-//! `(1 + u)(1 + u^2)(1 + u^4)...` and terms that leave the word by its right end are gone for good, a few shifted xors give it
-//! exactly. With n = 256 most shifts are whole words, so long input costs less than an operation a byte, where a table kernel
-//! looks up one entry a byte.
+//! A value reduced modulo one of these powers is still correct modulo `P`, and reduction by
+//! `x^n + x^(3n/4) + x^(5n/16) + 1` is cheap. To reduce `a * x^n`, the quotient is `a / (1 + u)` with
+//! `u = x^(-n/4) + x^(-11n/16)`. Since `1 / (1 + u)` is `(1 + u)(1 + u^2)(1 + u^4)...` and terms that are shifted out
+//! to the right never return, a few shifted xors give the exact quotient. With n = 256 most shifts are by whole words,
+//! so long input costs less than one operation per byte. A table-driven kernel needs one lookup per byte.
 
-/// The CRC-16 of `bytes`.
+/// Returns the CRC-16 of `bytes`.
 pub(super) const fn checksum(bytes: &[u8]) -> u16 {
     if bytes.len() <= 8 {
         return reduce(short(bytes));
@@ -31,14 +31,14 @@ pub(super) const fn checksum(bytes: &[u8]) -> u16 {
     reduce(sum)
 }
 
-/// The CRC-16 of what is hashed of `key`.
+/// Returns the CRC-16 of the hashed part of `key`.
 pub(super) const fn key_checksum(key: &[u8]) -> u16 {
     checksum(super::super::hash_tag(key))
 }
 
-/// At most eight bytes as one big-endian number.
+/// Reads at most eight bytes as one big-endian number.
 ///
-/// The reads overlap where the length is odd, which is harmless for an or, and never pass an end.
+/// The reads may overlap, which is harmless because they are combined with OR. They stay within `bytes`.
 pub(in crate::cluster) const fn short(bytes: &[u8]) -> u64 {
     let len = bytes.len();
     match (
@@ -58,7 +58,8 @@ pub(in crate::cluster) const fn short(bytes: &[u8]) -> u64 {
     }
 }
 
-/// The first `len` bytes (below 8) as a number, and the rest. `bytes` holds more than eight, so one load serves.
+/// Returns the first `len` bytes (fewer than 8) as a number, and the rest. `bytes` is longer than 8, so one load is
+/// enough.
 const fn head(bytes: &[u8], len: usize) -> (u64, &[u8]) {
     match bytes.first_chunk::<8>() {
         Some(word) if len != 0 => (u64::from_be_bytes(*word) >> (64 - 8 * len), bytes.split_at(len).1),
@@ -66,10 +67,10 @@ const fn head(bytes: &[u8], len: usize) -> (u64, &[u8]) {
     }
 }
 
-/// Folds all but the last 32 bytes or so of `bytes` in steps of 32. Returns the sum so far and what is left, whole words.
+/// Folds `bytes` in steps of 32 bytes. Returns the unreduced sum and the remaining bytes.
 const fn long(bytes: &[u8]) -> (u64, &[u8]) {
     let (mut sum, mut rest) = head(bytes, bytes.len() % 8);
-    // Single words until whole steps remain.
+    // Fold single words until a multiple of 32 bytes remains.
     while rest.len() % 32 != 0 {
         let Some((word, after)) = rest.split_first_chunk::<8>() else {
             break;
@@ -90,14 +91,14 @@ const fn long(bytes: &[u8]) -> (u64, &[u8]) {
     (fold(fold(fold(a[0]) ^ a[1]) ^ a[2]) ^ a[3], rest)
 }
 
-/// `a * x^64`, modulo `P^4`.
+/// Returns `a * x^64` modulo `P^4`.
 const fn fold(a: u64) -> u64 {
     let q = a ^ a >> 16 ^ a >> 44;
     let q = q ^ q >> 32;
     q ^ q << 20 ^ q << 48
 }
 
-/// `a * x^256`, modulo `P^16`. The most significant word comes first.
+/// Returns `a * x^256` modulo `P^16`. The most significant word comes first.
 const fn fold_256([a0, a1, a2, a3]: [u64; 4]) -> [u64; 4] {
     // The quotient: a >> 64 and a >> 176, then q >> 128.
     let b2 = a2 ^ a1 ^ a0 >> 48;
@@ -113,7 +114,7 @@ const fn fold_256([a0, a1, a2, a3]: [u64; 4]) -> [u64; 4] {
     ]
 }
 
-/// `v * x^16`, modulo `P`: the checksum of eight bytes.
+/// Returns `v * x^16` modulo `P`, which is the checksum of eight bytes.
 pub(super) const fn reduce(v: u64) -> u16 {
     let q = v ^ v >> 4 ^ v >> 11 ^ v >> 16;
     let q = q ^ q >> 8 ^ q >> 22 ^ q >> 32;
@@ -121,7 +122,7 @@ pub(super) const fn reduce(v: u64) -> u16 {
     remainder(q ^ q >> 32)
 }
 
-/// The remainder that belongs to the quotient `q`, of which the low 16 bits suffice: the low bits of `q * P`.
+/// Returns the remainder for the quotient `q`: the low 16 bits of `q * P`. Only the low 16 bits of `q` matter.
 pub(super) const fn remainder(q: u64) -> u16 {
     (q ^ q << 5 ^ q << 12) as u16
 }

@@ -2,7 +2,7 @@ use super::*;
 use alloc::vec::Vec;
 use proptest::prelude::*;
 
-/// The definition: divide, one bit at a time.
+/// Computes the checksum by its definition: polynomial division, one bit at a time.
 fn by_division(bytes: &[u8]) -> u16 {
     bytes.iter().fold(0, |crc, &byte| {
         (0..8).fold(crc ^ u16::from(byte) << 8, |crc, _| {
@@ -15,7 +15,7 @@ fn oracle(bytes: &[u8]) -> u16 {
     ::crc16::State::<::crc16::XMODEM>::calculate(bytes)
 }
 
-/// Bytes that look like nothing in particular (Knuth's multiplicative hash of their index).
+/// Returns pseudo-random bytes (Knuth's multiplicative hash of the index).
 fn noise(len: usize) -> Vec<u8> {
     (0..len as u32)
         .map(|i| (i.wrapping_mul(2_654_435_761) >> 24) as u8)
@@ -88,7 +88,8 @@ fn every_kernel_agrees_at_every_alignment() {
 
 #[test]
 fn every_bit_counts() {
-    // Linear as the checksum is, one-bit messages of a length prove it for all messages of that length.
+    // The checksum is linear, so agreement on all one-bit messages of a length proves it for all messages of that
+    // length.
     for len in if cfg!(miri) { 17..18 } else { 1..600usize } {
         let mut bytes = alloc::vec![0; len];
         for bit in (0..len * 8).step_by(if len > 80 { 13 } else { 1 }) {

@@ -1,4 +1,4 @@
-//! A new cluster (`redis-cli --cluster create`).
+//! Plans a new cluster (`redis-cli --cluster create`).
 
 use alloc::borrow::ToOwned;
 use alloc::collections::BTreeMap;
@@ -16,7 +16,8 @@ use crate::random::Random;
 /// The default distance from a node's port to its bus port.
 const BUS_PORT_OFFSET: u16 = 10_000;
 
-/// Where the other nodes reach the first node of a new cluster. `CLUSTER MEET` takes an IP address and connects to the bus port.
+/// The address at which the other nodes reach the first node of a new cluster. `CLUSTER MEET` takes an IP address and
+/// connects to the bus port.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct Meeting {
@@ -26,23 +27,23 @@ pub struct Meeting {
     pub bus_port: Option<u16>,
 }
 
-/// Who does what in a new cluster. Numbers are places in the list of nodes that was given.
+/// The assignment of roles and slots in a new cluster. Nodes are indices into the list that was planned for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Creation {
-    /// The primaries, and the slots of each.
+    /// The node index of each primary, with its range of slots.
     pub primaries: Vec<(usize, RangeInclusive<u16>)>,
-    /// The replicas, and the primary of each.
+    /// The node index of each replica, with the node index of its primary.
     pub replicas: Vec<(usize, usize)>,
-    /// How bad it is that hosts hold more than one node of a shard: 0 is best, and every 10,000 is a replica beside its primary.
+    /// The penalty for nodes of one shard that share a host. 0 is best. Each replica on its primary's host adds 10,000.
     pub affinity: u32,
 }
 
-/// Plans a cluster of these nodes, as `redis-cli --cluster create` would: hosts take turns in being given primaries, slots are dealt
-/// out in order, and replicas go to other hosts than their primary's and each other's, as far as there are some.
+/// Plans a cluster with `replicas` replicas per primary, as `redis-cli --cluster create` does. Primaries are picked
+/// from the hosts in turn and get consecutive slot ranges. Where possible, the nodes of a shard are on different hosts.
 ///
-/// Where that is not had at once, replicas are exchanged at random, 500 times a node at most, and never for the worse. `seed` decides
-/// those; `redis-cli` takes the time.
+/// If the first assignment does not achieve that, replicas are swapped at random, at most 500 times per node and never
+/// for the worse. `seed` determines the swaps; `redis-cli` seeds with the time.
 ///
 /// # Errors
 /// [`PlanningError::TooFewPrimaries`], [`PlanningError::Twice`].
@@ -83,8 +84,8 @@ pub fn create(nodes: &[Address], replicas: usize, seed: u64) -> Result<Creation,
 }
 
 impl Creation {
-    /// The commands that make it so, in the order that is safe: slots, epochs, meeting, and only when all agree who is whose replica.
-    /// `nodes` are those that it was planned for, `names` their ids.
+    /// Returns the steps that create the cluster, in a safe order: assign slots, set epochs, meet, wait for agreement,
+    /// then attach the replicas. `nodes` must be the list that was planned for, and `names` their node IDs.
     ///
     /// Prefer [`try_steps`](Self::try_steps). If the first node's host is a name, these steps fail at once, before they change a server.
     pub fn steps(&self, nodes: &[Address], names: &[String]) -> Vec<Step> {
@@ -94,8 +95,9 @@ impl Creation {
     /// Returns the [`steps`](Self::steps) after checking the input, for a first node that may have a host name or its own bus port.
     ///
     /// # Errors
-    /// - [`PlanningError::InvalidNodes`]: a node or a name is missing, or `meeting` lacks what the first node needs.
-    /// - [`PlanningError::Twice`]: two nodes have the same address or name.
+    /// - [`PlanningError::InvalidNodes`]: a node or a node ID is missing, or `meeting` lacks a field that the first
+    ///   node needs.
+    /// - [`PlanningError::Twice`]: two nodes have the same address or ID.
     pub fn try_steps(
         &self,
         nodes: &[Address],
@@ -181,7 +183,7 @@ impl Creation {
     }
 }
 
-/// Hosts in the order in which they are named first, one node of each in turn.
+/// Returns the node indices, taking one node from each host in turn. Hosts are in order of first appearance.
 fn interleave(nodes: &[Address]) -> Vec<usize> {
     let mut hosts: Vec<(&str, Vec<usize>)> = Vec::new();
     for (place, node) in nodes.iter().enumerate() {
@@ -196,14 +198,14 @@ fn interleave(nodes: &[Address]) -> Vec<usize> {
         .collect()
 }
 
-/// The slots of each of so many primaries. The server's tool reckons in single precision, which differs from exact rounding from 78
-/// primaries on, so this does too.
+/// Returns the slot range of each of `count` primaries. Uses single precision to match redis-cli, whose result differs
+/// from exact rounding for 78 or more primaries.
 fn slot_ranges(count: usize) -> Vec<RangeInclusive<u16>> {
     let each = f32::from(SLOTS) / count as f32;
     let (mut first, mut cursor) = (0_i64, 0_f32);
     let mut ranges = Vec::with_capacity(count);
     for place in 0..count {
-        // `lround`: half away from zero. All is positive here.
+        // `lround` rounds half away from zero. All values are positive here.
         let exact = f64::from(cursor + each - 1.0);
         let mut last = (exact + 0.5) as i64;
         if last > i64::from(SLOTS) || place == count - 1 {
@@ -218,9 +220,10 @@ fn slot_ranges(count: usize) -> Vec<RangeInclusive<u16>> {
     ranges
 }
 
-/// Each primary takes so many of the others, on another host while there are some; what is left over goes round once more.
+/// Assigns `replicas` replicas to each primary, from other hosts where possible. Leftover nodes are distributed one per
+/// primary.
 fn assign(nodes: &[Address], primaries: &[usize], rest: &[usize], replicas: usize) -> Vec<(usize, usize)> {
-    // So that a host's replica does not come to its own primary where it can be helped.
+    // Rotate by one, so that a replica is less likely to get the primary on its own host.
     let mut left: Vec<usize> = rest.iter().skip(1).chain(rest.first()).copied().collect();
     let mut assigned = Vec::new();
     let mut wanted = replicas;
@@ -241,8 +244,8 @@ fn assign(nodes: &[Address], primaries: &[usize], rest: &[usize], replicas: usiz
     }
 }
 
-/// How many nodes of each shard each host holds, worst first counted: `clusterManagerGetAntiAffinityScore`. Also a replica of each
-/// shard and host that has too many.
+/// Returns the penalty for nodes of one shard on the same host (`clusterManagerGetAntiAffinityScore`). Also returns one
+/// offending replica per shard and host, as an index into `creation.replicas`.
 fn affinity(nodes: &[Address], creation: &Creation) -> (u32, Vec<usize>) {
     let mut groups: BTreeMap<(&str, usize), (bool, u32, Option<usize>)> = BTreeMap::new();
     for (primary, _) in &creation.primaries {

@@ -1,7 +1,7 @@
-//! Clusters of several databases (`cluster-databases`, since Valkey 9).
+//! Clusters with several databases (`cluster-databases`, since Valkey 9).
 //!
-//! A slot spans all databases, but `GETKEYSINSLOT`, `COUNTKEYSINSLOT` and `MIGRATE` act on the selected one (valkey PR 1671). A node that
-//! hears over the bus that it has lost a slot deletes the slot's keys in every database.
+//! A slot spans all databases, but `GETKEYSINSLOT`, `COUNTKEYSINSLOT` and `MIGRATE` act on the selected one (valkey PR
+//! 1671). A node that learns over the bus that it has lost a slot deletes the slot's keys in every database.
 //!
 //! Without scripts, only one command checks all databases and fails if keys are left: `CLUSTER SETSLOT slot NODE id`, sent to the owner.
 //! So a plan sends it to the old owner before the new owner may claim the slot, unless the cluster is known to have one database.
@@ -15,7 +15,7 @@ use super::Step;
 /// | `databases` | Result |
 /// |---|---|
 /// | 0 (unknown) | The plan is unchanged. It moves database 0, and the old owner refuses to give up a slot that has keys in another |
-/// | 1 | No check is needed, so the new owner is told first. Clients are then never redirected back and forth (redis#7116) |
+/// | 1 | No check is needed, so the new owner gets `SETSLOT NODE` first. Clients are then never redirected back and forth (redis#7116) |
 /// | more | [`Step::MigrateKeysInDatabases`] moves the keys of every database. The old owner still checks that none is left |
 ///
 /// For a repair, prefer [`fix_with_databases`](super::fix_with_databases), which also uses the number to choose owners.

@@ -12,10 +12,10 @@ use crate::cluster::{SLOTS, SlotMap};
 /// Without maps, more unowned slots than this are suspected to belong to a primary that is down.
 const FEW_SLOTS: usize = 64;
 
-/// The options of [`try_fix`].
+/// The options for planning a cluster repair with [`try_fix`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FixOptions<'a> {
-    /// The `CLUSTER NODES` of every surveyed node. They show which primaries are missing. One map alone may be older than a failover.
+    /// The `CLUSTER NODES` of every surveyed node, which reveal missing primaries. A single map may predate a failover.
     pub maps: &'a [SlotMap],
     /// The number of databases, or 0 if it is unknown; see [`with_databases`].
     pub databases: u32,
@@ -23,13 +23,14 @@ pub struct FixOptions<'a> {
     pub force: bool,
 }
 
-/// Plans a repair as [`fix`] does, but refuses one that could lose the keys of a primary that is missing from `nodes`.
-/// Replicas among `nodes` are skipped. An unowned slot without keys goes back to the node that the maps name as its owner.
+/// Plans a repair of open, unowned and doubly owned slots, as [`fix`] does, but refuses one that could lose the keys of
+/// a primary that is missing from `nodes`. Replicas among `nodes` are skipped. An unowned slot without keys goes back
+/// to the node that the maps name as its owner.
 ///
 /// # Errors
 /// - [`PlanningError::PrimaryUnreachable`], unless forced: a primary is missing, and a slot has no owner.
 /// - [`PlanningError::TargetUnreachable`], unless forced. A forced plan collects the moved keys from all primaries.
-/// - [`PlanningError::Twice`].
+/// - [`PlanningError::Twice`]: two nodes have the same address or ID.
 pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step>, PlanningError> {
     refuse_duplicates(nodes.iter().map(|node| (&node.address, node.name.as_str())))?;
     let nodes = without_replicas(nodes, options.maps);
@@ -39,22 +40,24 @@ pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step
     Ok(plan_for_databases(&nodes, options))
 }
 
-/// Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
-/// from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others.
+/// Plans a repair from each primary's report of its own slots. The plan closes open slots, assigns unowned slots, and
+/// gives each doubly owned slot to one node. No step loses a key: the chosen owner receives the keys of all other
+/// nodes.
 ///
-/// Whose it is to be, is as `redis-cli --cluster fix` has it. A slot of which several nodes hold keys, or which several have, goes to
-/// the one that holds most; of equals, to an owner, then to the first. One that nobody has and of which there are no keys goes to
-/// whoever has the fewest slots (the tool draws lots). Unlike the tool, this always completes a migration that both sides know of:
-/// clients would miss the moved keys while it is reversed.
+/// Owners are chosen as by `redis-cli --cluster fix`. A slot with keys on several nodes, or with several owners, goes
+/// to the node with the most keys. Ties go to an owner, then to the first node. An unowned slot without keys goes to
+/// the node with the fewest slots (redis-cli picks at random). Unlike redis-cli, this always completes a migration that
+/// both sides know of: clients would miss the moved keys while it is reversed.
 ///
-/// No key moves before all slots have an owner: a node that knows none of a slot takes the cluster to be down, and serves no `MIGRATE`.
-/// And no node claims a slot before it has heard of all epochs ([`Step::AwaitEpochs`]); the tool does not wait for them. They are waited
-/// for behind the last `BUMPEPOCH`, too: it tells nobody, while who closes an import tells all.
+/// No key moves until all slots have an owner, because a node that sees an unowned slot considers the cluster down and
+/// rejects `MIGRATE`. No node claims a slot until it knows all config epochs ([`Step::AwaitEpochs`]); redis-cli does
+/// not wait for that. The plan also waits after the last `BUMPEPOCH`, because that command does not broadcast the new
+/// epoch, whereas closing an import does.
 ///
-/// The plan moves the keys of database 0. Other databases may hold keys too, and only the owner of a slot can be made to check that. So a
-/// slot passes from its one owner only to a node that imports it, and the old owner
-/// is told first: it refuses while it has keys. Keys in other databases stay where they are if their node is not the slot's only owner.
-/// [`fix_with_databases`] moves those as well.
+/// The plan moves the keys of database 0. Other databases may hold keys too, and only a slot's owner can be made to
+/// check that. So a slot with a single owner passes only to a node that imports it, and the old owner gets its
+/// `SETSLOT NODE` first, which it refuses while it has keys. Keys in other databases stay where they are if their node
+/// is not the slot's only owner. [`fix_with_databases`] moves those as well.
 ///
 /// **`nodes` must be all primaries; if one may be down, use [`try_fix`] with maps.** `nodes` alone do not show whether a slot is unowned
 /// or its primary is down. If more than 64 slots have no owner, or an open slot names a missing node, this plan claims slots with
@@ -63,7 +66,7 @@ pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
     fix_with_databases(nodes, 0)
 }
 
-/// As [`fix`], for a cluster with that many databases; see [`with_databases`].
+/// Plans a repair as [`fix`] does, for a cluster with `databases` databases (0 if unknown). See [`with_databases`].
 pub fn fix_with_databases(nodes: &[NodeSlots], databases: u32) -> Vec<Step> {
     let options = FixOptions {
         databases,
@@ -106,7 +109,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
         may_empty: &may_empty,
     };
     let (mut closed, mut moved, mut emptying) = (Vec::new(), Vec::new(), Vec::new());
-    // Slots that get another owner, by who that is, and the keys that go there.
+    // The steps that claim slots, by new owner, and the steps that move keys to those owners.
     let (mut claimed, mut gathered) = (BTreeMap::<usize, Vec<Step>>::new(), Vec::new());
     let mut counts: Vec<usize> = nodes.iter().map(|node| node.owned.len()).collect();
     for (slot, owners) in (0..SLOTS).zip(&table) {
@@ -179,11 +182,11 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
     }
     for (target, claims) in &mut claimed {
         steps.push(await_epochs());
-        // So that what it claims is believed by those who knew of another owner.
+        // The higher epoch makes its claims win on nodes that knew of another owner.
         steps.push(Step::command(&nodes[*target].address, &["CLUSTER", "BUMPEPOCH"]));
         steps.append(claims);
     }
-    // At once: until then nobody finds these keys.
+    // These come first, because clients cannot find the keys until they have moved.
     steps.append(&mut gathered);
     if !claimed.is_empty() || !moved.is_empty() || !emptying.is_empty() {
         steps.push(await_epochs());
@@ -200,7 +203,7 @@ fn may_lose_all_slots(node: &NodeSlots) -> bool {
     !node.owned.is_empty() && node.owned.iter().all(is_migrating)
 }
 
-/// Whose an open slot of one owner is to be (`clusterManagerFixOpenSlot`).
+/// Chooses the final owner of an open slot that has a single owner (`clusterManagerFixOpenSlot`).
 fn choose(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
     let others = || (0..nodes.len()).filter(|place| *place != owner);
     if others().any(|place| nodes[place].keys_in(slot) > 0) {
@@ -219,7 +222,8 @@ fn choose(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
     }
 }
 
-/// As [`choose`], but a migration that both sides know of is completed. Reversing it would hide the moved keys from clients meanwhile.
+/// Like [`choose`], but completes a migration that both sides know of. Reversing it would temporarily hide the moved
+/// keys from clients.
 ///
 /// With several databases, the slot also passes only to a node that imports it, so that the owner can refuse to leave keys behind.
 fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots], databases: Databases) -> usize {
@@ -231,7 +235,7 @@ fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots], data
     destination.or_else(chosen).unwrap_or(owner)
 }
 
-/// What the steps for every open slot of a plan depend on.
+/// The context shared by the steps for all open slots of a plan.
 #[derive(Clone, Copy)]
 struct Closing<'a> {
     nodes: &'a [NodeSlots],
@@ -243,15 +247,16 @@ struct Closing<'a> {
 }
 
 impl Closing<'_> {
-    /// An open slot of one owner becomes that of a node that has opened it, or stays the owner's. On its way to another it stays open while
-    /// keys move, so that clients find them on either side. On its way back it cannot: an owner that gives a slot away answers `ASK` to
-    /// what `MIGRATE` brings.
+    /// Returns the steps that close a slot with a single owner. `target` is either the owner or a node that has opened
+    /// the slot. When the slot moves to another node, it stays open while keys move, so that clients find them on
+    /// either side. When keys move back to the owner it cannot stay open: a migrating owner answers `ASK` to the keys
+    /// that `MIGRATE` sends.
     fn close(self, slot: u16, owner: usize, target: usize) -> Vec<Step> {
         let nodes = self.nodes;
         let text = slot.to_string();
         let (mut steps, mut opened) = (Vec::new(), Vec::new());
-        // Who takes a slot over from a node that was replaced did not hear of the new owner (`clusterUpdateSlotsConfigWith`), and knows none:
-        // such a node neither gives keys nor takes them.
+        // A node that imports from a primary that has since been replaced did not learn of the new owner
+        // (`clusterUpdateSlotsConfigWith`). It knows no owner for the slot, and so neither sends nor accepts keys.
         let unaware = |node: &&NodeSlots| {
             let from = node.importing.iter().find(|(open, _)| *open == slot);
             from.is_some_and(|(_, from)| *from != nodes[owner].name)
@@ -319,7 +324,7 @@ impl Closing<'_> {
     }
 }
 
-/// A slot of nobody's or of several becomes that of one node, and all are told.
+/// Returns the steps that give an unowned or doubly owned slot to `target`, and inform all nodes.
 fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots], is_probed: bool) -> Vec<Step> {
     let (text, name) = (slot.to_string(), nodes[target].name.as_str());
     let mut steps = Vec::new();
@@ -333,7 +338,7 @@ fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots], is_pro
     for place in (0..nodes.len()).filter(needs_closing) {
         tell(place, &["SETSLOT", &text, "STABLE"]);
     }
-    // An owner that still holds keys would refuse to hear of another one, or drop the keys when it hears of it.
+    // An owner that still holds keys would refuse `SETSLOT NODE`, or drop the keys when it learns of the new owner.
     for &other in owners.iter().filter(|place| **place != target) {
         tell(other, &["DELSLOTS", &text]);
     }
@@ -348,7 +353,7 @@ fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots], is_pro
     steps
 }
 
-/// The new owner of a slot gets the keys that others hold.
+/// Returns the steps that move a slot's keys from all other nodes to its new owner.
 fn gather(slot: u16, target: usize, nodes: &[NodeSlots]) -> Vec<Step> {
     let to = &nodes[target];
     let sources = nodes
@@ -368,8 +373,8 @@ fn gather(slot: u16, target: usize, nodes: &[NodeSlots]) -> Vec<Step> {
     steps.collect()
 }
 
-/// A node that holds keys of a slot of another's opens it as if it took it over: otherwise `MIGRATE` would be sent away, to the owner
-/// (`clusterManagerFixSlotsCoverage` does the same).
+/// Returns the step that marks a slot as importing on a node that holds its keys but does not own it. Otherwise
+/// `MIGRATE` would be redirected to the owner. `clusterManagerFixSlotsCoverage` does the same.
 fn let_out(slot: u16, from: &NodeSlots, to: &NodeSlots) -> Step {
     let words = ["CLUSTER", "SETSLOT", &slot.to_string(), "IMPORTING", &to.name];
     Step::command(&from.address, &words)

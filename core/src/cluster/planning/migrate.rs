@@ -1,4 +1,4 @@
-//! Moving slots as a whole, which servers do by themselves: since Valkey 9 and Redis 8.4.
+//! Atomic slot migration, which the servers carry out themselves (Valkey 9, Redis 8.4).
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -11,19 +11,19 @@ use crate::cluster::topology::Reply;
 use crate::cluster::{Address, tag_for_slot};
 use crate::resp::Value;
 
-/// Whose commands move slots as a whole.
+/// The server family, which determines the commands for atomic slot migration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "lowercase"))]
 pub enum Servers {
-    /// `CLUSTER MIGRATESLOTS`, since Valkey 9: who has the slots gives them.
+    /// Valkey 9 or later: `CLUSTER MIGRATESLOTS`, sent to the source.
     Valkey,
-    /// `CLUSTER MIGRATION`, since Redis 8.4: who gets the slots takes them.
+    /// Redis 8.4 or later: `CLUSTER MIGRATION`, sent to the target.
     Redis,
 }
 
-/// The steps by which slots move as a whole, with all their keys in all databases: no client meets a slot that is half here and half there. Moves
-/// between the same two primaries go together.
+/// Returns the steps that migrate slots atomically, with their keys in all databases. Clients never see a partly moved
+/// slot. Moves between the same two primaries are batched.
 ///
 /// The last steps send each new owner an `EXISTS` for a key of its new slots. It answers `MOVED` if the slots did not arrive.
 ///
@@ -45,7 +45,7 @@ pub enum Servers {
 /// ```
 pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Vec<Step>, PlanningError> {
     let primaries = primaries(map);
-    // Moves between the same primaries go together, and are checked in that order.
+    // Moves between the same primaries are batched, and are checked in that order.
     let mut groups: Vec<Vec<SlotMove>> = Vec::new();
     for one in moves {
         match groups
@@ -58,7 +58,7 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
     }
     let moves = groups.concat();
     let checked = check_moves(map, &primaries, &moves)?;
-    // Servers refuse to move a slot as a whole while one is open.
+    // Servers refuse an atomic migration while any slot is open.
     if let Some(open) = map.open_slots().first() {
         return Err(PlanningError::SlotOpen(open.slot));
     }
@@ -79,7 +79,7 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
             primaries[to].reachable()?,
             &primaries[to].name,
         );
-        // A migration moves all its slots or none. A slot that moves on later proves nothing.
+        // A migration moves all its slots or none, so one slot is checked. It must be one that does not move again.
         let stays = |slot: &&u16| {
             moves
                 .iter()
@@ -138,7 +138,7 @@ fn migration(node: &Address, before: &[&str], slots: &[u16], after: &[&str], que
     [Step::command(node, &[before, &ranges, after].concat()), wait]
 }
 
-/// The first and the last slot of each range.
+/// Merges slots into ranges. Returns the first and last slot of each range, as command arguments.
 fn ranges(mut slots: Vec<u16>) -> Vec<String> {
     slots.sort_unstable();
     slots.dedup();
@@ -155,10 +155,12 @@ fn ranges(mut slots: Vec<u16>) -> Vec<String> {
         .collect()
 }
 
-/// Reads what a node answered in a [`Step::AwaitMigration`]: whether its latest migration has succeeded and none is in progress.
+/// Parses the reply in a [`Step::AwaitMigration`]. Returns whether the node's latest migration has succeeded and none
+/// is in progress.
 ///
-/// Redis retries a failed import without limit, so that is not an end. To give up, send `CLUSTER MIGRATION CANCEL ALL`.
-/// For a Valkey primary's last slot the reply is `CLUSTER NODES`, which shows success but no failure. So give every wait a time limit.
+/// Redis retries a failed import without limit, so that counts as in progress. To give up, send
+/// `CLUSTER MIGRATION CANCEL ALL`. For a Valkey primary's last slot the reply is `CLUSTER NODES`, which shows success
+/// but not failure. So give every wait a time limit.
 ///
 /// # Errors
 /// [`PlanningError::MigrationFailed`] if the latest migration failed or was cancelled, or if the node lists none, as after a restart.
@@ -193,7 +195,7 @@ pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
             Some(Value::Integer(time)) => *time,
             _ => text(&["create_time"]).parse().unwrap_or(0),
         };
-        // Of those of one second the first is the latest in both.
+        // Both servers list the latest migration first among those created in the same second.
         if latest.is_none_or(|(time, ..)| created > time) {
             // Valkey writes its operations in capitals.
             let is_retried = state == "failed" && text(&["operation"]) == "import";
@@ -211,7 +213,7 @@ pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
     }
 }
 
-/// What a move is called that is over.
+/// The states of a finished migration.
 const ENDS: [&str; 5] = ["success", "completed", "failed", "cancelled", "canceled"];
 
 fn field<'a>(entry: &'a Value, name: &str) -> Option<&'a Value> {

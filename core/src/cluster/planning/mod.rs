@@ -1,4 +1,4 @@
-//! What a cluster's administrator does, as lists of steps: create a cluster, move slots, balance them, and fix it.
+//! Cluster administration as lists of steps: create a cluster, move slots, rebalance them, and repair a cluster.
 
 mod create;
 mod databases;
@@ -25,71 +25,77 @@ pub use rebalance::{Balance, rebalance};
 pub use reshard::{legacy_reshard, reshard};
 pub use survey::NodeSlots;
 
-/// One step of a plan. Steps are carried out in order; each is over when its reply is there.
+/// One step of a plan. Run the steps in order, and wait for each to complete before starting the next.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Step {
-    /// Send a command to a node. Its reply must be no error.
+    /// Send a command to a node. The reply must not be an error.
     ///
-    /// One error is harmless: `Please use SETSLOT only with …` to `SETSLOT … NODE id`, if the node is now a replica of that very `id`.
-    /// It gave away its last slot. From any other replica it means a failover, and going on deletes keys. [`move_slots`] needs no exception.
+    /// One error is harmless: `Please use SETSLOT only with …` in reply to `SETSLOT … NODE id`, if the node is now a
+    /// replica of that same `id`. It gave away its last slot. From any other replica the error means a failover, and
+    /// continuing deletes keys. Plans from [`move_slots`] do not need this exception.
     Command {
-        /// Who gets it.
+        /// The node to send the command to.
         node: Address,
-        /// The command.
+        /// The command name and its arguments.
         argv: Vec<Vec<u8>>,
     },
-    /// Move all keys of a slot, in database 0: ask `from` for `CLUSTER GETKEYSINSLOT slot 10`, send it `MIGRATE` with them, until it has none
-    /// left.
+    /// Move all keys of a slot in database 0. Send the source `CLUSTER GETKEYSINSLOT slot 10`, then `MIGRATE` with
+    /// those keys, and repeat until none are left.
     ///
-    /// `BUSYKEY` means that an earlier `MIGRATE` timed out and left a key on both nodes. Keep the copy that clients see. Ask the
-    /// sender `EXISTS key`. On 1, migrate that key with `REPLACE`. On `MOVED`, send it `ASKING` and `DEL key`.
+    /// `BUSYKEY` means that an earlier `MIGRATE` timed out and left a key on both nodes. Keep the copy that clients
+    /// see: send the source `EXISTS key`. On 1, migrate that key with `REPLACE`. On `MOVED`, send the source `ASKING`
+    /// and `DEL key`.
     MigrateKeys {
-        /// Which slot.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// Who has the keys.
+        /// The source node, which has the keys.
         from: Address,
-        /// Who gets them.
+        /// The target node, which receives the keys.
         to: Address,
     },
-    /// Wait until all these nodes tell the same of who serves which slot. A second before asking first is what `redis-cli` gives them.
+    /// Wait until all these nodes report the same owner for every slot. `redis-cli` waits one second before its first
+    /// check.
     AwaitAgreement {
-        /// Which nodes.
+        /// The nodes that must agree.
         nodes: Vec<Address>,
     },
-    /// Wait until each of these primaries has heard which config epochs the others have, and no two have the same (`CLUSTER NODES`, the
-    /// seventh field). That takes at most about half of `cluster-node-timeout`.
+    /// Wait until each of these primaries knows the config epochs of the others, and no two epochs are equal (the
+    /// seventh field of `CLUSTER NODES`). This takes at most about half of `cluster-node-timeout`.
     ///
-    /// A node may claim a slot with a lower epoch than that of the owner before it. Whoever has not heard that this owner gave it up then
-    /// says that it is still his (`UPDATE`). A claimant that does not know his epoch yet believes it, and deletes the keys.
+    /// A node may claim a slot with a lower epoch than the previous owner's. A peer that has not learned that the
+    /// previous owner gave up the slot then sends an `UPDATE` that names that owner. If the claimant does not know that
+    /// owner's epoch yet, it accepts the update and deletes the keys.
     AwaitEpochs {
-        /// Which primaries.
+        /// The primaries to check.
         nodes: Vec<Address>,
     },
-    /// Move all keys of a slot, in each database from 0 on: `SELECT` it on a connection to `from`, then do
-    /// there as in [`MigrateKeys`](Self::MigrateKeys), with the database's number in `MIGRATE`. Only [`with_databases`] makes it.
+    /// Move all keys of a slot in every database, starting at 0. `SELECT` the database on a connection to the source,
+    /// then proceed as in [`MigrateKeys`](Self::MigrateKeys), passing the database number to `MIGRATE`. Only
+    /// [`with_databases`] produces this step.
     MigrateKeysInDatabases {
-        /// Which slot.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// How many databases there are.
+        /// The number of databases.
         databases: u32,
-        /// Who has the keys.
+        /// The source node, which has the keys.
         from: Address,
-        /// Who gets them.
+        /// The target node, which receives the keys.
         to: Address,
     },
-    /// Ask a node this again and again, until [`migration_over`] says of the reply that it is so. Only [`migrate`] makes it.
+    /// Poll a node with this command until [`migration_over`] returns true for the reply. Only [`migrate`] produces
+    /// this step.
     AwaitMigration {
-        /// Who is asked.
+        /// The node to poll.
         node: Address,
-        /// The question.
+        /// The status command and its arguments.
         argv: Vec<Vec<u8>>,
     },
 }
 
 impl Step {
-    /// Returns whether this is `CLUSTER SETSLOT slot action …` to that node.
+    /// Returns whether this step sends `CLUSTER SETSLOT slot action …` to the node `to`.
     fn is_setslot(&self, to: &Address, action: &str) -> bool {
         matches!(self, Self::Command { node, argv } if node == to && argv.get(3).is_some_and(|word| word == action.as_bytes()))
     }
@@ -102,39 +108,39 @@ impl Step {
     }
 }
 
-/// Why there is no plan.
+/// An error from planning a cluster operation, or from a migration that a plan started.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum PlanningError {
-    /// A cluster needs three primaries; so many nodes with so many replicas each do not give them.
+    /// There are too few nodes for three primaries with the requested number of replicas each.
     #[error("a cluster needs at least 3 primaries: {nodes} nodes with {replicas} replicas each give {primaries}")]
     TooFewPrimaries {
-        /// How many nodes there are.
+        /// The number of nodes.
         nodes: usize,
-        /// How many replicas each primary should have.
+        /// The requested number of replicas per primary.
         replicas: usize,
-        /// How many primaries that gives.
+        /// The resulting number of primaries.
         primaries: usize,
     },
-    /// A node is named twice.
+    /// The node with this address is listed twice.
     #[error("{0} is named twice")]
     Twice(Address),
-    /// There is no such node, or it is no primary that can be reached.
+    /// The slot map has no primary with this node ID.
     #[error("{0} is no primary that can be reached")]
     NoSuchPrimary(String),
-    /// Slots would move to a node that gives them.
+    /// The node with this ID is both the source and the target of a move.
     #[error("{0} cannot give slots to itself")]
     ToItself(String),
     /// A slot has no owner. Run [`fix`] first.
     #[error("slot {0} has no owner; fix the cluster first")]
     SlotUnassigned(u16),
-    /// There are no slots to be moved.
+    /// There are no slots to move.
     #[error("there are no slots to be moved")]
     NoSlots,
-    /// A weight that is no number from 0 on.
+    /// A weight is negative or not finite, or all weights are 0.
     #[error("a weight must be a number from 0 on, and one of them must be more than 0")]
     InvalidWeight,
-    /// Slots that were to move as a whole did not.
+    /// An atomic slot migration failed, for the given reason.
     #[error("the slots did not move: {0}")]
     MigrationFailed(String),
     /// A primary that the plan depends on is down, or is missing from the input of [`try_fix`].
@@ -145,9 +151,9 @@ pub enum PlanningError {
         "slot {slot} was migrating to the unreachable primary {node}; wait for its return, or force the plan if a replica has replaced it"
     )]
     TargetUnreachable {
-        /// The slot.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// The name of the target.
+        /// The node ID of the migration's target.
         node: String,
     },
     /// A slot is being migrated. Run [`fix`] first.
@@ -156,18 +162,19 @@ pub enum PlanningError {
     /// A move names a source that does not own the slot.
     #[error("{node} does not own slot {slot}")]
     NotOwner {
-        /// The slot.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// The name of the source.
+        /// The node ID of the source.
         node: String,
     },
-    /// The nodes cannot do what is asked of them, such as meet at a host name. The text says why.
+    /// The plan is impossible with these nodes, for example because `CLUSTER MEET` would need a host name. The text
+    /// gives the reason.
     #[error("{0}")]
     InvalidNodes(String),
 }
 
 impl PlanningError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::TooFewPrimaries { .. } => "too_few_primaries",
@@ -186,7 +193,7 @@ impl PlanningError {
     }
 }
 
-/// Refuses a node that occurs twice: by its address in any spelling, or by its name unless that is empty.
+/// Fails if two nodes have the same address after normalization, or the same non-empty ID.
 fn refuse_duplicates<'a>(nodes: impl Iterator<Item = (&'a Address, &'a str)>) -> Result<(), PlanningError> {
     let mut seen = BTreeSet::new();
     for (address, name) in nodes {

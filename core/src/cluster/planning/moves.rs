@@ -10,19 +10,20 @@ use super::{PlanningError, Step};
 use crate::cluster::address::Address;
 use crate::cluster::map::{ClusterNode, OpenWay, SlotMap};
 
-/// A slot and where it goes.
+/// The move of one slot from one primary to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SlotMove {
-    /// Which slot.
+    /// The hash slot, from 0 to 16383.
     pub slot: u16,
-    /// The name of the node that has it.
+    /// The node ID of the source.
     pub from: String,
-    /// The name of the node that gets it.
+    /// The node ID of the target.
     pub to: String,
 }
 
-/// Returns the steps that move a slot while clients go on. `others` are the remaining primaries.
+/// Returns the steps that move a slot while it keeps serving clients. `from` and `to` are each an address and a node
+/// ID. `others` are the remaining primaries.
 ///
 /// The steps move the keys of database 0. The old owner gives up the slot before the new owner claims it, and refuses while it has keys of
 /// the slot in any database. The slot then stays open, and no key is lost. Between those two steps the nodes redirect clients to each other
@@ -49,8 +50,9 @@ pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others
 
 /// Returns the steps for `moves`, one slot after the other, as in [`move_slot`]. Pass them to [`with_databases`](super::with_databases).
 ///
-/// Dead primaries are not told of the moves. A primary gives up its last slot before the new owner claims it, and gets no later commands,
-/// because it becomes a replica. Each move has the checks of [`with_owner_checks`]. A move that was interrupted may be planned again.
+/// Dead primaries get no commands. A primary gives up its last slot before the new owner claims it, and gets no later
+/// commands, because it becomes a replica. Each move has the checks of [`with_owner_checks`]. An interrupted move may
+/// be planned again.
 ///
 /// # Errors
 /// - [`PlanningError::NoSuchPrimary`], [`PlanningError::PrimaryUnreachable`], [`PlanningError::ToItself`]: about a source or a target.
@@ -64,8 +66,9 @@ pub fn move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>, Planni
 /// Adds two steps to each move, between its keys and the target's claim: both nodes must agree on all owners, and the source must still
 /// own the slot.
 ///
-/// A source that was replaced during a stall accepts `MIGRATING` until it hears of that. Without the checks the target then claims the
-/// slot, and the source's successor deletes its keys. `redis-cli` has that fault. A failover after the checks still causes it.
+/// A source that was replaced during a stall accepts `MIGRATING` until it learns of the failover. Without the checks
+/// the target then claims the slot, and the source's successor deletes its keys. `redis-cli` has that fault. A failover
+/// after the checks still causes it.
 pub fn with_owner_checks(steps: Vec<Step>) -> Vec<Step> {
     let mut checked: Vec<Step> = Vec::with_capacity(steps.len());
     let mut steps = steps.into_iter().peekable();
@@ -86,7 +89,8 @@ pub fn with_owner_checks(steps: Vec<Step>) -> Vec<Step> {
     checked
 }
 
-/// As [`move_slots`], without [`with_owner_checks`]. Drivers written for the C library's released functions expect no waits in a move.
+/// Like [`move_slots`], without [`with_owner_checks`]. Drivers written for the C library's released functions expect no
+/// waits in a move.
 #[doc(hidden)]
 pub fn legacy_move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>, PlanningError> {
     let primaries = primaries(map);
@@ -107,8 +111,9 @@ pub fn legacy_move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>,
         let named = |index: usize| Ok((primaries[index].reachable()?, primaries[index].name.as_str()));
         let mut planned = move_slot(slot, named(from)?, named(to)?, &others);
         if empties_source {
-            // Repeating IMPORTING shows that the target is still a primary before the source turns into its replica. It also keeps
-            // `with_databases` from telling the target first, after which the source would refuse its SETSLOT.
+            // Repeating IMPORTING shows that the target is still a primary before the source turns into its replica. It
+            // also keeps `with_databases` from sending the target's SETSLOT first, after which the source would refuse
+            // its own.
             planned.insert(3, planned[0].clone());
         }
         steps.append(&mut planned);

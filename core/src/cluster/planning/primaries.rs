@@ -15,20 +15,22 @@ pub(super) struct Primary<'a> {
 }
 
 impl<'a> Primary<'a> {
-    /// Returns its address, unless the cluster takes it for dead.
+    /// Returns the primary's address. Fails if it has none, or is flagged as failed or suspected.
     pub(super) fn reachable(&self) -> Result<&'a Address, PlanningError> {
         let is_up = !matches!(self.node.health, Health::Failed | Health::Suspected);
         let address = self.node.address.as_ref().filter(|_| is_up);
         address.ok_or_else(|| PlanningError::PrimaryUnreachable(self.name.clone()))
     }
 
-    /// Returns its address if a plan may involve it without being asked to. A dead node's link is down long before it is flagged.
+    /// Returns the primary's address if a plan may involve it without an explicit request. The link must be up too,
+    /// because a dead node's link drops long before the node is flagged.
     pub(super) fn connected(&self) -> Option<&'a Address> {
         self.reachable().ok().filter(|_| self.node.linked != Some(false))
     }
 }
 
-/// Returns all primaries, also those without slots. They are in redis-cli's order, which breaks ties: the node that was asked comes first.
+/// Returns all primaries, including those without slots. They are in redis-cli's order, which breaks ties: the queried
+/// node comes first.
 pub(super) fn primaries(map: &SlotMap) -> Vec<Primary<'_>> {
     let mut slots = alloc::vec![Vec::new(); map.shards().len()];
     for slot in 0..SLOTS {
@@ -50,7 +52,7 @@ pub(super) fn primaries(map: &SlotMap) -> Vec<Primary<'_>> {
     primaries.into_iter().map(|(_, primary)| primary).collect()
 }
 
-/// Returns the index of the primary with that name.
+/// Returns the index of the primary named `name`.
 pub(super) fn find(primaries: &[Primary<'_>], name: &str) -> Result<usize, PlanningError> {
     let index = primaries.iter().position(|primary| primary.name == name);
     index.ok_or_else(|| PlanningError::NoSuchPrimary(name.into()))

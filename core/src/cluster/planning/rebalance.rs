@@ -1,4 +1,4 @@
-//! Slots in proportion to weights (`redis-cli --cluster rebalance`).
+//! Distributes slots in proportion to weights (`redis-cli --cluster rebalance`).
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,15 +8,18 @@ use super::{PlanningError, SlotMove};
 use crate::cluster::SLOTS;
 use crate::cluster::map::SlotMap;
 
-/// How slots are balanced.
+/// The settings for rebalancing a cluster.
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Balance {
-    /// The weight of nodes by name; 1 where nothing is said. A node of weight 0 gives all that it has.
+    /// The weights of primaries, by node ID. An unlisted primary has weight 1. A primary with weight 0 gives up all its
+    /// slots.
     pub weights: Vec<(String, f32)>,
-    /// Whether primaries without slots get some, whatever their weight. Dead ones never do. Default false.
+    /// Whether primaries without slots take part. If not, they get none, whatever their weight. Dead ones never take
+    /// part. Default false.
     pub use_empty: bool,
-    /// By more than how many percent a node must be off for anything to be done. With 0 nothing ever is, as the tool has it. Default 2.
+    /// The deviation from its share, in percent, that some primary must exceed before any slot moves. With 0 nothing
+    /// moves, as in redis-cli. Default 2.
     pub threshold: f32,
 }
 
@@ -33,13 +36,13 @@ impl Default for Balance {
 struct Side {
     name: String,
     slots: Vec<u16>,
-    /// How many slots more than it should it has.
+    /// The number of slots above its share; negative if it has too few.
     balance: i32,
     has_weight: bool,
 }
 
-/// Plans which slots move so that each primary has its share, as `redis-cli --cluster rebalance` would. Nothing moves if everybody is
-/// within the threshold.
+/// Chooses the slot moves that give each primary its weighted share, as `redis-cli --cluster rebalance` does. Returns
+/// no moves if every primary is within the threshold.
 ///
 /// # Errors
 /// - [`PlanningError::NoSuchPrimary`], [`PlanningError::InvalidWeight`]: about the weights.
@@ -82,7 +85,7 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
     for (name, slots) in involved {
         let expected = (f32::from(SLOTS) / total * weight(&name)) as i32;
         let have = i32::try_from(slots.len()).unwrap_or(i32::MAX);
-        // Reckoned in double precision and kept in single, as the tool does.
+        // Computed in double precision and stored in single, as redis-cli does.
         let by = match have {
             0 => None,
             _ => Some((100.0 - 100.0 * f64::from(expected) / f64::from(have)) as f32),
@@ -102,7 +105,7 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
     if !off {
         return Ok(Vec::new());
     }
-    // Rounding leaves some slots over: those who want slots want one more each, in turn, until the sum is nothing.
+    // Rounding leaves some slots over. Primaries without a surplus take one more each, in turn, until the sum is 0.
     let mut sum: i32 = sides.iter().map(|side| side.balance).sum();
     while sum > 0 {
         let before = sum;
@@ -120,7 +123,8 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
     Ok(exchange(&mut sides))
 }
 
-/// Who wants most gets from who has most, until one of them is even.
+/// Moves slots from the primary with the largest surplus to the one with the largest deficit, until one of them is
+/// balanced, and repeats.
 fn exchange(sides: &mut [Side]) -> Vec<SlotMove> {
     let mut moves = Vec::new();
     let (mut to, mut from) = (0, sides.len().saturating_sub(1));

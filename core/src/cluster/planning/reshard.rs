@@ -6,10 +6,12 @@ use super::primaries::{Primary, find, primaries, require_healthy};
 use super::{PlanningError, SlotMove};
 use crate::cluster::map::SlotMap;
 
-/// Plans which slots move to a primary, as `redis-cli --cluster reshard` would: each source gives in proportion to what it has, its
-/// lowest slots first. Nodes go by name; without sources, all other primaries are meant.
+/// Chooses `slots` slots to move to the primary `to`, as `redis-cli --cluster reshard` does. Each source in `from`
+/// contributes in proportion to its slot count, lowest slots first. Nodes are given by ID. If `from` is empty, all
+/// other primaries are sources.
 ///
-/// redis-cli drops what rounding leaves over. Here the largest sources give it, so exactly `slots` slots move if the sources have that many.
+/// redis-cli drops the remainder after rounding. Here the largest sources supply it, so exactly `slots` slots move if
+/// the sources have that many.
 ///
 /// # Errors
 /// - [`PlanningError::NoSuchPrimary`], [`PlanningError::ToItself`], [`PlanningError::NoSlots`]: about the arguments.
@@ -36,7 +38,8 @@ pub fn reshard(map: &SlotMap, slots: u16, to: &str, from: &[&str]) -> Result<Vec
     Ok(moves)
 }
 
-/// As [`reshard`] from all primaries, without its checks and its remainder. Recorded scripts of the simulator replay with these moves.
+/// Like [`reshard`] from all primaries, without its checks and its remainder. Recorded scripts of the simulator replay
+/// with these moves.
 #[doc(hidden)]
 pub fn legacy_reshard(map: &SlotMap, slots: u16, to: &str) -> Result<Vec<SlotMove>, PlanningError> {
     let primaries = primaries(map);
@@ -44,7 +47,7 @@ pub fn legacy_reshard(map: &SlotMap, slots: u16, to: &str) -> Result<Vec<SlotMov
     Ok(first_slots(&sources, &shares(&sources, slots), to))
 }
 
-/// Returns each source once, the largest first. Of equal ones, the first that was named comes first.
+/// Returns each source once, largest first. Sources of equal size keep the given order.
 fn sources<'a>(primaries: &'a [Primary<'a>], to: &str, from: &[&str]) -> Result<Vec<&'a Primary<'a>>, PlanningError> {
     let mut indexes = Vec::new();
     for name in from {
@@ -64,8 +67,8 @@ fn sources<'a>(primaries: &'a [Primary<'a>], to: &str, from: &[&str]) -> Result<
     Ok(indexes.into_iter().map(|index| &primaries[index]).collect())
 }
 
-/// Returns how many slots each source gives. As `clusterManagerComputeReshardTable`, in its single precision: the largest source rounds up,
-/// the others down.
+/// Returns how many slots each source contributes. Follows `clusterManagerComputeReshardTable`, including its single
+/// precision: the largest source rounds up, and the others down.
 fn shares(sources: &[&Primary<'_>], wanted: u16) -> Vec<usize> {
     let total: usize = sources.iter().map(|source| source.slots.len()).sum();
     let mut left = usize::from(wanted);

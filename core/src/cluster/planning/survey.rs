@@ -1,4 +1,4 @@
-//! The input of a repair: what each primary says of its slots, and whether a primary is missing.
+//! The input of a repair: each primary's report of its slots, and the check for missing primaries.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -8,28 +8,29 @@ use super::PlanningError;
 use crate::cluster::map::{ClusterNode, NodeRole, OpenWay, SlotMap};
 use crate::cluster::{Address, SLOTS};
 
-/// What one primary says of its slots.
+/// One primary's report of its own slots, as input for a repair.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct NodeSlots {
-    /// Where it is.
+    /// The node's address.
     pub address: Address,
-    /// Its name.
+    /// The node ID.
     pub name: String,
-    /// The slots that it says are its own.
+    /// The slots that the node claims to own.
     pub owned: Vec<u16>,
-    /// The slots that it gives away, and the name of who gets them.
+    /// The slots that the node is migrating, each with the target's node ID.
     pub migrating: Vec<(u16, String)>,
-    /// The slots that it takes over, and the name of who gives them.
+    /// The slots that the node is importing, each with the source's node ID.
     pub importing: Vec<(u16, String)>,
-    /// How many keys it has of slots that are nobody's, open, or claimed twice (`CLUSTER COUNTKEYSINSLOT`), in all databases together. Slots
-    /// that are not named have none. With maps, [`try_fix`](super::try_fix) also returns the keys of any other slot to its owner.
+    /// The node's key count (`CLUSTER COUNTKEYSINSLOT`, summed over all databases) for each unowned, open or doubly
+    /// owned slot. Slots that are not listed have no keys. Given maps, [`try_fix`](super::try_fix) also moves the keys
+    /// of any other listed slot back to its owner.
     pub keys: Vec<(u16, u64)>,
 }
 
 impl NodeSlots {
-    /// Reads what a node says of itself in its `CLUSTER NODES`, with no keys counted. Returns `None` if no node with an address is flagged
-    /// `myself`. A replica owns no slots.
+    /// Extracts a node's own slots from its `CLUSTER NODES`, leaving the key counts empty. Returns `None` if no node
+    /// with an address is flagged `myself`. A replica owns no slots.
     pub fn from_map(map: &SlotMap) -> Option<Self> {
         let myself = map.nodes().iter().find(|node| node.myself)?;
         let open = |way: OpenWay| {
@@ -100,7 +101,7 @@ pub(super) fn holders_by_slot(nodes: &[NodeSlots]) -> BTreeMap<u16, Vec<usize>> 
 pub(super) fn without_replicas(nodes: &[NodeSlots], maps: &[SlotMap]) -> Vec<NodeSlots> {
     let is_replica = |name: &str| {
         let known = maps.iter().flat_map(SlotMap::nodes).filter(|node| node.id == name);
-        // What a node says of itself counts most.
+        // A node's own record takes precedence.
         let best = known.max_by_key(|node| node.myself);
         best.is_some_and(|node| node.role == NodeRole::Replica)
     };
@@ -143,7 +144,7 @@ pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) ->
         {
             return refuse(source);
         }
-        // The target has the keys that moved, unless a replica took its place and shows them.
+        // The target has the keys that moved, unless a replica has replaced it and reports them.
         for (slot, target) in node.migrating.iter().filter(|(_, target)| missing.contains(target)) {
             let is_successor =
                 |other: &NodeSlots| other.name != node.name && (other.imports(*slot) || other.keys_in(*slot) > 0);

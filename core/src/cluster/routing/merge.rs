@@ -1,4 +1,4 @@
-//! From the replies of several nodes to one.
+//! Merges the replies of several nodes into one.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -8,26 +8,26 @@ use crate::cluster::command::ResponsePolicy;
 use crate::hash::pinned;
 use crate::resp::Value;
 
-/// A part that failed.
+/// A failed part of a command that was split or sent to several nodes.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PartFailure {
-    /// Which part of the plan.
+    /// The index of the part in the plan.
     pub part: usize,
-    /// The error that the node answered; `None` if it did not answer.
+    /// The node's error reply. Absent if the node did not reply.
     pub error: Option<Value>,
 }
 
-/// What the rule of a command needs of its replies.
+/// The type of reply that a command's response policy requires from each part.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Expected {
-    /// An integer, or as many integers as the other parts have.
+    /// An integer, or an array of integers with the same length in all parts.
     Integers,
-    /// An array of a value for each key.
+    /// An array with one value per key.
     ValueForEachKey,
 }
 
@@ -40,42 +40,42 @@ impl fmt::Display for Expected {
     }
 }
 
-/// Why replies do not make one.
+/// The reason why the replies to a command's parts cannot be merged.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum MergeError {
-    /// There are not as many replies as parts.
+    /// The number of replies differs from the number of parts.
     #[error("expected {parts} replies, one a part, found {replies}")]
     WrongCount {
-        /// How many parts the plan has.
+        /// The number of parts in the plan.
         parts: usize,
-        /// How many replies there are.
+        /// The number of replies.
         replies: usize,
     },
-    /// Some parts failed. What the others did is done: a command that was split is not atomic.
+    /// Some parts failed. The others took effect, because a split command is not atomic.
     #[error("{} of {parts} parts failed", failed.len())]
     Failed {
-        /// Those that failed.
+        /// The parts that failed.
         failed: Vec<PartFailure>,
-        /// How many there are.
+        /// The total number of parts.
         parts: usize,
     },
-    /// A reply is not of the kind that the command's rule adds up.
+    /// A reply has a type that the command's response policy cannot combine.
     #[error("part {part}: expected {expected}, found {found}")]
     Unexpected {
-        /// Which part of the plan.
+        /// The index of the part in the plan.
         part: usize,
-        /// What the rule needs.
+        /// The required type of reply.
         expected: Expected,
-        /// What came.
+        /// The actual reply.
         found: Value,
     },
 }
 
 impl MergeError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::WrongCount { .. } => "wrong_reply_count",
@@ -85,14 +85,15 @@ impl MergeError {
     }
 }
 
-/// Makes one reply of those of a plan's parts, in their order; `None` stands for a node that did not answer.
+/// Merges the replies to a plan's parts into one. Pass them in the order of the parts, with `None` for a node that did
+/// not reply.
 ///
-/// The command's tips say how. Where they say nothing, values of keys go where their keys stand, arrays of whole nodes are joined,
-/// and of single values the first that is something is taken. Where only the command itself knows (`INFO`), the replies come as an
-/// array, in the order of the parts.
+/// The command's response policy determines how. By default, per-key values are put in the order of the keys, arrays
+/// from whole nodes are concatenated, and the first non-null of several single values is used. For a command-specific
+/// policy (`INFO`), the result is an array of the replies in the order of the parts.
 ///
 /// # Errors
-/// [`MergeError`]. [`MergeError::Failed`] says which parts failed, and with what.
+/// [`MergeError`]. [`MergeError::Failed`] lists the failed parts with their errors.
 pub fn merge(plan: &Plan, replies: Vec<Option<Value>>) -> Result<Value, MergeError> {
     if replies.len() != plan.parts.len() {
         return Err(MergeError::WrongCount {
@@ -101,7 +102,7 @@ pub fn merge(plan: &Plan, replies: Vec<Option<Value>>) -> Result<Value, MergeErr
         });
     }
     let policy = plan.response_policy();
-    // What one of them says is enough: a script runs on one node, and only there it can be killed.
+    // One success is enough: a script runs on one node, and can only be killed there.
     if policy == ResponsePolicy::OneSucceeded
         && let Some(done) = replies.iter().flatten().find(|reply| !reply.is_error())
     {
@@ -117,7 +118,7 @@ pub fn merge(plan: &Plan, replies: Vec<Option<Value>>) -> Result<Value, MergeErr
     let mut values: Vec<Value> = replies.into_iter().flatten().collect();
     match policy {
         ResponsePolicy::Special => Ok(Value::Array(values.into_iter().collect())),
-        // One node answered for all: its reply is the reply.
+        // A single node served the whole command, so there is nothing to merge.
         _ if values.len() == 1 && plan.scope != Scope::Slots => Ok(values.remove(0)),
         ResponsePolicy::OneSucceeded | ResponsePolicy::AllSucceeded => Ok(values.swap_remove(0)),
         ResponsePolicy::AggSum => fold(values, i64::saturating_add),
@@ -130,7 +131,7 @@ pub fn merge(plan: &Plan, replies: Vec<Option<Value>>) -> Result<Value, MergeErr
     }
 }
 
-/// Integers become one; arrays of integers, one of them (`SCRIPT EXISTS` answers for each script).
+/// Combines integers, or arrays of integers element by element (`SCRIPT EXISTS` returns one per script).
 fn fold(values: Vec<Value>, combine: fn(i64, i64) -> i64) -> Result<Value, MergeError> {
     let mut values = values.into_iter().enumerate();
     let Some((_, mut result)) = values.next() else {
@@ -171,7 +172,7 @@ fn in_order_of_keys(plan: &Plan, values: Vec<Value>) -> Result<Value, MergeError
     Ok(Value::Array(all.into()))
 }
 
-/// Arrays, sets and maps are joined if all are; else the first that is something.
+/// Concatenates the replies if all are arrays, all sets or all maps. Otherwise returns the first non-null reply.
 fn joined(values: Vec<Value>) -> Value {
     let all = |is: fn(&Value) -> bool| values.iter().all(is);
     if all(|value| matches!(value, Value::Array(_))) {

@@ -1,4 +1,4 @@
-//! From a command to the nodes that it goes to, and from their replies to one.
+//! Routes commands to nodes, and merges the nodes' replies.
 
 mod merge;
 mod plan;

@@ -1,4 +1,4 @@
-//! Which nodes a command goes to, and which of its arguments each of them gets.
+//! Determines the nodes that a command is sent to, and the arguments that each node receives.
 
 use alloc::vec::Vec;
 
@@ -12,39 +12,39 @@ use crate::cluster::map::SlotMap;
 use crate::cluster::slots::{SlotGroups, key_slot, key_slots};
 use crate::hash::pinned;
 
-/// Why a command cannot be sent.
+/// The reason why a command cannot be routed.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum PlanError {
-    /// Its keys cannot be told.
+    /// The command's keys cannot be determined.
     #[error(transparent)]
     Keys(#[from] KeysError),
-    /// Its keys belong to several slots, and it cannot be split: the server would refuse it (`CROSSSLOT`).
+    /// The keys hash to different slots and the command cannot be split. The server would reply `CROSSSLOT`.
     #[error("{} needs keys of one slot, and has some of slots {first} and {second}", if name.is_empty() { "the command" } else { name })]
     CrossSlot {
-        /// The command.
+        /// The command name in lowercase, or empty if the command is not in the built-in table.
         #[cfg_attr(feature = "serde", serde(deserialize_with = "by_name::name"))]
         name: CommandName,
-        /// A slot of its keys.
+        /// The slot of the first key.
         first: u16,
-        /// Another.
+        /// The slot of the first key that hashes differently.
         second: u16,
     },
-    /// Nobody that can be reached serves a slot. Ask for the map again.
+    /// No node with a known address serves a slot. Refresh the slot map.
     #[error("nobody is known to serve slot {slot}")]
     SlotUnserved {
-        /// Which.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
     },
-    /// The map has no node that can be reached.
+    /// The slot map has no node with a known address.
     #[error("no node is known")]
     NoNodes,
 }
 
 impl PlanError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Keys(error) => error.code(),
@@ -55,40 +55,40 @@ impl PlanError {
     }
 }
 
-/// What a command is about: keys of one slot, of several, or the whole.
+/// The part of the cluster that a command addresses.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Scope {
-    /// No keys: any node will do.
+    /// The command has no keys, and any node can serve it.
     AnyNode,
-    /// Keys of one slot.
+    /// All keys hash to this slot.
     Slot(u16),
-    /// Keys of several slots: a command for each.
+    /// The keys hash to several slots, and the command is split into one per slot.
     Slots,
-    /// All primaries.
+    /// The command is sent to all primaries.
     AllShards,
-    /// All nodes.
+    /// The command is sent to all nodes, including replicas.
     AllNodes,
 }
 
-/// What one node gets of a command.
+/// The part of a command that is sent to one node.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Part {
-    /// The slot of its keys.
+    /// The hash slot of this part's keys, if it has any.
     pub slot: Option<u16>,
-    /// Which node, as a place in the map.
+    /// The destination, as an index into the slot map's nodes.
     pub node: u16,
-    /// Which arguments, by their places in the whole command, in order; its name is the first.
+    /// This part's arguments in order, as indices into the original command. The first is the command name.
     pub arguments: Vec<u32>,
-    /// Which of the command's keys these are, counted from 0.
+    /// This part's keys, as indices into the original command's list of keys.
     pub keys: Vec<u32>,
 }
 
 impl Part {
-    /// The arguments themselves.
+    /// Returns this part's arguments, selected from the original command `argv`.
     pub fn argv<'a, A: AsRef<[u8]>>(&self, argv: &'a [A]) -> Vec<&'a [u8]> {
         let mut arguments = Vec::with_capacity(self.arguments.len());
         arguments.extend(
@@ -101,37 +101,38 @@ impl Part {
     }
 }
 
-/// Where a command goes.
+/// The routing plan of a command: its destinations, and the arguments for each.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Plan {
-    /// The command.
+    /// The command's metadata.
     #[cfg_attr(feature = "serde", serde(with = "by_name"))]
     pub command: &'static CommandInfo,
-    /// What it is about.
+    /// The part of the cluster that the command addresses.
     pub scope: Scope,
-    /// Who gets what. Parts for one node stand together, so that they leave in one write.
+    /// The parts to send. Parts for the same node are adjacent, so that they can be sent in one write.
     pub parts: Vec<Part>,
-    /// How many keys the command has.
+    /// The number of keys in the command.
     pub keys: u32,
 }
 
 impl Plan {
-    /// What becomes of the replies.
+    /// Returns the rule for combining the parts' replies.
     pub fn response_policy(&self) -> ResponsePolicy {
         self.command.response_policy
     }
 }
 
-/// Plans where a command goes: its keys' slots, its tips and the map decide. Reads go where `reads` says.
+/// Plans the routing of a command from its keys' slots, its command tips and `map`. `reads` chooses the node for a
+/// read-only command.
 ///
-/// A command whose tips allow it is split by slot, even where one node serves several of them, because the server takes keys of one slot
-/// only. What is split is not atomic any more. `MSETNX` and `MSETEX` are not split, although their tips say so: all or nothing is what they are
-/// for.
+/// If its tips allow it, a command is split by slot, even when one node serves several of the slots, because a server
+/// only accepts keys of one slot per command. A split command is no longer atomic. `MSETNX` and `MSETEX` are never
+/// split, despite their tips, because their purpose is to set all keys or none.
 ///
 /// # Errors
-/// [`PlanError`].
+/// [`PlanError`] if the command is unknown or invalid, spans slots but cannot be split, or has no node to go to.
 ///
 /// ```
 /// use quorate::cluster::{Address, ReadPolicy, ReadRouter, SlotMap, plan};
@@ -151,7 +152,7 @@ pub fn plan<A: AsRef<[u8]>>(argv: &[A], map: &SlotMap, reads: &mut ReadRouter) -
     plan_known(command, known_keys(command, argv)?, argv, map, reads)
 }
 
-/// [`plan`], of a command whose keys are known.
+/// Like [`plan`], for a command whose keys are already known.
 pub(super) fn plan_known<A: AsRef<[u8]>>(
     command: &'static CommandInfo,
     keys: Vec<KeyPosition>,
@@ -202,7 +203,7 @@ pub(super) fn plan_known<A: AsRef<[u8]>>(
     })
 }
 
-/// The plan of a command that its caller sends to whoever serves `slot`, whatever it is: it is taken for one that writes.
+/// Plans any command for the owner of `slot`. The command is treated as a write.
 pub(super) fn plan_for_slot(slot: u16, arguments: usize, map: &SlotMap) -> Result<Plan, PlanError> {
     let command = &CommandInfo::UNKNOWN;
     let node = node_for(command, slot, map, &mut ReadRouter::default())?;
@@ -220,7 +221,7 @@ pub(super) fn plan_for_slot(slot: u16, arguments: usize, map: &SlotMap) -> Resul
     })
 }
 
-/// The slot of each key. Many that stand together are hashed together.
+/// Returns the slot of each key. Consecutive keys are hashed as a batch.
 fn slots_of<A: AsRef<[u8]>>(argv: &[A], keys: &[KeyPosition]) -> Vec<u16> {
     let first = keys.first().map_or(0, |key| key.index);
     if (first..).zip(keys).all(|(index, key)| key.index == index) {
@@ -230,7 +231,8 @@ fn slots_of<A: AsRef<[u8]>>(argv: &[A], keys: &[KeyPosition]) -> Vec<u16> {
     slots.collect()
 }
 
-/// One that says how many keys it has (`MSETEX`) would say too many in each part, and is all or nothing too.
+/// Returns whether a command may be split by slot. One with a key count (`MSETEX`) may not: the count would be wrong in
+/// each part, and the command is all-or-nothing.
 fn splits(command: &CommandInfo) -> bool {
     let counts = command
         .keys
@@ -249,7 +251,7 @@ fn node_for(command: &CommandInfo, slot: u16, map: &SlotMap, reads: &mut ReadRou
     node.ok_or(PlanError::SlotUnserved { slot })
 }
 
-/// A command for each slot, those for one node together, in the order in which the keys name the nodes.
+/// Splits a command into one part per slot. Parts are sorted by node index, then by the position of their first key.
 fn split(
     length: usize,
     command: &'static CommandInfo,
@@ -259,7 +261,8 @@ fn split(
     reads: &mut ReadRouter,
 ) -> Result<Vec<Part>, PlanError> {
     let groups = SlotGroups::new(slots);
-    // Nodes are chosen in the order in which the keys name the slots, for some take turns.
+    // Choose nodes in the order in which the slots first occur among the keys, because round-robin depends on the
+    // order.
     let mut begins = alloc::vec![None; keys.len()];
     for (group, (_, members)) in groups.iter().enumerate() {
         begins[members[0] as usize] = Some(group as u16);
@@ -279,7 +282,7 @@ fn split(
         let mut arguments = Vec::with_capacity(before_keys as usize + members.len() * each);
         arguments.extend(0..before_keys);
         for &nth in members {
-            // What follows a key belongs to it, up to the next: the value of MSET.
+            // The arguments up to the next key belong to this key, such as the value in MSET.
             let next = keys.get(nth as usize + 1).map_or(length as u32, |next| next.index);
             arguments.extend(keys[nth as usize].index..next);
         }
@@ -293,7 +296,7 @@ fn split(
     Ok(parts.collect())
 }
 
-/// The primaries that can be reached, in the order of the map; those without slots too.
+/// Returns the primaries with a known address in map order, including those without slots.
 fn primaries(map: &SlotMap) -> Vec<u16> {
     let reachable = |place: &u16| map.node(*place).is_some_and(|node| node.address.is_some());
     map.shards()
@@ -303,7 +306,7 @@ fn primaries(map: &SlotMap) -> Vec<u16> {
         .collect()
 }
 
-/// The nodes that can be reached.
+/// Returns all nodes with a known address.
 fn everyone(map: &SlotMap) -> Vec<u16> {
     let reachable = |place: &u16| map.node(*place).is_some_and(|node| node.address.is_some());
     (0..map.nodes().len() as u16).filter(reachable).collect()

@@ -1,4 +1,4 @@
-//! Sharded pub/sub across a cluster that changes: who is subscribed where, and where it should be.
+//! Tracks sharded pub/sub subscriptions, and moves them when their slots move.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
@@ -9,7 +9,7 @@ use crate::cluster::map::SlotMap;
 use crate::hash::{self, pinned};
 use crate::resp::Value;
 
-/// What [`ShardSubscriptions`] wants done, in order.
+/// An output of [`ShardSubscriptions`]. Carry out the outputs in order.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -17,36 +17,36 @@ use crate::resp::Value;
 pub enum SubscriptionOutput {
     /// Send `SSUBSCRIBE` with these channels, all of one slot, to a node.
     Subscribe {
-        /// Which node.
+        /// The address of the node to send to.
         node: Address,
-        /// Which channels.
+        /// The channels to subscribe to.
         channels: Vec<Vec<u8>>,
     },
     /// Send `SUNSUBSCRIBE` with these channels, all of one slot, to a node.
     Unsubscribe {
-        /// Which node.
+        /// The address of the node to send to.
         node: Address,
-        /// Which channels.
+        /// The channels to unsubscribe from.
         channels: Vec<Vec<u8>>,
     },
-    /// Ask for a new map, and hand it to [`ShardSubscriptions::topology`].
+    /// Fetch a new slot map, and pass it to [`ShardSubscriptions::topology`].
     Refresh,
-    /// A message came.
+    /// A message arrived on a subscribed channel.
     Message {
-        /// On which channel.
+        /// The channel name.
         channel: Vec<u8>,
-        /// What it says.
+        /// The message payload.
         payload: Vec<u8>,
     },
-    /// From here to the next [`Resubscribed`](Self::Resubscribed), messages on the channel may be missed: its slot moved, or the
-    /// connection was lost.
+    /// A subscription was interrupted, because its slot moved or its connection was lost. Messages may be missed until
+    /// the next [`Resubscribed`](Self::Resubscribed).
     Interrupted {
-        /// Which channel.
+        /// The channel name.
         channel: Vec<u8>,
     },
-    /// Messages on the channel come again, or for the first time.
+    /// A node confirmed a subscription, for the first time or after an interruption.
     Resubscribed {
-        /// Which channel.
+        /// The channel name.
         channel: Vec<u8>,
     },
 }
@@ -55,11 +55,11 @@ pub enum SubscriptionOutput {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Standing {
-    /// Nobody was asked yet.
+    /// No `SSUBSCRIBE` was sent yet.
     Wanted,
-    /// A node was asked.
+    /// `SSUBSCRIBE` was sent, and is not confirmed yet.
     Asked,
-    /// A node said yes.
+    /// The node confirmed the subscription.
     Confirmed,
 }
 
@@ -71,10 +71,11 @@ struct Channel {
     standing: Standing,
 }
 
-/// Keeps subscriptions to sharded channels where their slots are.
+/// Keeps each sharded pub/sub subscription on the node that serves its channel's slot.
 ///
-/// A server whose slot leaves sends `sunsubscribe` unasked, which looks like the answer to a question (valkey#1066); what tells them
-/// apart is whether there was one. Channels of several slots are never named in one command, for the server would refuse it.
+/// When a slot moves away, the server sends an unsolicited `sunsubscribe`, which looks like the reply to `SUNSUBSCRIBE`
+/// (valkey#1066). The two are distinguished by whether such a command is pending. A command never mixes channels of
+/// different slots, because the server would reject it.
 ///
 /// ```
 /// use quorate::cluster::{Address, ShardSubscriptions, SlotMap, SubscriptionOutput};
@@ -98,18 +99,18 @@ struct Channel {
 pub struct ShardSubscriptions {
     map: SlotMap,
     channels: BTreeMap<Vec<u8>, Channel>,
-    /// `SUNSUBSCRIBE`s whose answers are to come, by node and channel.
+    /// The `SUNSUBSCRIBE`s that await a reply, by node and channel.
     leaving: BTreeSet<(Address, Vec<u8>)>,
     outputs: VecDeque<SubscriptionOutput>,
 }
 
 impl ShardSubscriptions {
-    /// No subscriptions, and no map.
+    /// Creates a tracker with no subscriptions and an empty slot map.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Subscribes to channels. Those that are subscribed to already stay so.
+    /// Subscribes to channels. Existing subscriptions are unaffected.
     pub fn subscribe<C: AsRef<[u8]>>(&mut self, channels: &[C]) {
         for channel in channels {
             self.channels.entry(channel.as_ref().to_vec()).or_insert(Channel {
@@ -120,7 +121,7 @@ impl ShardSubscriptions {
         self.settle();
     }
 
-    /// Ends subscriptions.
+    /// Unsubscribes from channels.
     pub fn unsubscribe<C: AsRef<[u8]>>(&mut self, channels: &[C]) {
         let mut leaving = BTreeMap::new();
         for channel in channels {
@@ -137,13 +138,14 @@ impl ShardSubscriptions {
         }
     }
 
-    /// Takes a new map: what is subscribed to at the wrong node goes to the right one.
+    /// Sets a new slot map, and moves each subscription to the node that now serves its slot.
     pub fn topology(&mut self, map: &SlotMap) {
         self.map = map.clone();
         self.settle();
     }
 
-    /// A push from a node: `ssubscribe`, `sunsubscribe` or `smessage`. Others are not looked at. In RESP2 it is an array.
+    /// Call this with each push message from a node (an array in RESP2). Handles `ssubscribe`, `sunsubscribe` and
+    /// `smessage`, and ignores the rest.
     pub fn push(&mut self, node: &Address, push: &Value) {
         let (Value::Push(items) | Value::Array(items)) = push else {
             return;
@@ -168,7 +170,7 @@ impl ShardSubscriptions {
             }
             b"sunsubscribe" if self.leaving.remove(&(node.clone(), name.to_vec())) => {}
             b"sunsubscribe" => {
-                // Nobody asked: the slot left the node.
+                // Unsolicited: the slot has moved away from the node.
                 self.interrupt(node, Some(name));
                 self.outputs.push_back(SubscriptionOutput::Refresh);
             }
@@ -186,7 +188,8 @@ impl ShardSubscriptions {
         }
     }
 
-    /// A node refused `SSUBSCRIBE` for a channel (`MOVED`, `CLUSTERDOWN`): it is asked again when there is a new map.
+    /// Call this when a node rejects `SSUBSCRIBE` for these channels (`MOVED`, `CLUSTERDOWN`). They are retried with
+    /// the next slot map.
     pub fn refused<C: AsRef<[u8]>>(&mut self, node: &Address, channels: &[C]) {
         for channel in channels {
             self.interrupt(node, Some(channel.as_ref()));
@@ -194,19 +197,19 @@ impl ShardSubscriptions {
         self.outputs.push_back(SubscriptionOutput::Refresh);
     }
 
-    /// The connection to a node was lost, and its subscriptions with it.
+    /// Call this when the connection to a node is lost. Its subscriptions are restored with the next slot map.
     pub fn lost(&mut self, node: &Address) {
         self.leaving.retain(|(at, _)| at != node);
         self.interrupt(node, None);
         self.outputs.push_back(SubscriptionOutput::Refresh);
     }
 
-    /// The next thing to do.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<SubscriptionOutput> {
         self.outputs.pop_front()
     }
 
-    /// The channels that messages come from now.
+    /// Returns the channels whose subscriptions are currently confirmed.
     pub fn standing(&self) -> impl Iterator<Item = &[u8]> {
         let standing = self
             .channels
@@ -215,12 +218,12 @@ impl ShardSubscriptions {
         standing.map(|(name, _)| name.as_slice())
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the whole state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
 
-    /// Channels of a node wait for the next map.
+    /// Resets a node's subscriptions, or only the one to `only`. They wait for the next map.
     fn interrupt(&mut self, node: &Address, only: Option<&[u8]>) {
         for (name, channel) in &mut self.channels {
             if channel.node.as_ref() == Some(node) && only.is_none_or(|only| only == name) {
@@ -236,7 +239,7 @@ impl ShardSubscriptions {
         }
     }
 
-    /// Asks whoever should be asked: one command for each slot and node.
+    /// Subscribes each channel on the node that serves its slot, with one command per node and slot.
     fn settle(&mut self) {
         let mut leaving: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
         let mut coming: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();

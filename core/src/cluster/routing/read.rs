@@ -1,4 +1,4 @@
-//! Which node of a shard a read goes to.
+//! Chooses the node of a shard that serves a read.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -9,50 +9,51 @@ use crate::cluster::map::{ClusterNode, Health, Shard, SlotMap};
 use crate::hash::pinned;
 use crate::random::Random;
 
-/// Which node of a shard reads go to. Whoever reads from replicas may read what is out of date, and has to say `READONLY` to them
-/// once a connection.
+/// The policy for choosing which node of a shard serves a read. Reads from replicas may return stale data, and each
+/// connection to a replica must send `READONLY` once.
 #[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum ReadPolicy {
-    /// The primary alone.
+    /// Read from the primary only.
     #[default]
     Primary,
-    /// The replicas in turn; the primary if there is none.
+    /// Read from the replicas in turn, or from the primary if there are none.
     RoundRobinReplicas,
-    /// All nodes in turn.
+    /// Read from the primary and the replicas in turn.
     RoundRobin,
-    /// Any replica; the primary if there is none.
+    /// Read from a random replica, or from the primary if there are none.
     RandomReplica,
-    /// Any node.
+    /// Read from a random node, primary or replica.
     Random,
-    /// The node that answers soonest, of those that were measured; those that were not come first, so that they are.
+    /// Read from the node with the lowest measured latency. Unmeasured nodes come first, so that they get measured.
     LowestLatency,
-    /// The replicas of a zone in turn, then those of others, then the primary.
+    /// Read from the replicas in this availability zone in turn. Fall back to the other replicas, then to the primary.
     Zone(String),
-    /// The replicas of a zone in turn, then its primary, then the replicas of others, then the primary.
+    /// Read from the replicas in this availability zone in turn. Fall back to the primary if it is in the zone, then to
+    /// the other replicas, then to the primary.
     ZoneWithPrimary(String),
 }
 
-/// Chooses nodes for reads, by one policy. It is a plain value: the same seed and questions give the same choices.
+/// Chooses nodes for reads according to a policy. It is deterministic: the same seed and calls give the same choices.
 #[pinned("ReadRouter policy random turns latencies first_turn")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ReadRouter {
     policy: ReadPolicy,
     random: Random,
-    /// How often each shard's turn came, by the name or address of its primary, so that a new map changes nothing.
+    /// Each shard's round-robin counter. Keyed by the primary's ID or address, so that it survives a new map.
     turns: BTreeMap<String, u32>,
-    /// Microseconds, smoothed, by the node's name or address.
+    /// Smoothed latencies in microseconds, by node ID or address.
     latencies: BTreeMap<String, u64>,
-    /// Where each shard's turns begin.
+    /// The initial value of each round-robin counter.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) first_turn: Added<u32, 4>,
 }
 
 impl ReadRouter {
-    /// One that goes by that policy. The seed decides what is random.
+    /// Creates a read router with the given policy. `seed` determines its random choices.
     pub fn new(policy: ReadPolicy, seed: u64) -> Self {
         Self {
             policy,
@@ -63,13 +64,13 @@ impl ReadRouter {
         }
     }
 
-    /// The policy.
+    /// Returns the read policy.
     pub fn policy(&self) -> &ReadPolicy {
         &self.policy
     }
 
-    /// Takes in how long a node took to answer, in microseconds. What is kept is a moving average in which the latest counts for an
-    /// eighth, as TCP's is.
+    /// Records a latency sample in microseconds for the node with this ID (or address, if it has no ID). The latency is
+    /// a moving average in which the latest sample has weight 1/8, as in TCP.
     pub fn measured(&mut self, node: &str, microseconds: u64) {
         match self.latencies.get_mut(node) {
             Some(known) => *known = *known - *known / 8 + microseconds / 8,
@@ -79,11 +80,11 @@ impl ReadRouter {
         }
     }
 
-    /// The node of a shard that the next read goes to, as a place in the map. Nodes that failed or load their data are passed over as
-    /// long as there is another; `None` if the shard has no node that can be reached.
+    /// Chooses the node of `shard` for the next read, and returns its index in `map`. Replicas that are not online are
+    /// skipped unless there is no other node. Returns `None` if no node of the shard has a known address.
     pub fn choose(&mut self, map: &SlotMap, shard: &Shard) -> Option<u16> {
         let usable = |place: &u16| map.node(*place).is_some_and(|node| node.address.is_some());
-        // By far the commonest, and ten thousand keys ask thousands of times.
+        // Fast path for the most common policy: a command with 10,000 keys calls this thousands of times.
         if self.policy == ReadPolicy::Primary
             && let Some(primary) = shard.primary.filter(usable)
         {
@@ -96,7 +97,7 @@ impl ReadRouter {
         }
         let all: Vec<u16> = shard.replicas.iter().copied().filter(usable).collect();
         let well: Vec<u16> = all.iter().copied().filter(well).collect();
-        // A replica that does badly is better than none only if there is no primary either.
+        // Unhealthy replicas are only used if there is neither a healthy one nor a primary.
         let replicas = if well.is_empty() && primary.is_none() {
             all
         } else {

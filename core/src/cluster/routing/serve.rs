@@ -1,95 +1,98 @@
-//! What a node does with a command that comes to it (`getNodeByQuery`): serve it, or say where it should go.
+//! The server's decision to serve, redirect or reject a command (`getNodeByQuery`).
 
 use core::fmt;
 
 use crate::cluster::address::Address;
 
-/// Whose a slot is, to a node.
+/// The owner of a slot, from one node's point of view.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Owner {
-    /// Nobody's.
+    /// The slot is unassigned.
     Nobody,
-    /// The node's own.
+    /// This node owns the slot.
     Me,
-    /// The node's primary's: the node is a replica.
+    /// This node is a replica, and its primary at this address owns the slot.
     MyPrimary(Address),
-    /// Another's.
+    /// Another node, at this address, owns the slot.
     Other(Address),
 }
 
-/// What a node knows of the slot that a command is about.
+/// A node's state for the slot that a command addresses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct SlotServing {
-    /// Whose it is.
+    /// The owner of the slot.
     pub owner: Owner,
-    /// Where it is going, if the node gives it away, or if its primary does and it knows that, as replicas of Valkey do since version 8.
+    /// The migration's target, if the node is migrating the slot. Also set on a replica that knows of its primary's
+    /// migration, as replicas do since Valkey 8.
     pub migrating_to: Option<Address>,
-    /// Whether the node is taking it over.
+    /// Whether the node is importing the slot.
     pub importing: bool,
 }
 
-/// What a node is asked, and how it stands.
+/// The properties of a command, its connection and the node that determine whether the node serves the command.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Asked {
-    /// How many keys the command has, or all commands of a transaction.
+    /// The number of keys in the command, or in all commands of a transaction.
     pub keys: u32,
-    /// How many of them differ from each other.
+    /// The number of distinct keys.
     pub distinct_keys: u32,
-    /// How many of them the node does not hold. Of channels it is of no account: they are not held at all.
+    /// The number of keys that the node does not hold. Ignored for sharded pub/sub, because channels are not stored.
     pub missing_keys: u32,
-    /// Whether they belong to several slots.
+    /// Whether the keys hash to more than one slot.
     pub several_slots: bool,
-    /// Whether it writes.
+    /// Whether the command writes.
     pub write: bool,
-    /// Whether it is about sharded pub/sub.
+    /// Whether the command is a sharded pub/sub command.
     pub pubsub_shard: bool,
-    /// Whether it is `MIGRATE`, which is about keys that are on their way.
+    /// Whether the command is `MIGRATE`, which is allowed on an open slot.
     pub migrate: bool,
-    /// Whether `ASKING` came right before it, or it counts as if.
+    /// Whether `ASKING` directly preceded the command, or the command implies it.
     pub asking: bool,
-    /// Whether the connection said `READONLY`.
+    /// Whether the connection has sent `READONLY`.
     pub readonly: bool,
-    /// Whether the node takes the cluster to be down.
+    /// Whether the node considers the cluster down.
     pub cluster_down: bool,
-    /// `cluster-allow-reads-when-down`. The server's default is no.
+    /// The setting `cluster-allow-reads-when-down`. The server's default is no.
     pub allow_reads_when_down: bool,
-    /// `cluster-allow-pubsubshard-when-down`. The server's default is yes.
+    /// The setting `cluster-allow-pubsubshard-when-down`. The server's default is yes.
     pub allow_pubsub_when_down: bool,
 }
 
-/// What a node does with a command. `Display` is the error that it answers, as the server writes it.
+/// A node's decision to serve, redirect or reject a command.
+///
+/// `Display` formats the error reply as the server does.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Decision {
-    /// It serves it.
+    /// The node serves the command.
     Serve,
-    /// The slot is another's.
+    /// `MOVED`: another node owns the slot.
     Moved {
-        /// Which.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// Whose.
+        /// The address of the slot's owner.
         address: Address,
     },
-    /// The keys went to where the slot is going.
+    /// `ASK`: the slot is migrating, and this node has none of the keys.
     Ask {
-        /// Which.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
-        /// Where.
+        /// The address of the migration's target.
         address: Address,
     },
-    /// Some keys are here and some are not.
+    /// `TRYAGAIN`: the slot is being migrated, and this node lacks some of the keys.
     TryAgain,
-    /// The keys belong to several slots.
+    /// `CROSSSLOT`: the keys hash to different slots.
     CrossSlot,
-    /// The slot is nobody's.
+    /// `CLUSTERDOWN`: the slot is unassigned.
     SlotUnserved,
-    /// The cluster is down.
+    /// `CLUSTERDOWN`: the cluster is down.
     ClusterDown,
-    /// The cluster is down, and takes reads alone.
+    /// `CLUSTERDOWN`: the cluster is down and only accepts reads.
     ClusterDownReadOnly,
 }
 
@@ -108,7 +111,8 @@ impl fmt::Display for Decision {
     }
 }
 
-/// What a node does with a command whose (first) key belongs to `slot`. The order of the questions is the server's, and it matters.
+/// Decides whether a node serves, redirects or rejects a command whose first key hashes to `slot`. The checks run in
+/// the server's order, which affects the result.
 pub fn decide(slot: u16, serving: &SlotServing, asked: &Asked) -> Decision {
     if asked.keys == 0 {
         return Decision::Serve;

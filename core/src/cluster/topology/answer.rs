@@ -1,29 +1,29 @@
-//! What a map is read from: a reply that owns itself, or one where it lies.
+//! A common interface to owned and borrowed replies.
 
 use alloc::borrow::Cow;
 use core::{fmt, iter};
 
 use crate::resp::{Kind, Value, View};
 
-/// The answer of a server, as a [`SlotMap`](crate::cluster::SlotMap) is read from it: a [`Value`], or a decoder's [`View`], of which
-/// nothing has to be copied first. Attributes are of no account to it.
+/// A server reply from which a [`SlotMap`](crate::cluster::SlotMap) can be parsed: a [`Value`], or a decoder's
+/// [`View`], which avoids copying. RESP3 attributes are ignored.
 pub trait Reply<'a>: Copy + fmt::Display {
-    /// The elements of an array or a set.
+    /// Returns the elements of an array or a set, or `None` for other types.
     fn elements(self) -> Option<impl Iterator<Item = Self>>;
 
-    /// The names and values of a map. RESP2 has it as an array of both in turn.
+    /// Returns the keys and values of a map, or of a RESP2 array in which they alternate. Returns `None` otherwise.
     fn fields(self) -> Option<impl Iterator<Item = (Self, Self)>>;
 
-    /// The bytes of a string of any kind, errors included.
+    /// Returns the bytes of any kind of string, including errors, or `None` for other types.
     fn bytes(self) -> Option<Cow<'a, [u8]>>;
 
-    /// The value of an integer.
+    /// Returns the value of an integer, or `None` for other types.
     fn integer(self) -> Option<i64>;
 
-    /// Whether there is nothing.
+    /// Returns whether the reply is null.
     fn is_null(self) -> bool;
 
-    /// Whether the server refused.
+    /// Returns whether the reply is an error.
     fn is_error(self) -> bool;
 }
 
@@ -91,7 +91,7 @@ impl<'a> Reply<'a> for View<'a> {
 
     #[inline]
     fn bytes(self) -> Option<Cow<'a, [u8]>> {
-        // Strings in chunks are rare, and no server sends one here.
+        // Streamed strings are rare, and no server sends one in these replies.
         self.as_bytes().map(Cow::Borrowed).or_else(|| self.to_bytes())
     }
 

@@ -1,40 +1,40 @@
-//! Why an answer is no map.
+//! Errors from parsing a topology reply.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
-/// Why an answer about the cluster's shape cannot be read. Nothing of it is used.
+/// An error from parsing the reply to `CLUSTER SLOTS`, `SHARDS` or `NODES`. No part of the reply is used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum TopologyError {
-    /// The server refused the question, for example because it is no cluster.
+    /// The server replied with this error, for example because cluster mode is disabled.
     #[error("the server refused: {0}")]
     Refused(String),
-    /// Something has another shape than it should.
+    /// A part of the reply has an unexpected type or value.
     #[error("{place}: expected {expected}, found {found}")]
     Unexpected {
-        /// Where in the answer: `reply[2][0]`, or `line 3`.
+        /// The location in the reply, such as `reply[2][0]` or `line 3`.
         place: String,
-        /// What should be there.
+        /// A description of the expected value.
         expected: &'static str,
-        /// What is.
+        /// The actual value, cut to 80 characters.
         found: String,
     },
-    /// Two shards claim one slot.
+    /// Two shards claim the same slot.
     #[error("{place}: slot {slot} belongs to another shard already")]
     SlotTwice {
-        /// Where in the answer it is claimed again.
+        /// The location of the second claim in the reply.
         place: String,
-        /// Which slot.
+        /// The hash slot, from 0 to 16383.
         slot: u16,
     },
-    /// More nodes than a map has room for, which is 65,534.
+    /// The reply lists too many nodes: node indices end at 65,534.
     #[error("there are more nodes than a map has room for")]
     TooManyNodes,
 }
 
 impl TopologyError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Refused(_) => "refused",
@@ -45,7 +45,7 @@ impl TopologyError {
     }
 }
 
-/// Where in an answer something stands. It is written out only if something is wrong there.
+/// A location in a reply. It is only formatted when there is an error.
 #[derive(Clone, Copy)]
 pub(super) enum Place<'a> {
     Reply,
@@ -72,7 +72,7 @@ impl Place<'_> {
     }
 
     pub(super) fn expected(&self, expected: &'static str, found: impl Into<String>) -> TopologyError {
-        // What was found may be of any length: its beginning says enough.
+        // The value may be of any length, and its beginning is enough to identify it.
         let found: String = found.into();
         TopologyError::Unexpected {
             place: self.text(),

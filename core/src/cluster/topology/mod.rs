@@ -1,4 +1,4 @@
-//! From what servers say of a cluster to a [`SlotMap`](super::SlotMap): `CLUSTER SLOTS`, `SHARDS` and `NODES`.
+//! Parses the replies to `CLUSTER SLOTS`, `SHARDS` and `NODES` into a [`SlotMap`](super::SlotMap).
 
 mod answer;
 mod error;

@@ -1,4 +1,4 @@
-//! Reading `CLUSTER NODES`, and the node's own file of the same form.
+//! Parses `CLUSTER NODES` and `nodes.conf`, which has the same format.
 
 use alloc::borrow::ToOwned;
 use alloc::vec::Vec;
@@ -9,10 +9,10 @@ use crate::cluster::SLOTS;
 use crate::cluster::address::{Address, number, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, OpenSlot, OpenWay, Shard, SlotMap};
 
-/// What a line says beside the node itself.
+/// One parsed line.
 struct Line<'a> {
     node: ClusterNode,
-    /// The primary's name, of a replica.
+    /// For a replica, the ID of its primary.
     primary: Option<&'a str>,
     slots: Vec<(u16, u16)>,
     open: Vec<OpenSlot>,
@@ -20,13 +20,14 @@ struct Line<'a> {
 }
 
 impl SlotMap {
-    /// Reads the text of `CLUSTER NODES`. `asked` is the address of the node that gave it, for hosts that it leaves out and ports that it says
-    /// are 0.
+    /// Parses the text of `CLUSTER NODES` or `nodes.conf`. `asked` is the address of the queried node. It replaces
+    /// empty hosts and ports of 0.
     ///
-    /// Nodes whose handshake is under way are not members yet, and are left out. The line `vars ...` of a node's own file is too.
+    /// Nodes that are still in the handshake are not members yet, and are skipped. So is the `vars ...` line of
+    /// `nodes.conf`.
     ///
     /// # Errors
-    /// [`TopologyError`].
+    /// [`TopologyError`] if the text is an error reply, is malformed, or gives a slot to two shards.
     ///
     /// ```
     /// use quorate::cluster::{Address, SlotMap};
@@ -57,7 +58,7 @@ impl SlotMap {
     }
 }
 
-/// Returns the error that was saved in place of the nodes: as on the wire, or as `redis-cli` prints it.
+/// Returns the message if `text` is an error reply, in wire format or as `redis-cli` prints it.
 fn refusal(text: &str) -> Option<&str> {
     let text = text.trim_start_matches('\u{feff}').trim();
     let has_code = |code: &&str| text.strip_prefix(*code).is_some_and(|rest| rest.starts_with(' '));
@@ -102,7 +103,7 @@ fn assemble(lines: Vec<Line<'_>>) -> Result<SlotMap, TopologyError> {
     Ok(map)
 }
 
-/// The primary at the end of a chain of replicas, which may be a circle while a failover goes on.
+/// Returns the ID of the primary at the end of a chain of replicas. The chain may be a cycle during a failover.
 fn primary_of<'a>(line: &Line<'a>, lines: &[Line<'a>]) -> Option<&'a str> {
     let mut id = line.primary?;
     for _ in 0..lines.len() {
@@ -115,7 +116,8 @@ fn primary_of<'a>(line: &Line<'a>, lines: &[Line<'a>]) -> Option<&'a str> {
     None
 }
 
-/// `id ip:port@bus[,hostname[,name=value...]] flags primary ping pong epoch link slots...`. `None` for a node that is none yet.
+/// Parses `id ip:port@bus[,hostname[,name=value...]] flags primary ping pong epoch link slots...`. Returns `None` for a
+/// node in the handshake.
 fn parse_line<'a>(
     words: &[&'a str],
     number_of_line: usize,
@@ -169,13 +171,14 @@ fn read_place(
     let address = parts.next().unwrap_or("");
     let (address, bus) = match address.split_once('@') {
         Some((address, bus)) => (address, Some(number::<u16>(bus.as_bytes()).ok_or_else(wrong)?)),
-        // Before 4.0 the bus port was not told.
+        // Servers before 4.0 do not list the bus port.
         None => (address, None),
     };
     let mut address = Address::parse(address).ok_or_else(wrong)?;
     node.bus_port = bus.filter(|port| *port != 0);
     node.hostname = parts.next().filter(|name| !name.is_empty()).map(ToOwned::to_owned);
-    // Valkey's file has what a node announces to clients in fields. Its `CLUSTER NODES` has it in the address.
+    // Valkey's `nodes.conf` has the announced client address in auxiliary fields. Its `CLUSTER NODES` puts it in the
+    // address itself.
     let client_ip = if asked.host.contains(':') {
         "client-ipv6"
     } else {
@@ -198,7 +201,7 @@ fn read_place(
     node.tls_port = client_tls_port.or(node.tls_port);
     node.ip = (!address.host.is_empty()).then(|| address.host.clone());
     if address.port == 0 {
-        // The node's own file has the port for TLS apart.
+        // `nodes.conf` lists the TLS port in a separate field.
         address.port = match node.tls_port.take() {
             Some(port) => port,
             None => port_or(0, &address.host, asked.port),
@@ -210,7 +213,7 @@ fn read_place(
     Ok(())
 }
 
-/// `5`, `0-5460`, `[93->-id]` or `[77-<-id]`.
+/// Parses `5`, `0-5460`, `[93->-id]` or `[77-<-id]`.
 fn read_slots(line: &mut Line<'_>, word: &str, here: &Place<'_>) -> Result<(), TopologyError> {
     let wrong = || here.expected("slots as 5, 0-5460, [93->-id] or [77-<-id]", word);
     let slot = |text: &str| {

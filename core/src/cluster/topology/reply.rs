@@ -1,4 +1,4 @@
-//! Reading `CLUSTER SLOTS` and `CLUSTER SHARDS`, in either protocol.
+//! Parses `CLUSTER SLOTS` and `CLUSTER SHARDS`, in RESP2 or RESP3.
 
 use alloc::borrow::Cow;
 use alloc::collections::BTreeMap;
@@ -16,13 +16,13 @@ use crate::cluster::address::{Address, number, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, Shard, SlotMap};
 
 impl SlotMap {
-    /// Reads the answer to `CLUSTER SLOTS`. `asked` is the address of the node that gave it, for hosts that it leaves out and ports that it says
-    /// are 0.
+    /// Parses the reply to `CLUSTER SLOTS`. `asked` is the address of the queried node. It replaces empty hosts and
+    /// ports of 0.
     ///
-    /// A shard that comes in several ranges becomes one. Replicas that failed are not in the answer.
+    /// Ranges with the same primary become one shard. The server omits failed replicas from this reply.
     ///
     /// # Errors
-    /// [`TopologyError`].
+    /// [`TopologyError`] if the reply is an error, is malformed, or gives a slot to two shards.
     pub fn from_slots<'a>(reply: impl Reply<'a>, asked: &Address) -> Result<Self, TopologyError> {
         let (mut map, mut known) = (Self::new(), Known::default());
         let top = Place::Reply;
@@ -55,14 +55,14 @@ impl SlotMap {
         Ok(map)
     }
 
-    /// Reads the answer to `CLUSTER SHARDS` (Redis 7.0). `asked` is the address of the node that gave it, for hosts and ports that it leaves out;
-    /// if that is one for TLS, so are those of all nodes.
+    /// Parses the reply to `CLUSTER SHARDS` (Redis 7.0). `asked` is the address of the queried node. It replaces
+    /// missing hosts and ports. If it has a TLS port, the TLS ports of all nodes are used.
     ///
-    /// Failed nodes and shards without slots are in it. Of two primaries in one shard, the one that did not fail is meant: the other
-    /// is not back yet.
+    /// The reply includes failed nodes and shards without slots. If a shard lists two primaries, the one that has not
+    /// failed is used: the other has not rejoined yet.
     ///
     /// # Errors
-    /// [`TopologyError`].
+    /// [`TopologyError`] if the reply is an error, is malformed, or gives a slot to two shards.
     pub fn from_shards<'a>(reply: impl Reply<'a>, asked: &Address) -> Result<Self, TopologyError> {
         let mut map = Self::new();
         let top = Place::Reply;
@@ -92,7 +92,7 @@ impl SlotMap {
     }
 }
 
-/// The slots become the shard's. No two shards may claim one.
+/// Assigns the slots `first..=last` to a shard. Fails if another shard has claimed one of them.
 pub(super) fn claim(
     map: &mut SlotMap,
     first: u16,
@@ -112,11 +112,11 @@ pub(super) fn claim(
     }
 }
 
-/// What an answer told already, by name: it tells of a shard again with each of its ranges.
+/// The nodes and shards seen so far. `CLUSTER SLOTS` repeats a shard's nodes for each of its ranges.
 #[derive(Default)]
 struct Known {
     nodes: HashMap<String, u16, FixedState>,
-    /// By the primary.
+    /// Shard indices by the primary's node index.
     shards: BTreeMap<u16, u16>,
 }
 
@@ -133,7 +133,8 @@ impl Known {
         }
     }
 
-    /// The shard whose primary is the first of the nodes.
+    /// Returns the index of the shard whose primary is `nodes[0]`, creating it if needed. Adds the other nodes as
+    /// replicas.
     fn shard(&mut self, map: &mut SlotMap, nodes: &[u16]) -> Result<u16, TopologyError> {
         let primary = nodes.first().copied();
         let place = match primary.and_then(|primary| self.shards.get(&primary)) {
@@ -159,7 +160,8 @@ impl Known {
     }
 }
 
-/// A node becomes part of a shard, as its primary if it says so and none that is in better health is it.
+/// Adds a node to a shard. A node with the primary role becomes the primary, unless the shard has one that is at least
+/// as healthy.
 pub(super) fn join(map: &mut SlotMap, shard: &mut Shard, node: ClusterNode) -> Result<u16, TopologyError> {
     let (role, health) = (node.role, node.health);
     let place = map.add_node(node).ok_or(TopologyError::TooManyNodes)?;
@@ -174,7 +176,7 @@ pub(super) fn join(map: &mut SlotMap, shard: &mut Shard, node: ClusterNode) -> R
     Ok(place)
 }
 
-/// `[endpoint, port, id, metadata]`: before 4.0 two of them, before 7.0 three.
+/// Parses `[endpoint, port, id, metadata]`. Servers before 4.0 send two elements, and those before 7.0 three.
 fn slots_node<'a>(
     value: impl Reply<'a>,
     role: NodeRole,
@@ -219,7 +221,7 @@ fn shards_node<'a>(value: impl Reply<'a>, asked: &Address, here: &Place<'_>) -> 
             b"id" => node.id = text(value, &here)?.into(),
             b"port" => plain = Some(port_of(value, &here)?),
             b"tls-port" => tls = Some(port_of(value, &here)?),
-            // Some servers have nothing where they know no name.
+            // Some servers send null for an unknown name.
             b"endpoint" if !value.is_null() => endpoint = text(value, &here)?,
             b"ip" if !value.is_null() => node.ip = filled(text(value, &here)?),
             b"hostname" if !value.is_null() => node.hostname = filled(text(value, &here)?),
@@ -232,7 +234,7 @@ fn shards_node<'a>(value: impl Reply<'a>, asked: &Address, here: &Place<'_>) -> 
                 }
             }
             b"health" => {
-                // The server prints `fail` where its documents say `failed`.
+                // The server sends `fail`, though its documentation has `failed`.
                 node.health = match value.bytes().as_deref() {
                     Some(b"online") => Health::Online,
                     Some(b"loading") => Health::Loading,
@@ -247,7 +249,7 @@ fn shards_node<'a>(value: impl Reply<'a>, asked: &Address, here: &Place<'_>) -> 
             _ => {}
         }
     }
-    // The endpoint is what the server wants clients to use; a name comes before an address.
+    // The endpoint is the server's preference for clients. Next comes the host name, then the IP address.
     let host = [Some(&*endpoint), node.hostname.as_deref(), node.ip.as_deref()];
     let host = host.into_iter().flatten().find(|host| !host.is_empty()).unwrap_or("");
     node.address = usable(host, plain.or(tls).unwrap_or(0), asked);
@@ -255,8 +257,8 @@ fn shards_node<'a>(value: impl Reply<'a>, asked: &Address, here: &Place<'_>) -> 
     Ok(node)
 }
 
-/// Unlike `CLUSTER SLOTS` and `NODES`, which tell the ports of the kind that was asked, `CLUSTER SHARDS` tells both (`addNodeDetailsToShardReply`).
-/// Whoever asked a port for TLS goes on with those.
+/// Switches all addresses to TLS ports if `asked` has one. `CLUSTER SLOTS` and `NODES` report the kind of port that the
+/// client connected to, but `CLUSTER SHARDS` reports both (`addNodeDetailsToShardReply`).
 fn prefer_tls_if_asked(map: &mut SlotMap, asked: &Address) {
     let is_plain = |node: &ClusterNode| node.address.as_ref().is_some_and(|address| address.port == asked.port);
     let is_tls = |node: &ClusterNode| node.tls_port == Some(asked.port);
@@ -276,7 +278,7 @@ fn prefer_tls_if_asked(map: &mut SlotMap, asked: &Address) {
     }
 }
 
-/// The address, if it can be used: `?` stands for a name that the server does not know, nothing for the host that was asked.
+/// Returns the address if it is usable. The host `?` means unknown, and an empty host means the queried host.
 fn usable(host: &str, port: u16, asked: &Address) -> Option<Address> {
     let port = port_or(port, host, asked.port);
     (host != "?" && port != 0).then(|| Address::new(host, port).or_host(&asked.host))
@@ -301,7 +303,7 @@ fn elements<'a, R: Reply<'a>>(value: R, here: &Place<'_>) -> Result<impl Iterato
     value.elements().ok_or_else(|| unexpected(value, "an array", here))
 }
 
-/// The fields of a map. A name that is no text is none that is known.
+/// Returns the fields of a map. A key that is not a string becomes empty, so it matches no known field.
 fn fields<'a, R: Reply<'a>>(
     value: R,
     here: &Place<'_>,
@@ -311,7 +313,7 @@ fn fields<'a, R: Reply<'a>>(
     Ok(fields.map(|(name, value)| (name.bytes().unwrap_or_default(), value)))
 }
 
-/// Ranges of slots, the first and the last of each in turn.
+/// Parses a flat list of slot ranges, in which first and last slots alternate.
 fn ranges<'a>(value: impl Reply<'a>, here: &Place<'_>) -> Result<Vec<(u16, u16)>, TopologyError> {
     let slots = elements(value, here)?.enumerate();
     let slots = slots.map(|(index, value)| slot(value, &Place::Item(here, index)));

@@ -1,4 +1,4 @@
-//! The kernel for CPUs with PCLMULQDQ: 16 bytes a step.
+//! The kernel for CPUs with PCLMULQDQ. It processes 16 bytes per step.
 
 use core::arch::x86_64::{
     __m128i, _mm_bsrli_si128, _mm_clmulepi64_si128, _mm_cmpeq_epi8, _mm_cvtsi64_si128, _mm_cvtsi128_si64,
@@ -10,16 +10,16 @@ use super::super::portable::{remainder, short};
 use super::constants::{power, quotient_64};
 use crate::cluster::hash_tag;
 
-/// The CRC-16 of `bytes`.
+/// Returns the CRC-16 of `bytes`.
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 pub(super) fn checksum(bytes: &[u8]) -> u16 {
     sum::<false>(bytes).0
 }
 
-/// The CRC-16 of what is hashed of `key`.
+/// Returns the CRC-16 of the hashed part of `key`.
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 pub(super) fn key_checksum(key: &[u8]) -> u16 {
-    // A tag is mostly in front, and then the key need not be summed up first.
+    // A hash tag is usually at the start. In that case, skip the checksum of the whole key.
     if key.first() != Some(&b'{')
         && let (crc, false) = sum::<true>(key)
     {
@@ -28,7 +28,7 @@ pub(super) fn key_checksum(key: &[u8]) -> u16 {
     sum::<false>(hash_tag(key)).0
 }
 
-/// The same for many keys.
+/// Writes the [`key_checksum`] of each key to `out`.
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 pub(super) fn key_checksums<K: AsRef<[u8]>>(keys: &[K], out: &mut [u16]) {
     for (key, out) in keys.iter().zip(out) {
@@ -36,7 +36,7 @@ pub(super) fn key_checksums<K: AsRef<[u8]>>(keys: &[K], out: &mut [u16]) {
     }
 }
 
-/// The CRC-16 of `bytes` and, if `SCAN`, whether a `{` is among them.
+/// Returns the CRC-16 of `bytes` and, if `SCAN` is set, whether they contain a `{`.
 #[inline]
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 fn sum<const SCAN: bool>(bytes: &[u8]) -> (u16, bool) {
@@ -46,7 +46,7 @@ fn sum<const SCAN: bool>(bytes: &[u8]) -> (u16, bool) {
         scan.see(sum);
         return (finish_short(sum), scan.found());
     } else if let (true, Some(first), Some(last)) = (bytes.len() <= 16, bytes.first_chunk(), bytes.last_chunk()) {
-        // Overlapping loads; what the second has too is shifted out of the first.
+        // The loads overlap. The shared bytes are shifted out of the first.
         let first = u64::from_be_bytes(*first) >> (8 * (16 - bytes.len()));
         let sum = _mm_set_epi64x(first as i64, u64::from_be_bytes(*last) as i64);
         scan.see(sum);
@@ -57,11 +57,11 @@ fn sum<const SCAN: bool>(bytes: &[u8]) -> (u16, bool) {
     (finish(sum), scan.found())
 }
 
-/// More than 16 bytes, down to a sum of 16.
+/// Folds more than 16 bytes into a 16-byte sum.
 #[inline]
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 fn long<const SCAN: bool>(bytes: &[u8], scan: &mut Scan<SCAN>) -> __m128i {
-    // The first 1 to 16 bytes, so that whole blocks follow: loaded whole, and shifted.
+    // Take the first 1 to 16 bytes, so that whole blocks follow. Load a whole block and shift the excess out.
     let head = (bytes.len() - 1) % 16 + 1;
     let (front, mut rest) = bytes.split_at(head);
     let mut sum = match bytes.first_chunk() {
@@ -95,20 +95,20 @@ fn long<const SCAN: bool>(bytes: &[u8], scan: &mut Scan<SCAN>) -> __m128i {
     sum
 }
 
-/// Sixteen bytes as one big-endian number.
+/// Loads 16 bytes as one big-endian number.
 #[inline]
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 fn load(block: &[u8; 16]) -> __m128i {
-    // SAFETY: the block is 16 readable bytes, and the load asks for no alignment.
+    // SAFETY: `block` is 16 readable bytes, and the load needs no alignment.
     let bytes = unsafe { _mm_loadu_si128(block.as_ptr().cast()) };
     _mm_shuffle_epi8(bytes, _mm_set_epi64x(0x0001_0203_0405_0607, 0x0809_0A0B_0C0D_0E0F))
 }
 
-/// `number` without its last `count` bytes, at most 15.
+/// Shifts `number` right by `count` bytes, at most 15.
 #[inline]
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 fn shift_out(number: __m128i, count: usize) -> __m128i {
-    /// Any 16 of these in a row take bytes down; 0x80 gives a zero.
+    /// Any 16 consecutive entries form a shuffle mask that shifts right. 0x80 produces a zero byte.
     const DOWN: [u8; 32] = {
         let mut down = [0x80; 32];
         let mut i = 0;
@@ -120,13 +120,13 @@ fn shift_out(number: __m128i, count: usize) -> __m128i {
     };
     let (_, from) = DOWN.split_at(count);
     match from.first_chunk::<16>() {
-        // SAFETY: the chunk is 16 readable bytes, and the load asks for no alignment.
+        // SAFETY: the chunk is 16 readable bytes, and the load needs no alignment.
         Some(down) => _mm_shuffle_epi8(number, unsafe { _mm_loadu_si128(down.as_ptr().cast()) }),
         None => _mm_setzero_si128(),
     }
 }
 
-/// `sum * x^BITS`, not quite reduced.
+/// Returns `sum * x^BITS`, partially reduced.
 #[inline]
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 fn fold<const BITS: u32>(sum: __m128i) -> __m128i {
@@ -138,14 +138,14 @@ fn fold<const BITS: u32>(sum: __m128i) -> __m128i {
     )
 }
 
-/// A word's share of the quotient when nothing follows it: above the low 64 bits stands just a one, whose product is the word.
+/// The quotient multiplier for the last word. Its high part is 1, so the product with that part is the word itself.
 const LAST: i64 = {
     let (low, high) = quotient_64(0);
     assert!(high == 1);
     low
 };
 
-/// The checksum of the low 8 bytes of `sum`, if the others are zero.
+/// Returns the checksum of the low 8 bytes of `sum`. The other bytes must be zero.
 #[inline]
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 fn finish_short(sum: __m128i) -> u16 {
@@ -153,7 +153,7 @@ fn finish_short(sum: __m128i) -> u16 {
     remainder(_mm_cvtsi128_si64(_mm_xor_si128(_mm_bsrli_si128::<8>(product), sum)) as u64)
 }
 
-/// The checksum of the 16 bytes of `sum`.
+/// Returns the checksum of the 16 bytes of `sum`.
 #[inline]
 #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
 fn finish(sum: __m128i) -> u16 {
@@ -165,7 +165,7 @@ fn finish(sum: __m128i) -> u16 {
     remainder(_mm_cvtsi128_si64(quotient) as u64)
 }
 
-/// Looks for a `{` in everything that it sees, if `SCAN`.
+/// Records whether any scanned byte is a `{`. Does nothing unless `SCAN` is set.
 struct Scan<const SCAN: bool>(__m128i);
 
 impl<const SCAN: bool> Scan<SCAN> {

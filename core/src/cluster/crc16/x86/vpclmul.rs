@@ -1,5 +1,5 @@
-//! The kernel for CPUs with AVX-512 and VPCLMULQDQ: 64 bytes a step, and a key of up to 48 bytes without a loop or a branch on
-//! its length, since a masked load fills a register from the end of the key.
+//! The kernel for CPUs with AVX-512 and VPCLMULQDQ. It processes 64 bytes per step. A key of up to 48 bytes needs no
+//! loop or branch on its length, because a masked load aligns it with the end of a register.
 
 use core::arch::x86_64::{
     __m512i, _mm_cvtsi128_si64, _mm_xor_si128, _mm256_castsi256_si128, _mm256_extracti128_si256, _mm256_xor_si256,
@@ -13,7 +13,7 @@ use super::super::portable::remainder;
 use super::constants::{WANTED_48, power, quotient_48, quotient_64};
 use crate::cluster::hash_tag;
 
-/// The CRC-16 of `bytes`.
+/// Returns the CRC-16 of `bytes`.
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 pub(super) fn checksum(bytes: &[u8]) -> u16 {
     if is_short(bytes) {
@@ -23,13 +23,13 @@ pub(super) fn checksum(bytes: &[u8]) -> u16 {
     }
 }
 
-/// The CRC-16 of what is hashed of `key`.
+/// Returns the CRC-16 of the hashed part of `key`.
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 pub(super) fn key_checksum(key: &[u8]) -> u16 {
     one_key(key)
 }
 
-/// The same for many keys.
+/// Writes the [`key_checksum`] of each key to `out`.
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 pub(super) fn key_checksums<K: AsRef<[u8]>>(keys: &[K], out: &mut [u16]) {
     for (key, out) in keys.iter().zip(out) {
@@ -55,12 +55,13 @@ fn one_key(key: &[u8]) -> u16 {
     }
 }
 
-/// The checksum of what is hashed of a key with braces, at the end of a register; `open` is where its `{` are.
+/// Returns the checksum of the hashed part of a key that contains a `{`. The key is at the end of the register, and
+/// `open` is the bit mask of its `{` bytes.
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn finish_tag(bytes: __m512i, open: u64) -> u16 {
     let close = _mm512_cmpeq_epi8_mask(bytes, _mm512_set1_epi8(b'}' as i8));
-    // Each place after the first `{`; of those, each before the first `}`.
+    // The tag is the positions after the first `{` and before the first `}` that follows it.
     let after = !(open ^ open.wrapping_sub(1));
     let close = close & after;
     let tag = after & close.wrapping_sub(1) & !close;
@@ -70,14 +71,14 @@ fn finish_tag(bytes: __m512i, open: u64) -> u16 {
     finish_short(_mm512_maskz_mov_epi8(tag, bytes), close.trailing_zeros())
 }
 
-/// Whether there are 1 to 48 bytes. None at all are kept apart because their address may be anything, and a masked load from
-/// where no memory is reads nothing, but takes long to find that out.
+/// Returns whether there are 1 to 48 bytes. An empty slice is excluded because its pointer may be dangling: a masked
+/// load from unmapped memory reads nothing, but is slow.
 #[inline]
 fn is_short(bytes: &[u8]) -> bool {
     bytes.len().wrapping_sub(1) < 48
 }
 
-/// Up to 64 bytes at the end of a register; what is before them is zero. Callers know that it is 1 to 64, so the test goes.
+/// Loads 1 to 64 bytes into the end of a zeroed register. Callers guarantee the length, so the check is optimised away.
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn load_end(bytes: &[u8]) -> __m512i {
@@ -86,12 +87,12 @@ fn load_end(bytes: &[u8]) -> __m512i {
         return _mm512_setzero_si512();
     }
     let mask = u64::MAX << (64 - len);
-    // SAFETY: only the places in the mask are read, and those are exactly the bytes: the last `len` of the 64 places that end
-    // where the bytes end. The address of the places that are not read is only computed.
+    // SAFETY: the load only reads the bytes selected by the mask: the last `len` of the 64 bytes that end where `bytes`
+    // ends, which is exactly `bytes`. The addresses before it are computed but never dereferenced.
     unsafe { _mm512_maskz_loadu_epi8(mask, bytes.as_ptr().wrapping_add(len).wrapping_sub(64).cast()) }
 }
 
-/// 64 bytes as four big-endian numbers of 128 bits.
+/// Converts 64 bytes to four big-endian 128-bit numbers.
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn number(bytes: __m512i) -> __m512i {
@@ -101,13 +102,14 @@ fn number(bytes: __m512i) -> __m512i {
     )
 }
 
-/// The checksum of the 48 bytes before place `end`, where the rest of the register is zero: the shares of eight words of six
-/// bytes, one product each.
+/// Returns the checksum of the 48 bytes before position `end`. The rest of the register must be zero. Sums the
+/// contributions of eight 6-byte words, with one product each.
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn finish_short(bytes: __m512i, end: u32) -> u16 {
-    /// Which byte goes where, counted from `end`, modulo 64: word i ends 6 i bytes before, and a number begins with its last
-    /// byte. Words have two bytes to spare, which are taken from `end` itself or, at 64, from place 0: both are zero.
+    /// The byte permutation, relative to `end` and modulo 64. Word i ends 6 i bytes before `end`, and its last byte is
+    /// the least significant. The two spare bytes of a word come from position `end` itself, or from position 0 if
+    /// `end` is 64. Both are zero.
     const ORDER: [u8; 64] = {
         let mut order = [0; 64];
         let mut i = 0;
@@ -129,7 +131,7 @@ fn finish_short(bytes: __m512i, end: u32) -> u16 {
         quotient_48(288),
         quotient_48(336),
     ];
-    // The permutation looks at six bits of an index only.
+    // The permutation uses only the low six bits of each index.
     let order = _mm512_add_epi8(load(&ORDER), _mm512_set1_epi8(end as i8));
     let words = _mm512_permutexvar_epi8(order, bytes);
     let by = _mm512_set_epi64(Q[7], Q[6], Q[5], Q[4], Q[3], Q[2], Q[1], Q[0]);
@@ -140,7 +142,7 @@ fn finish_short(bytes: __m512i, end: u32) -> u16 {
     remainder(add_lanes(_mm512_xor_si512(even, odd)) >> WANTED_48)
 }
 
-/// The checksum of 64 bytes, that is of four numbers: the shares of eight words of eight bytes, two products each.
+/// Returns the checksum of four 128-bit numbers. Sums the contributions of eight 8-byte words, with two products each.
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn finish(sum: __m512i) -> u16 {
@@ -167,7 +169,7 @@ fn finish(sum: __m512i) -> u16 {
     remainder(add_lanes(xor_3(_mm512_bsrli_epi128::<8>(_mm512_xor_si512(a, b)), c, d)))
 }
 
-/// The sum of the low words of the four numbers.
+/// Returns the xor of the low words of the four 128-bit lanes.
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn add_lanes(shares: __m512i) -> u64 {
@@ -176,7 +178,7 @@ fn add_lanes(shares: __m512i) -> u64 {
     _mm_cvtsi128_si64(sum) as u64
 }
 
-/// The CRC-16 of any number of bytes but few and, if `SCAN`, whether a `{` is among them.
+/// Returns the CRC-16 of `bytes` and, if `SCAN` is set, whether they contain a `{`. Used when [`is_short`] is false.
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn long<const SCAN: bool>(bytes: &[u8]) -> (u16, bool) {
     let brace = _mm512_set1_epi8(b'{' as i8);
@@ -184,7 +186,7 @@ fn long<const SCAN: bool>(bytes: &[u8]) -> (u16, bool) {
     if bytes.is_empty() {
         return (0, false);
     }
-    // The first 1 to 64 bytes, so that whole blocks follow.
+    // Take the first 1 to 64 bytes, so that whole blocks follow.
     let (head, mut rest) = bytes.split_at((bytes.len() - 1) % 64 + 1);
     let head = load_end(head);
     if SCAN {
@@ -221,11 +223,11 @@ fn long<const SCAN: bool>(bytes: &[u8]) -> (u16, bool) {
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn load(block: &[u8; 64]) -> __m512i {
-    // SAFETY: the block is 64 readable bytes, and the load asks for no alignment.
+    // SAFETY: `block` is 64 readable bytes, and the load needs no alignment.
     unsafe { _mm512_loadu_si512(block.as_ptr().cast()) }
 }
 
-/// `sum * x^BITS + next` in each of the four numbers, not quite reduced.
+/// Returns `sum * x^BITS + next` in each of the four lanes, partially reduced.
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
 fn fold<const BITS: u32>(sum: __m512i, next: __m512i) -> __m512i {

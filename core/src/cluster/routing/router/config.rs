@@ -6,32 +6,36 @@ use crate::cluster::address::Address;
 use crate::cluster::routing::read::ReadPolicy;
 use crate::hash::pinned;
 
-/// Settings of a [`Router`](super::Router). One more has a method of its own: [`set_answer_timeout_ms`](super::Router::set_answer_timeout_ms).
+/// The settings of a [`Router`](super::Router). The reply timeout is set separately, with
+/// [`set_answer_timeout_ms`](super::Router::set_answer_timeout_ms).
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct RouterConfig {
-    /// Where the first map is asked for. At least one.
+    /// The nodes from which to fetch the first slot map. At least one is required.
     pub seeds: Vec<Address>,
-    /// Where reads go. Default [`ReadPolicy::Primary`].
+    /// The policy for choosing the node that serves a read. Default [`ReadPolicy::Primary`].
     pub reads: ReadPolicy,
-    /// How often a command is sent elsewhere before it is given up. Default 16, as redis-py, node-redis and ioredis have it.
+    /// The maximum number of redirects to follow for a command. Default 16, as in redis-py, node-redis and ioredis.
     pub max_redirects: u32,
-    /// How often a command is tried again for another reason before it is given up. Default 100: some 36 seconds, for a cluster replaces a
-    /// primary after 15 at the earliest (`cluster-node-timeout`).
+    /// The maximum number of retries of a command, not counting redirects. Default 100, which lasts about 36 seconds: a
+    /// failover takes at least 15 (`cluster-node-timeout`).
     pub max_retries: u32,
-    /// Milliseconds of the first wait; each is up to twice as long as the one before. Default 8.
+    /// The delay before the first retry, in milliseconds. It doubles with each retry, and jitter shortens it by up to
+    /// half. Default 8.
     pub backoff_ms: u64,
-    /// The most that it doubles to. Default 512.
+    /// The maximum delay between retries, in milliseconds. Default 512.
     pub max_backoff_ms: u64,
-    /// The least time between two questions for the map, unless there is none. Default 1,000.
+    /// The minimum interval between refreshes of the slot map, in milliseconds. It does not apply until there is a map.
+    /// Default 1,000.
     pub refresh_every_ms: u64,
-    /// How long a node that could not be reached is passed over where another will do. Default 15,000.
+    /// The time for which an unreachable node is avoided if another node can serve the command, in milliseconds.
+    /// Default 15,000.
     pub avoid_for_ms: u64,
-    /// Whether a write is sent again that may have been done already, because the connection was lost behind it. Default false: its
-    /// fate is unknown, and the caller is told so.
+    /// Whether to resend a write whose connection was lost after it was sent, although it may already have been
+    /// executed. Default false: the request fails with `unknown_outcome`.
     pub retry_writes: bool,
-    /// What is random.
+    /// The seed for random choices, such as retry jitter. Default 0.
     pub seed: u64,
 }
 

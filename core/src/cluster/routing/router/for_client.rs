@@ -1,4 +1,4 @@
-//! What [`Client`](crate::client::Client) needs of the router to keep pipelines in order and scans on one node.
+//! The router methods that [`Client`](crate::client::Client) needs to keep pipelines in order and scans on one node.
 
 use alloc::vec::Vec;
 
@@ -7,24 +7,24 @@ use crate::cluster::command::keys_of;
 use crate::cluster::key_slot;
 
 impl Router {
-    /// Lets round-robin reads begin elsewhere, so that clients do not all choose the same node first.
+    /// Sets the starting point of round-robin reads, so that clients do not all choose the same node first.
     pub(crate) fn set_first_turn(&mut self, turn: u32) {
         *self.reads.first_turn = turn;
     }
 
-    /// As [`submit`](Self::submit), but a read goes to the primary under every read policy.
+    /// Like [`submit`](Self::submit), but a read goes to the primary under every read policy.
     pub(crate) fn submit_to_primary<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, RouteError> {
         let mut request = self.request_for(argv)?;
         *request.primary_only = true;
         self.take(request, now)
     }
 
-    /// Returns whether a command that the table lacks can be planned without asking a node about it.
+    /// Returns whether a command that is not in the table can be planned without a `COMMAND INFO` query.
     pub(crate) fn has_learned<A: AsRef<[u8]>>(&self, argv: &[A]) -> bool {
         argv.first().is_some_and(|name| self.learning.knows(name.as_ref()))
     }
 
-    /// Returns the request of a send, unless that was given up.
+    /// Returns the request of a send, unless the send was abandoned.
     pub(crate) fn request_of(&self, send: u64) -> Option<u64> {
         let flight = self.flights.get(&send)?;
         (flight.request != NOBODY && !*flight.given_up).then_some(flight.request)

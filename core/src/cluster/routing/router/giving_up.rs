@@ -1,4 +1,4 @@
-//! Requests that are given up: by their deadline, or by whoever made them.
+//! Request expiry and cancellation.
 
 use alloc::vec::Vec;
 
@@ -7,7 +7,7 @@ use super::{NOBODY, RouteError, Router, RouterOutput};
 use crate::added::Added;
 
 impl Router {
-    /// Ends the requests whose deadlines have come.
+    /// Completes the requests whose deadline has been reached.
     pub(super) fn expire(&mut self, now: u64) {
         for id in self.requests.late(now) {
             let Some(request) = self.requests.get(id) else { continue };
@@ -32,7 +32,7 @@ impl Router {
         }
     }
 
-    /// Nobody waits for a send any more. Says whether it may have left.
+    /// Detaches a send from its request. Returns whether it may have been written.
     pub(super) fn abandon(&mut self, send: u64) -> bool {
         let is_it = |output: &RouterOutput| matches!(output, RouterOutput::Send { id, .. } if *id == send);
         if let Some(place) = self.outputs.iter().position(is_it) {
@@ -41,9 +41,10 @@ impl Router {
             return false;
         }
         if let Some(flight) = self.flights.get_mut(&send).filter(|flight| !flight.given_up.0) {
-            // The node still owes the replies, and may hang.
+            // Keep tracking the send: its replies are still due, and the node may hang.
             flight.request = NOBODY;
-            // A server that goes on waiting for somebody who is gone would throw away what it takes for them.
+            // Close a blocking command's connection. Otherwise the server would consume data for it, which would be
+            // lost.
             if flight.waits.is_alone() {
                 flight.given_up = Added(true);
                 self.outputs.push_back(RouterOutput::Close { id: send });

@@ -1,4 +1,4 @@
-//! Commands that the table lacks, as those of modules: somebody who serves them is asked what they are (`COMMAND INFO`).
+//! Uses `COMMAND INFO` to learn about commands that are not in the table, such as module commands.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -11,16 +11,16 @@ use crate::cluster::routing::read::ReadRouter;
 use crate::hash::pinned;
 use crate::resp::Value;
 
-/// So many are kept: nobody uses more of them.
+/// The capacity of the cache of learned commands, which is more than any application uses.
 const MOST: usize = 1_000;
 
-/// What a server says of one command.
+/// A command's metadata from `COMMAND INFO`.
 #[pinned("Learned is_readonly first last step")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Learned {
     is_readonly: bool,
-    /// Its keys: the first, the last (from the end, if it is negative) and how far apart they are. None if the first is 0.
+    /// The key positions: first, last (from the end if negative) and step. There are no keys if `first` is 0.
     first: i32,
     last: i32,
     step: i32,
@@ -31,16 +31,16 @@ struct Learned {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Learning {
     pub(super) is_on: bool,
-    /// By their names in small letters.
+    /// The learned commands, by lowercase name.
     known: BTreeMap<Vec<u8>, Learned>,
-    /// The names that somebody was asked about, by the requests that do so.
+    /// The command names with a pending `COMMAND INFO`, by request ID.
     asked: BTreeMap<u64, Vec<u8>>,
-    /// Whether something was learned that somebody waits for.
+    /// Whether a command was just learned, so that waiting requests can be planned.
     is_new: bool,
 }
 
 impl Learning {
-    /// Whether a request is a question of the router's own.
+    /// Returns whether a request is one of the router's own `COMMAND INFO` queries.
     pub(super) fn is_asking(&self, request: u64) -> bool {
         self.asked.contains_key(&request)
     }
@@ -50,14 +50,14 @@ impl Learning {
         self.known.contains_key(&name.to_ascii_lowercase())
     }
 
-    /// The keys of a command that is not in the table, as far as they are known.
+    /// Returns the keys of a command that is not in the table. The list is empty if the command was not learned yet.
     pub(super) fn keys_of<A: AsRef<[u8]>>(&self, argv: &[A]) -> Vec<KeyPosition> {
         let name = argv.first().map(|name| name.as_ref().to_ascii_lowercase());
         let learned = name.and_then(|name| self.known.get(&name));
         learned.map(|learned| learned.keys(argv.len())).unwrap_or_default()
     }
 
-    /// Takes what a request came to, if it is such a question.
+    /// Consumes the result of a request if it is a `COMMAND INFO` query. Returns whether it was one.
     pub(super) fn take(&mut self, request: u64, reply: &Result<Value, RouteError>) -> bool {
         let Some(name) = self.asked.remove(&request) else {
             return false;
@@ -65,7 +65,7 @@ impl Learning {
         if self.known.len() >= MOST {
             self.known.clear();
         }
-        // Whoever did not say what it is may still take it.
+        // If the query failed, the command is sent anyway: the server may still accept it.
         let learned = reply.as_ref().map(Learned::from_reply).unwrap_or_default();
         self.known.insert(name, learned);
         self.is_new = true;
@@ -74,8 +74,8 @@ impl Learning {
 }
 
 impl Learned {
-    /// What `COMMAND INFO` says of a command: its name, its arity, its flags, and where its keys are. Of one that the server does not know, as of one that
-    /// has keys in no fixed places, it is taken that it has none: whoever gets it says where it belongs.
+    /// Parses a `COMMAND INFO` reply: name, arity, flags and key positions. An unknown command, or one without fixed
+    /// key positions, is treated as having no keys. The node that receives it redirects it if necessary.
     fn from_reply(reply: &Value) -> Self {
         let Some(Value::Array(info)) = reply.items().first() else {
             return Self::default();
@@ -109,13 +109,15 @@ impl Learned {
 }
 
 impl Router {
-    /// Has it ask nodes what neither the table of commands nor the map says: what the commands of modules are, before they are sent, and which zones
-    /// nodes are in, if reads go by them. Without this [`submit`](Self::submit) refuses such commands.
+    /// Enables queries for information that is in neither the command table nor the slot map: `COMMAND INFO` before an
+    /// unknown command, such as a module's, is sent, and `INFO` for the nodes' availability zones if the read policy
+    /// uses them. Without this, [`submit`](Self::submit) rejects unknown commands.
     pub fn learn(&mut self) {
         self.learning.is_on = true;
     }
 
-    /// The plan of a command. `None` if nobody said yet what it is; then somebody is asked, and it waits.
+    /// Plans a request. For a command that is not learned yet, sends `COMMAND INFO` and returns `None`, and the request
+    /// waits.
     pub(super) fn plan_or_ask(&mut self, id: u64, now: u64) -> Result<Option<Plan>, PlanError> {
         let Some(request) = self.requests.get(id) else {
             return Ok(None);
@@ -154,7 +156,7 @@ impl Router {
         Ok(None)
     }
 
-    /// Goes on with those that waited for what was learned.
+    /// Starts the requests that were waiting for a newly learned command.
     pub(super) fn go_on(&mut self, now: u64) {
         if core::mem::take(&mut self.learning.is_new) {
             self.begin_unplanned(now);

@@ -1,4 +1,4 @@
-//! The client of a cluster as a machine: commands in, sends and refreshes out, replies in, answers out.
+//! A cluster client as a state machine. It takes commands and replies, and emits sends, map refreshes and results.
 
 mod config;
 #[cfg(feature = "client")]
@@ -36,10 +36,10 @@ use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Value, encode_command};
 
-/// The request of a send whose replies nobody waits for. They are numbered from 1.
+/// The request ID of a send that no request waits for. Real IDs start at 1.
 const NOBODY: u64 = 0;
 
-/// A send that is under way.
+/// A send that is in flight.
 #[pinned("Flight request part node skip wanted replies sent_at waits given_up")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -47,24 +47,25 @@ struct Flight {
     request: u64,
     part: usize,
     node: Address,
-    /// Replies to `ASKING`, which nobody wants.
+    /// The number of replies to discard: the one to `ASKING`.
     skip: u32,
     wanted: u32,
     replies: Vec<Value>,
     sent_at: Added<u64>,
     waits: Added<Waits>,
-    /// Its connection is to be closed. Replies may still come.
+    /// Whether the send was abandoned and its connection is to be closed. Replies may still arrive.
     given_up: Added<bool>,
 }
 
-/// The client of a cluster, without its sockets: it knows where commands go, follows redirects, tries again and asks for maps.
+/// A Redis Cluster client without I/O. It routes commands, follows redirects, retries, and requests slot map refreshes.
 ///
 /// # Contract
-/// Give it commands (1), do what [`poll`](Self::poll) says (2), and tell it what came of it (3). Call [`tick`](Self::tick) at
-/// [`next_tick_ms`](Self::next_tick_ms). Times are milliseconds of any clock that does not go back.
+/// Submit commands (1), carry out the outputs of [`poll`](Self::poll) (2), and report the results (3). Call
+/// [`tick`](Self::tick) at [`next_tick_ms`](Self::next_tick_ms). Times are in milliseconds, from any monotonic clock.
 ///
-/// Connections are shared: any number of commands is under way on one. What would change it for all ([`RouteError::ChangesConnection`]) is
-/// refused, and what holds it up ([`is_blocking`](Self::is_blocking)) wants one of its own.
+/// Connections are shared: any number of commands can be in flight on one. Commands that would change a connection's
+/// state are rejected ([`RouteError::ChangesConnection`]). Blocking commands ([`is_blocking`](Self::is_blocking)) need
+/// a dedicated connection.
 ///
 /// ```
 /// use quorate::cluster::{Address, Router, RouterConfig, RouterOutput, SlotMap};
@@ -106,30 +107,30 @@ pub struct Router {
     requests: Requests,
     flights: BTreeMap<u64, Flight>,
     next: u64,
-    /// Nodes that could not be reached, and until when they are passed over.
+    /// The unreachable nodes, each with the time until which it is avoided.
     avoided: BTreeMap<Address, u64>,
-    /// Whether somebody is being asked for the map.
+    /// Whether a map refresh is in flight.
     refreshing: bool,
-    /// When it was asked for last.
+    /// The time of the last refresh attempt.
     refreshed: Option<u64>,
-    /// Whether a new map is wanted as soon as it may be asked for.
+    /// Whether to refresh the map as soon as the rate limit allows.
     stale: bool,
     outputs: VecDeque<RouterOutput>,
     nodes: Added<Nodes>,
-    /// How long a node that owes replies may be silent; 0 is for ever, as it was before there was such a thing.
+    /// How long a node with pending replies may stay silent. 0 means no limit, as in states saved without this field.
     answer_timeout_ms: Added<u64>,
     learning: Added<Learning>,
     zones: Added<Zones>,
 }
 
-/// What [`Router::set_answer_timeout_ms`] is unless it is said.
+/// The default for [`Router::set_answer_timeout_ms`].
 const ANSWER_TIMEOUT: u64 = 10_000;
 
 impl Router {
-    /// A router that knows nothing but its seeds.
+    /// Creates a router. It has no slot map yet, and will request one from the seed nodes.
     ///
     /// # Errors
-    /// [`RouteError::NoSeeds`].
+    /// [`RouteError::NoSeeds`] if `config.seeds` is empty.
     pub fn new(config: RouterConfig) -> Result<Self, RouteError> {
         if config.seeds.is_empty() {
             return Err(RouteError::NoSeeds);
@@ -157,14 +158,16 @@ impl Router {
 
     // ---- inputs
 
-    /// Takes a command, and gives the number that its [`RouterOutput::Done`] will have.
+    /// Submits a command. Returns the request ID that its [`RouterOutput::Done`] will carry.
+    ///
+    /// `SCAN` covers the whole cluster, node by node. Start with cursor 0, continue with the cursor of each reply, and
+    /// stop when it is 0. Keys whose slots move during the scan may be missed.
     ///
     /// # Errors
-    /// [`RouteError::Plan`] for one that no map can make right: unknown, of a wrong number of arguments, or of several slots.
-    /// [`RouteError::ChangesConnection`] for one that changes the connection that it goes over, as `MULTI` and `SUBSCRIBE` do.
-    ///
-    /// `SCAN` goes through the whole cluster, node after node: begin with the cursor 0, go on with that of each reply, and end when that is 0.
-    /// Keys whose slots move meanwhile may be missed.
+    /// - [`RouteError::Plan`] if no map could make the command valid: it is unknown, has the wrong number of arguments,
+    ///   or spans slots and cannot be split.
+    /// - [`RouteError::ChangesConnection`] if it would change the state of its connection, as `MULTI` and `SUBSCRIBE`
+    ///   do.
     pub fn submit<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, RouteError> {
         let request = self.request_for(argv)?;
         self.take(request, now)
@@ -173,7 +176,7 @@ impl Router {
     fn request_for<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Request, RouteError> {
         check(argv)?;
         if !self.has_map {
-            // Its plan will be made later; what is wrong with it is told now.
+            // The command is planned later, but invalid arguments are reported now.
             match keys_of(argv) {
                 Err(KeysError::UnknownCommand) if self.learning.is_on && !argv.is_empty() => {}
                 keys => _ = keys.map_err(PlanError::Keys)?,
@@ -192,11 +195,12 @@ impl Router {
         )
     }
 
-    /// Takes a command that goes to whoever serves `slot`, whatever it is: one of a module, or of a later version than the table of
-    /// commands, which [`submit`](Self::submit) refuses. It is taken for one that writes.
+    /// Submits any command to the owner of `slot`, and returns the request ID. Use it for commands that
+    /// [`submit`](Self::submit) rejects as unknown, such as those of modules or newer servers. The command is treated
+    /// as a write.
     ///
     /// # Errors
-    /// [`RouteError::UnknownSlot`], [`RouteError::ChangesConnection`]; [`RouteError::Plan`] for a command without a name.
+    /// [`RouteError::UnknownSlot`], [`RouteError::ChangesConnection`], or [`RouteError::Plan`] if `argv` is empty.
     pub fn submit_to_slot<A: AsRef<[u8]>>(&mut self, argv: &[A], slot: u16, now: u64) -> Result<u64, RouteError> {
         if slot >= SLOTS {
             return Err(RouteError::UnknownSlot(slot));
@@ -208,12 +212,16 @@ impl Router {
         self.take(Request::new(alloc::vec![owned(argv)], false, Some(slot)), now)
     }
 
-    /// Takes the commands of a transaction, without `MULTI` and `EXEC`, whose keys must be of one slot. The reply is that of `EXEC`.
-    /// If the slot moved, all of it is sent again; while the slot is on its way (`ASK`), behind one `ASKING`, which the server keeps up
-    /// until `EXEC`. If some of its keys are here and some there, `EXEC` says `TRYAGAIN`, and nothing of it was done.
+    /// Submits a transaction, and returns the request ID. Pass the commands without `MULTI` and `EXEC`. Their keys must
+    /// hash to one slot. The reply is that of `EXEC`.
+    ///
+    /// If the slot has moved, the whole transaction is resent. During a migration (`ASK`) it is resent after a single
+    /// `ASKING`, which the server keeps in effect until `EXEC`. If its keys are split between the two nodes, `EXEC`
+    /// replies `TRYAGAIN` and nothing is executed.
     ///
     /// # Errors
-    /// As [`submit`](Self::submit).
+    /// [`RouteError::Plan`] if a command is unknown or invalid, or if the keys span slots.
+    /// [`RouteError::ChangesConnection`] if a command would change the state of the connection.
     pub fn submit_transaction<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<u64, RouteError> {
         let mut slot = None;
         for argv in commands {
@@ -248,13 +256,13 @@ impl Router {
             return Ok(request);
         }
         match self.begin(request, now) {
-            // The map may be behind; a new one will tell.
+            // The map may be stale, so wait for a new one.
             Err(PlanError::SlotUnserved { .. } | PlanError::NoNodes) => {
                 self.want_map(now);
                 Ok(request)
             }
             Err(error) => {
-                // As if it had never come.
+                // Undo the submission, including its ID.
                 self.requests.remove(request);
                 self.next = request;
                 Err(error.into())
@@ -263,12 +271,12 @@ impl Router {
         }
     }
 
-    /// Gives a request a deadline, in place of any that it had. What is not served by then ends with [`RouteError::TimedOut`], and nothing of it
-    /// was done, unless [`retry_writes`](RouterConfig::retry_writes) let it be tried again; a write that is under way then ends as if its
-    /// connection were lost.
+    /// Sets or replaces a request's deadline, as a time in milliseconds. A request that is not served by then fails
+    /// with [`RouteError::TimedOut`] and had no effect, unless [`retry_writes`](RouterConfig::retry_writes) allowed it
+    /// to be resent. A write that is in flight at the deadline ends as if its connection were lost.
     ///
     /// # Errors
-    /// [`RouteError::UnknownRequest`] for one that is over.
+    /// [`RouteError::UnknownRequest`] if the request is unknown or already complete.
     pub fn deadline(&mut self, request: u64, at: u64) -> Result<(), RouteError> {
         match self.requests.set_deadline(request, at) {
             true => Ok(()),
@@ -276,10 +284,10 @@ impl Router {
         }
     }
 
-    /// Nobody waits for a request any more. What was not sent yet never is, and there is no [`RouterOutput::Done`].
+    /// Cancels a request. Its unsent parts are never sent, and no [`RouterOutput::Done`] is emitted for it.
     ///
     /// # Errors
-    /// [`RouteError::UnknownRequest`] for one that is over.
+    /// [`RouteError::UnknownRequest`] if the request is unknown or already complete.
     pub fn cancel(&mut self, request: u64) -> Result<(), RouteError> {
         let cancelled = self.requests.remove(request);
         let cancelled = cancelled.ok_or(RouteError::UnknownRequest(request))?;
@@ -289,13 +297,13 @@ impl Router {
         Ok(())
     }
 
-    /// Takes a reply to a send. Replies to one send come in order.
+    /// Call this with each reply to the send `id`, in order.
     ///
     /// # Errors
-    /// [`RouteError::UnknownSend`].
+    /// [`RouteError::UnknownSend`] if the send is not in flight.
     pub fn reply(&mut self, id: u64, reply: Value, now: u64) -> Result<(), RouteError> {
         let flight = self.flights.get_mut(&id).ok_or(RouteError::UnknownSend(id))?;
-        // Who waited on a connection of its own says nothing of the others.
+        // A reply on a dedicated connection does not prove that the shared ones are alive.
         if !flight.waits.is_alone() {
             self.nodes.heard(&flight.node, now);
         }
@@ -318,8 +326,9 @@ impl Router {
         Ok(())
     }
 
-    /// A reply to a send came that is no error. If its request waits for nothing else, it is over, and this is its number: there will be no
-    /// [`RouterOutput::Done`], and what was replied need not become a [`Value`]. Otherwise hand it to [`reply`](Self::reply).
+    /// Reports a non-error reply to the send `id` without decoding it into a [`Value`]. If the request waits for
+    /// nothing else, completes it and returns its ID; no [`RouterOutput::Done`] follows. Otherwise returns `None`, and
+    /// the reply must be passed to [`reply`](Self::reply).
     pub fn answered(&mut self, id: u64, now: u64) -> Option<u64> {
         let flight = self.flights.get(&id)?;
         if (flight.skip, flight.wanted, flight.given_up.0) != (0, 1, false) {
@@ -341,16 +350,17 @@ impl Router {
         Some(number)
     }
 
-    /// Asks for a new map as soon as it may be asked for: somebody was told that a slot is elsewhere.
+    /// Requests a new slot map as soon as the rate limit allows. Call this when you learn outside the router that a
+    /// slot has moved.
     pub fn refresh(&mut self, now: u64) {
         self.want_map(now);
     }
 
-    /// The send's connection could not be made, or was lost before all replies came. `sent` says whether any of its bytes may have
-    /// reached the node.
+    /// Call this when the connection for the send `id` could not be opened, or was lost before all replies arrived.
+    /// `sent` is whether any of its bytes may have reached the node.
     ///
     /// # Errors
-    /// [`RouteError::UnknownSend`].
+    /// [`RouteError::UnknownSend`] if the send is not in flight.
     pub fn lost(&mut self, id: u64, sent: bool, now: u64) -> Result<(), RouteError> {
         let flight = self.flights.remove(&id).ok_or(RouteError::UnknownSend(id))?;
         self.nodes.lost(&flight.node, id);
@@ -363,7 +373,8 @@ impl Router {
         Ok(())
     }
 
-    /// Takes a new map.
+    /// Sets a new slot map, usually in response to [`RouterOutput::Refresh`], and sends the requests that waited for
+    /// it.
     pub fn topology(&mut self, mut map: SlotMap, now: u64) {
         self.refreshing = false;
         self.stale = false;
@@ -382,7 +393,8 @@ impl Router {
         self.leave_hanging(now);
     }
 
-    /// Nobody gave a map. It is asked for again after a while; what waits for it is told when it has waited too often.
+    /// Call this when no node returned a slot map. Requests that are not planned yet fail. Other requests that wait for
+    /// the map use up one retry, and the refresh is repeated later.
     pub fn topology_failed(&mut self, now: u64) {
         self.refreshing = false;
         self.stale = true;
@@ -393,11 +405,11 @@ impl Router {
         for request in self.requests.unplanned() {
             self.finish(request, Err(PlanError::NoNodes.into()));
         }
-        // Without a map there is nobody left who waits for one.
+        // Without a map all requests were unplanned and have now failed, so no refresh is needed.
         self.stale = self.has_map;
     }
 
-    /// The clock reads `now`.
+    /// Advances the time to `now`, in milliseconds, and handles due retries, refreshes, timeouts and deadlines.
     pub fn tick(&mut self, now: u64) {
         self.avoided.retain(|_, until| *until > now);
         self.look_for_silence(now);
@@ -411,34 +423,38 @@ impl Router {
         self.go_on(now);
     }
 
-    /// Sets how long a node that owes replies may be silent. Then it counts as hanging: its reads go elsewhere, the outcome of its writes is unknown, and
-    /// what comes after them waits until it answers or another takes its place. A command that waits by itself, as `BLPOP` does, has its own time on top.
-    /// 0 for as long as it likes. Default 10,000.
+    /// Sets how long a node with pending replies may stay silent, in milliseconds. 0 means no limit. Default 10,000.
+    ///
+    /// After that time the node counts as unresponsive: its reads are retried elsewhere, the outcome of its writes is
+    /// unknown, and later commands wait until it replies or is replaced. The timeout of a blocking command, such as
+    /// `BLPOP`, is added to the limit.
     pub fn set_answer_timeout_ms(&mut self, milliseconds: u64) {
         self.answer_timeout_ms.0 = milliseconds;
     }
 
-    /// Takes in how long a node took to answer, for [`ReadPolicy::LowestLatency`].
+    /// Records a node's response time in microseconds, for [`ReadPolicy::LowestLatency`].
     pub fn measured(&mut self, node: &Address, microseconds: u64) {
         if let Some(node) = self.map.find_address(node).and_then(|place| self.map.node(place)) {
             self.reads.measured(&node.name(), microseconds);
         }
     }
 
-    // ---- outputs and questions
+    // ---- outputs and queries
 
-    /// The next thing to do.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<RouterOutput> {
         self.outputs.pop_front()
     }
 
-    /// Whether a send waits for something that others do, as `BLPOP` and `XREAD BLOCK` may, and so wants a connection of its own: on one that is
-    /// shared, everybody would wait with it. `WAIT` is about what was written over the same connection, and wants none.
+    /// Returns whether a send needs a dedicated connection, because it may block, as `BLPOP` and `XREAD BLOCK` do. On a
+    /// shared connection it would delay all other commands. Returns false for `WAIT`, which must use the connection of
+    /// the preceding writes.
     pub fn is_blocking(&self, send: u64) -> bool {
         self.flights.get(&send).is_some_and(|flight| flight.waits.is_alone())
     }
 
-    /// When [`tick`](Self::tick) has something to do, if nothing else comes before.
+    /// Returns the time in milliseconds at which to call [`tick`](Self::tick) next, or `None` if no timer is set. Any
+    /// input may change it.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let every = self.config.refresh_every_ms;
         let refresh = self.refreshed.map_or(0, |at| at.saturating_add(every));
@@ -448,24 +464,24 @@ impl Router {
         self.requests.next_due().into_iter().chain(refresh).chain(silence).min()
     }
 
-    /// The map, as far as it is known.
+    /// Returns the current slot map, which is empty until the first one arrives.
     pub fn map(&self) -> &SlotMap {
         &self.map
     }
 
-    /// How many requests are not over.
+    /// Returns the number of pending requests.
     pub fn pending(&self) -> usize {
         self.requests.len()
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the whole state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
 
-    // ---- what happens inside
+    // ---- internals
 
-    /// A new map is wanted, now if it may be asked for.
+    /// Requests a new map, now if the rate limit allows and otherwise later.
     fn want_map(&mut self, now: u64) {
         if self.refreshing {
             return;
@@ -486,7 +502,7 @@ impl Router {
                 nodes.push(address);
             }
         }
-        // Whoever could be reached comes first, so that a dead seed does not hold everybody up.
+        // Reachable nodes come first, so that a dead seed does not delay all requests.
         let avoided = &self.avoided;
         nodes.sort_by_key(|node| avoided.contains_key(node));
         self.outputs.push_back(RouterOutput::Refresh { nodes });
@@ -534,7 +550,7 @@ impl Router {
         Ok(())
     }
 
-    /// A node could not be reached, or does not answer.
+    /// Marks an unreachable or unresponsive node to be avoided for `avoid_for_ms`.
     fn avoid(&mut self, node: &Address, now: u64) {
         let until = now.saturating_add(self.config.avoid_for_ms);
         self.avoided.insert(node.clone(), until);
@@ -544,7 +560,7 @@ impl Router {
         self.avoided.contains_key(node) || self.nodes.is_silent(node)
     }
 
-    /// Nobody answered a part. What may have been done already is not done twice.
+    /// Handles a part that got no reply. A write that may have been executed is only retried with `retry_writes`.
     fn unanswered(&mut self, id: u64, part: usize, sent: bool, now: u64) {
         let Some(request) = self.requests.get(id) else {
             return;
@@ -558,7 +574,7 @@ impl Router {
         self.again_later(id, part, None, now);
     }
 
-    /// Sends a part to a node. If that hangs, the part waits until it answers, or the map has another in its place.
+    /// Sends a part to a node. If the node is unresponsive, the part waits until it replies or the map replaces it.
     fn send(&mut self, id: u64, part: usize, node: Address, asking: bool, now: u64) {
         if self.nodes.is_silent(&node) {
             self.want_map(now);
@@ -587,7 +603,7 @@ impl Router {
             };
             encode_command(&argv, &mut bytes);
             wanted += 1;
-            // In a transaction nothing waits.
+            // Commands do not block inside a transaction.
             if !transaction {
                 waits = waits_of(&argv);
             }
@@ -622,7 +638,7 @@ impl Router {
         self.flights.insert(id, flight);
     }
 
-    /// What the node at an address is. Who serves the slot is meant nearly always, and need not be looked for.
+    /// Returns the role of the node at `address`. That is nearly always the slot's owner, which avoids a search.
     fn role(&self, address: &Address, slot: Option<u16>) -> Option<NodeRole> {
         let owner = slot.and_then(|slot| self.map.node_for_slot(slot));
         let owner = owner.filter(|node| node.address.as_ref() == Some(address));
@@ -630,12 +646,12 @@ impl Router {
         node.map(|node| node.role)
     }
 
-    /// Sends a part where the map says now. If it says nothing, the part waits for another map.
+    /// Sends a part to the node that the current map names. If there is none, the part waits for a new map.
     fn send_again(&mut self, id: u64, part: usize, now: u64) {
         let Some(request) = self.requests.get(id) else {
             return;
         };
-        // The cursor of a scan is of one node.
+        // A scan cursor is only valid on one node.
         let readonly = request.readonly && !*request.scan && !*request.primary_only;
         let Some(state) = request.parts.get(part) else {
             return;
@@ -643,7 +659,7 @@ impl Router {
         let Some(slot) = state.slot else {
             let any = request.plan.as_ref().is_some_and(|plan| plan.scope == Scope::AnyNode);
             let meant = state.node.clone();
-            // Who needs nobody in particular goes to somebody who is there.
+            // A command that any node can serve goes to a primary that is not avoided.
             let other = || {
                 let primaries = self
                     .map
@@ -669,7 +685,7 @@ impl Router {
                 shard.replicas.retain(|place| !is_avoided(self, *place));
                 let chosen = self.reads.choose(&self.map, &shard)?;
                 match is_avoided(self, chosen) && self.config.reads != ReadPolicy::Primary {
-                    // The primary is the one that is gone; a replica may know.
+                    // The primary is the avoided node, so try a replica.
                     true => shard.replicas.first().copied().or(Some(chosen)),
                     false => Some(chosen),
                 }
@@ -685,7 +701,7 @@ impl Router {
         }
     }
 
-    /// A part that no map has helped waits for another, as often as anything is tried again.
+    /// Makes a part wait for a new map. Each wait counts toward `max_retries`.
     fn wait_for_map(&mut self, id: u64, part: usize, now: u64) {
         let limit = self.config.max_retries;
         let Some(state) = self.requests.part_mut(id, part) else {
@@ -703,10 +719,11 @@ impl Router {
         self.want_map(now);
     }
 
-    /// All replies to a send are there.
+    /// Handles the complete set of replies to a send.
     fn settle(&mut self, id: u64, mut flight: Flight, now: u64) {
         let redirect = flight.replies.iter().find_map(redirect_of);
-        // Of a transaction only what the queueing said matters: errors of single commands are in the reply of `EXEC`.
+        // In a transaction, a redirect can be any of the replies. Errors from running its commands are nested in the
+        // reply to `EXEC`.
         let Some(reply) = flight.replies.pop() else { return };
         let (request, part) = (flight.request, flight.part);
         let Some(redirect) = redirect.map(|redirect| redirect.seen_at(&flight.node)) else {
@@ -714,7 +731,7 @@ impl Router {
         };
         match redirect {
             Redirect::Moved { slot, address } => {
-                // Of all that were under way when a slot moved, the first says something new.
+                // Of all the sends in flight when a slot moved, only the first `MOVED` changes the map.
                 let serves = self.map.node_for_slot(slot).and_then(|node| node.address.as_ref());
                 if serves != Some(&address) {
                     let before = self.map.clone();
@@ -723,7 +740,7 @@ impl Router {
                 }
                 self.want_map(now);
                 match address == flight.node {
-                    // An address is no server: another stands behind it now.
+                    // A redirect to the same address means that it now refers to a different server.
                     true => self.reconnect(id, &address),
                     false => return self.redirect(request, part, address, false, now),
                 }
@@ -735,9 +752,9 @@ impl Router {
                 self.redirect(request, part, address, false, now);
             }
             Redirect::CrossSlot => self.over(request, part, Some(reply)),
-            // `WAIT` is about the writes of the connection that is gone now: elsewhere it would be about none.
+            // `WAIT` refers to the writes on the old connection. On another connection it would prove nothing.
             Redirect::Unblocked if !flight.waits.is_alone() => self.over(request, part, Some(reply)),
-            // Nothing was done, and elsewhere or later it can be.
+            // The command was not executed, and can be retried later or on another node.
             _ => {
                 if redirect != Redirect::TryAgain {
                     self.want_map(now);
@@ -746,7 +763,7 @@ impl Router {
                     self.reconnect(id, &flight.node);
                 }
                 if redirect.is_of_no_reader() {
-                    // Another node will do for a read; it is this one that has to be waited for otherwise.
+                    // Reads can go to another node meanwhile. Other commands must wait for this one.
                     let until = now.saturating_add(self.config.max_backoff_ms);
                     self.avoided.insert(flight.node, until);
                 }
@@ -755,7 +772,7 @@ impl Router {
         }
     }
 
-    /// The connection of a send leads to a server that cannot be meant.
+    /// Requests new connections to `node`, because the connection of `send` leads to the wrong server.
     fn reconnect(&mut self, send: u64, node: &Address) {
         if self.nodes.renew(node, send, self.next) {
             self.outputs.push_back(RouterOutput::Reconnect { node: node.clone() });
@@ -775,7 +792,7 @@ impl Router {
         }
     }
 
-    /// Exponential backoff with jitter: between half of the wait and all of it.
+    /// Schedules a retry, with exponential backoff and 50% jitter.
     fn again_later(&mut self, request: u64, part: usize, last: Option<Value>, now: u64) {
         let limit = self.config.max_retries;
         let Some(state) = self.requests.part_mut(request, part) else {
@@ -795,7 +812,7 @@ impl Router {
             .saturating_mul(1 << retries.min(32))
             .clamp(1, most);
         let wait = wait - wait / 2 + self.random.below(wait / 2 + 1);
-        // What failed together is sent again together, or the jitter would shuffle a pipeline.
+        // Parts that failed together are retried together. Otherwise the jitter would reorder a pipeline.
         let at = self
             .requests
             .due_after(retries + 1, now)
@@ -818,7 +835,7 @@ impl Router {
             },
             (Some(plan), count) => {
                 if plan.command.name == "randomkey" {
-                    // The first that is something is taken, and no node comes first.
+                    // The merge takes the first non-null reply, so rotate at random to favour no node.
                     replies.rotate_left(self.random.below(count as u64) as usize);
                 }
                 merge(plan, replies).map_err(RouteError::Merge)
@@ -836,7 +853,7 @@ impl Router {
 }
 
 impl Flight {
-    /// One command, to which one reply comes.
+    /// Creates a send of one command that expects one reply.
     fn new(request: u64, part: usize, node: Address, now: u64) -> Self {
         Self {
             request,
@@ -852,7 +869,7 @@ impl Flight {
     }
 }
 
-/// What changes the connection that it goes over would change it for all.
+/// Rejects a command that would change the state of a shared connection.
 fn check<A: AsRef<[u8]>>(argv: &[A]) -> Result<(), RouteError> {
     match instead_of(argv) {
         Some((name, instead)) => Err(RouteError::ChangesConnection {

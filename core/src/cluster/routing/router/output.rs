@@ -1,4 +1,4 @@
-//! What a router wants done, and why a command has no reply.
+//! The router's outputs and errors.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,108 +11,111 @@ use crate::cluster::routing::plan::PlanError;
 use crate::hash::pinned;
 use crate::resp::Value;
 
-/// What a [`Router`](super::Router) wants done, in order.
+/// An output of a [`Router`](super::Router). Carry out the outputs in order.
 #[pinned]
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RouterOutput {
-    /// Write these bytes to a node in one go, and hand each of so many replies to [`Router::reply`](super::Router::reply); or call
-    /// [`Router::lost`](super::Router::lost). If [`Router::is_blocking`](super::Router::is_blocking) says so of it, over a connection of its own.
+    /// Write these bytes to a node in one piece, and pass each reply to [`Router::reply`](super::Router::reply). If the
+    /// connection fails, call [`Router::lost`](super::Router::lost). Use a dedicated connection if
+    /// [`Router::is_blocking`](super::Router::is_blocking) returns true for this send.
     Send {
-        /// What to answer with.
+        /// The send ID, to pass back with each reply or with the loss of the connection.
         id: u64,
-        /// Who gets it.
+        /// The address of the node to send to.
         node: Address,
-        /// Encoded commands.
+        /// The RESP-encoded commands.
         bytes: Vec<u8>,
-        /// How many replies come.
+        /// The number of replies to expect.
         replies: u32,
-        /// Whether the connection must have said `READONLY`: the node is a replica.
+        /// Whether the connection must have sent `READONLY`, because the node is a replica.
         readonly: bool,
     },
-    /// Ask one of these, best first, for `CLUSTER SLOTS`, `SHARDS` or `NODES`, and hand the map to
-    /// [`Router::topology`](super::Router::topology); or call [`Router::topology_failed`](super::Router::topology_failed).
+    /// Query one of these nodes with `CLUSTER SLOTS`, `SHARDS` or `NODES`, and pass the slot map to
+    /// [`Router::topology`](super::Router::topology). If none replies, call
+    /// [`Router::topology_failed`](super::Router::topology_failed).
     Refresh {
-        /// Whom to ask.
+        /// The nodes to try, in order of preference.
         nodes: Vec<Address>,
     },
-    /// A request is over.
+    /// A request has completed.
     Done {
-        /// Which.
+        /// The request ID that was returned when the command was submitted.
         request: u64,
-        /// What the nodes replied, errors of theirs too; or why there is no reply.
+        /// The reply, which may be a server error, or the reason why there is no reply.
         reply: Result<Value, RouteError>,
     },
-    /// The map changed.
+    /// The slot map changed in these ways.
     Changed(Vec<Change>),
-    /// The connections to a node lead to a server that is another by now: behind a name or a proxy, only a new one reaches the new server.
-    /// What is sent there from now on goes over new ones. The old ones are closed once all that is under way on them is answered.
+    /// A node's address now refers to a different server, as can happen with a DNS name or a proxy. Only a new
+    /// connection reaches that server. Use new connections for later sends to the node, and close the old ones once all
+    /// their sends are answered.
     Reconnect {
-        /// Which node.
+        /// The address of the node.
         node: Address,
     },
-    /// Nobody waits for a send any more, and its connection is of no use: close it, and call [`Router::lost`](super::Router::lost) for all
-    /// that is under way on it.
+    /// A send was abandoned, and its connection is no longer usable. Close the connection, and call
+    /// [`Router::lost`](super::Router::lost) for every send in flight on it.
     Close {
-        /// Which send.
+        /// The ID of the abandoned send.
         id: u64,
     },
 }
 
-/// Why a command has no reply.
+/// An error from a cluster router: a request failed, or a call was invalid.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RouteError {
-    /// There is nowhere to ask for the map.
+    /// The configuration has no seed nodes from which to fetch the slot map.
     #[error("there are no seeds to ask for the map")]
     NoSeeds,
-    /// It cannot be sent.
+    /// The command cannot be routed.
     #[error(transparent)]
     Plan(#[from] PlanError),
-    /// Its parts' replies do not make one.
+    /// The replies to the command's parts cannot be merged.
     #[error(transparent)]
     Merge(#[from] MergeError),
-    /// It was sent elsewhere too often.
+    /// The command was redirected more often than this limit, `max_redirects`.
     #[error("sent elsewhere {0} times, and still not served")]
     TooManyRedirects(u32),
-    /// It was tried too often. The last error is with it; none if nobody answered.
+    /// The command was still not served after `max_retries` retries.
     #[error("tried {tries} times, and still not served")]
     TooManyRetries {
-        /// How often.
+        /// The number of attempts.
         tries: u32,
-        /// What was answered last.
+        /// The last error reply. Absent if the node did not reply.
         last: Option<Value>,
     },
-    /// The connection was lost behind a write, or nobody answered it in time: it may have been done, and may not.
+    /// The connection was lost or timed out after a write was sent. The write may or may not have been executed.
     #[error("the connection was lost behind a write, which may have been done")]
     Unknown,
-    /// There is no send of that number under way.
+    /// No send with this ID is in flight.
     #[error("there is no send {0} under way")]
     UnknownSend(u64),
-    /// There is no such slot.
+    /// This slot number is not between 0 and 16383.
     #[error("a slot is from 0 to 16383, found {0}")]
     UnknownSlot(u16),
-    /// It changes the connection that it goes over, for all who share it.
+    /// The command would change the state of a connection that other requests share.
     #[error("{command} changes the connection that it goes over, which others share: {instead}")]
     ChangesConnection {
-        /// Its name, in capital letters.
+        /// The command name, in uppercase.
         command: String,
-        /// What is right.
+        /// The alternative to sending the command.
         instead: Instead,
     },
-    /// There is no request of that number that is not over.
+    /// The request with this ID is unknown or already complete.
     #[error("there is no request {0} that is not over")]
     UnknownRequest(u64),
-    /// Its deadline came before a node served it. Nothing was done.
+    /// The request's deadline passed before a node served it. It had no effect.
     #[error("not served before its deadline")]
     TimedOut,
 }
 
 impl RouteError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::NoSeeds => "no_seeds",

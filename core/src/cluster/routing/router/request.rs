@@ -1,4 +1,4 @@
-//! Requests that are not over: what became of each part, and which of them wait for what.
+//! Pending requests, the state of their parts, and indexes of the waiting parts.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -9,18 +9,18 @@ use crate::cluster::routing::plan::Plan;
 use crate::hash::pinned;
 use crate::resp::Value;
 
-/// What became of a part of a request.
+/// The state of one part of a request.
 #[pinned("Sent, Waiting, WaitingForMap, Over")]
 #[derive(Clone, Debug, PartialEq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) enum PartState {
-    /// It is on its way.
+    /// In flight.
     Sent,
-    /// It is sent when that time comes.
+    /// To be retried at this time.
     Waiting(u64),
-    /// It is sent when there is a new map.
+    /// To be retried when a new map arrives.
     WaitingForMap,
-    /// It is over.
+    /// Complete, with the reply if there was one.
     Over(Option<Value>),
 }
 
@@ -28,16 +28,16 @@ pub(super) enum PartState {
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Part {
-    /// Which arguments, by place.
+    /// Indices into the command's arguments.
     pub(super) arguments: Vec<u32>,
     pub(super) slot: Option<u16>,
-    /// Who was meant, of a part without keys.
+    /// The planned destination, which a part without keys is retried on.
     pub(super) node: Option<Address>,
     state: PartState,
     pub(super) redirects: u32,
     pub(super) retries: u32,
     pub(super) last: Option<Value>,
-    /// The number of its latest send.
+    /// The ID of its latest send.
     pub(super) send: Added<u64>,
 }
 
@@ -55,7 +55,7 @@ impl Part {
         }
     }
 
-    /// The send that it waits for.
+    /// Returns the ID of the part's send, if one is in flight.
     pub(super) fn under_way(&self) -> Option<u64> {
         (self.state == PartState::Sent).then_some(self.send.0)
     }
@@ -72,16 +72,16 @@ pub(super) struct Request {
     /// The commands: one, or those of a transaction.
     pub(super) commands: Vec<Vec<Vec<u8>>>,
     pub(super) readonly: bool,
-    /// Where it goes if its caller says so, and not its keys.
+    /// The slot to route by, if it is fixed rather than derived from the keys.
     pub(super) slot: Option<u16>,
-    /// `None` as long as there is no map.
+    /// `None` until the request is planned, which needs a map.
     pub(super) plan: Option<Plan>,
     pub(super) parts: Vec<Part>,
-    /// How many of them are not over.
+    /// The number of incomplete parts.
     pub(super) open: usize,
-    /// When it is given up.
+    /// The time at which the request expires.
     deadline: Added<Option<u64>>,
-    /// Whether it is a `SCAN` of the whole cluster, which is at the node of `slot`.
+    /// Whether it is a cluster-wide `SCAN`, currently on the node that serves `slot`.
     pub(super) scan: Added<bool>,
     /// Whether it goes to a primary even if it only reads.
     #[cfg_attr(feature = "serde", serde(default))]
@@ -104,18 +104,18 @@ impl Request {
     }
 }
 
-/// The requests, and which parts wait for what, so that nothing has to be looked for among thousands.
+/// The pending requests, with indexes that avoid scanning thousands of them.
 #[pinned("Requests all waiting waiting_for_map unplanned deadlines")]
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Requests {
     all: BTreeMap<u64, Request>,
-    /// Parts by the time at which they are sent again.
+    /// The parts that await a retry, as (time, request, part).
     waiting: BTreeSet<(u64, u64, usize)>,
     waiting_for_map: BTreeSet<(u64, usize)>,
     /// Requests without a plan.
     unplanned: BTreeSet<u64>,
-    /// Requests by the time at which they are given up.
+    /// The requests with a deadline, as (time, request).
     deadlines: Added<BTreeSet<(u64, u64)>>,
 }
 
@@ -138,7 +138,7 @@ impl Requests {
         }
     }
 
-    /// Takes a request that has no plan yet.
+    /// Adds a request that has no plan yet.
     pub(super) fn insert(&mut self, id: u64, request: Request) {
         self.all.insert(id, request);
         self.unplanned.insert(id);
@@ -190,7 +190,7 @@ impl Requests {
         }
     }
 
-    /// The replies of a request whose parts are all over, in their order.
+    /// Takes a request's replies in the order of its parts. Returns `None` until all parts are complete.
     pub(super) fn replies(&mut self, id: u64) -> Option<Vec<Option<Value>>> {
         let request = self.all.get_mut(&id).filter(|request| request.open == 0)?;
         let reply = |part: &mut Part| match &mut part.state {
@@ -200,7 +200,7 @@ impl Requests {
         Some(request.parts.iter_mut().map(reply).collect())
     }
 
-    /// Those whose time has come, in the order of their requests.
+    /// Returns the parts that are due for a retry, in request order.
     pub(super) fn due(&self, now: u64) -> Vec<(u64, usize)> {
         let due = self.waiting.range(..=(now, u64::MAX, usize::MAX));
         let mut due: Vec<(u64, usize)> = due.map(|&(_, id, part)| (id, part)).collect();
@@ -208,7 +208,7 @@ impl Requests {
         due
     }
 
-    /// When the parts that have failed so often are sent again, if that is still to come. There is one such time for each number.
+    /// Returns the future retry time of the parts that have failed `retries` times, if any. Such parts share one time.
     pub(super) fn due_after(&self, retries: u32, now: u64) -> Option<u64> {
         let mut after = now;
         loop {
@@ -220,7 +220,7 @@ impl Requests {
         }
     }
 
-    /// When the next of them is due, or the next deadline.
+    /// Returns the time of the next retry or deadline.
     pub(super) fn next_due(&self) -> Option<u64> {
         let deadline = self.deadlines.first().map(|(at, _)| *at);
         self.waiting
@@ -231,7 +231,7 @@ impl Requests {
             .min()
     }
 
-    /// Gives a request a deadline, in place of any that it had. Says whether there is such a request.
+    /// Sets or replaces a request's deadline. Returns whether the request exists.
     pub(super) fn set_deadline(&mut self, id: u64, at: u64) -> bool {
         let Some(request) = self.all.get_mut(&id) else {
             return false;
@@ -243,7 +243,7 @@ impl Requests {
         true
     }
 
-    /// Those whose deadline has come.
+    /// Returns the requests whose deadline has been reached.
     pub(super) fn late(&self, now: u64) -> Vec<u64> {
         self.deadlines.range(..=(now, u64::MAX)).map(|(_, id)| *id).collect()
     }

@@ -1,5 +1,5 @@
-//! `SCAN` of a whole cluster, one node after the other. The cursor that callers see is the node's own, and behind it in 14 bits a slot that the node
-//! serves; so it is still of use when the map is another.
+//! Cluster-wide `SCAN`, one node after another. The caller's cursor is the node's cursor shifted left by 14 bits, which
+//! hold a slot that the node serves. So it remains usable when the map changes.
 
 use alloc::collections::BTreeSet;
 use alloc::string::ToString;
@@ -13,7 +13,7 @@ use crate::resp::Value;
 
 const SLOT_BITS: u32 = SLOTS.trailing_zeros();
 
-/// A request for the next part of a scan. What is no cursor goes out as it is, and is refused by whoever gets it.
+/// Builds the request for the next step of a scan. An invalid cursor is sent unchanged, for the server to reject.
 pub(super) fn request(mut argv: Vec<Vec<u8>>) -> Request {
     let cursor = argv.get(1).and_then(|cursor| number::<u64>(cursor));
     let slot = (cursor.unwrap_or(0) & u64::from(SLOTS - 1)) as u16;
@@ -36,20 +36,21 @@ pub(crate) fn restart_cursor(cursor: &[u8]) -> u64 {
     number::<u64>(cursor).unwrap_or(0) & u64::from(SLOTS - 1)
 }
 
-/// The slot itself, or the next that somebody serves.
+/// Returns `slot` if it is assigned, otherwise the next assigned slot, if there is one.
 pub(super) fn served(map: &SlotMap, slot: u16) -> u16 {
     let ranges = map.ranges();
     let next = ranges.iter().find(|range| *range.slots.end() >= slot);
     next.map_or(slot, |range| slot.max(*range.slots.start()))
 }
 
-/// The reply of the node that serves `slot`, with the cursor that goes on from there: at the same node, or at the next. 0 is the end.
+/// Replaces the cursor in the reply of the node that serves `slot` with a cluster cursor. It continues on the same node
+/// or the next one, and is 0 at the end.
 pub(super) fn reply(reply: Value, slot: u16, map: &SlotMap) -> Value {
     let Value::Array(mut items) = reply else {
         return reply;
     };
     let own = items.first().and_then(Value::as_bytes).and_then(number::<u64>);
-    // Nodes count their buckets: a table would need 2^50 of them for more.
+    // A node's cursor is a bucket index, so it only overflows for a table with more than 2^50 buckets.
     let next = match own {
         Some(0) => next_node(map, slot).map(u64::from).unwrap_or(0),
         Some(own) => cursor(own, slot),
@@ -61,7 +62,8 @@ pub(super) fn reply(reply: Value, slot: u16, map: &SlotMap) -> Value {
     Value::Array(items)
 }
 
-/// Where the next node begins. Each is known by the first of its slots, and was passed if that is no more than `slot`.
+/// Returns the first slot of the next shard. Shards are scanned in the order of their first slots, so those that start
+/// at or before `slot` are done.
 fn next_node(map: &SlotMap, slot: u16) -> Option<u16> {
     let mut seen = BTreeSet::new();
     let ranges = map.ranges();

@@ -1,5 +1,5 @@
-//! Nodes that owe replies and say nothing. A connection to a host that is gone may stand for a quarter of an hour, and a server that was
-//! stopped takes what is written to it; so the router looks at its own clock.
+//! Detects nodes that stop replying. A connection to a dead host can stay open for 15 minutes, and a stopped server
+//! still accepts writes to its socket. So the router applies its own timeout.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -10,26 +10,27 @@ use crate::cluster::address::Address;
 use crate::hash::pinned;
 use crate::resp::encode_command;
 
-/// Whoever looks at the clock so many milliseconds late slept, and not the nodes. Their replies may be there, and have as much time to be read.
+/// A check that runs more than this many milliseconds late means that the client stalled, not the nodes. Their replies
+/// may be waiting, so the check is postponed by the same time.
 const OVERSLEPT: u64 = 1_000;
 
-/// What is known of nodes beside the map: who answers, and over which connections.
+/// Per-node state that is not in the map: liveness and reconnects.
 #[pinned("Nodes heard silent renewed look_at")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Nodes {
-    /// When each was last heard of.
+    /// The time of each node's last reply.
     heard: BTreeMap<Address, u64>,
-    /// Those that hang, each with the send that asks whether it is there again.
+    /// The unresponsive nodes, each with the send ID of the `PING` that probes it.
     silent: BTreeMap<Address, u64>,
-    /// Those whose connections led to another server: sends from that number on went over new ones.
+    /// The nodes that were reconnected, each with the first send ID that uses a new connection.
     renewed: BTreeMap<Address, u64>,
-    /// When silence is looked for next.
+    /// The time of the next timeout check.
     look_at: Option<u64>,
 }
 
 impl Nodes {
-    /// A reply came.
+    /// Records a reply from `node`.
     pub(super) fn heard(&mut self, node: &Address, now: u64) {
         match self.heard.get_mut(node) {
             Some(at) => *at = now,
@@ -40,7 +41,7 @@ impl Nodes {
         }
     }
 
-    /// A connection was lost: who asked over it whether the node is there knows that it does not hang.
+    /// Records the loss of a send. If it was the node's probe, the node no longer counts as unresponsive.
     pub(super) fn lost(&mut self, node: &Address, send: u64) {
         if self.silent.get(node) == Some(&send) {
             self.silent.remove(node);
@@ -51,8 +52,8 @@ impl Nodes {
         !self.silent.is_empty() && self.silent.contains_key(node)
     }
 
-    /// The connection of a send led to another server than its address does now. Says whether that is news: it is none of sends that went
-    /// before the connections were made anew. `next` is the number of the next send.
+    /// Records that a send's connection leads to a different server than its address now does. Returns whether to
+    /// reconnect: not if the send predates the last reconnect. `next` is the next send ID.
     pub(super) fn renew(&mut self, node: &Address, send: u64, next: u64) -> bool {
         let is_news = self.renewed.get(node).is_none_or(|from| send >= *from);
         if is_news {
@@ -61,7 +62,7 @@ impl Nodes {
         is_news
     }
 
-    /// Something was sent that is to be answered by then.
+    /// Schedules a timeout check no later than `at`.
     pub(super) fn owes_until(&mut self, at: u64) {
         self.look_at = Some(self.look_at.map_or(at, |known| known.min(at)));
     }
@@ -72,7 +73,7 @@ impl Nodes {
 }
 
 impl Router {
-    /// Gives up sends that were not answered in time.
+    /// Abandons the sends that were not answered in time.
     pub(super) fn look_for_silence(&mut self, now: u64) {
         let Some(at) = self.nodes.look_at.filter(|at| *at <= now) else {
             return;
@@ -82,7 +83,7 @@ impl Router {
         if patience == 0 || self.nodes.look_at.is_some() {
             return;
         }
-        // What nobody took yet was not sent.
+        // A send that was not polled yet has not been written, so its timeout restarts.
         for output in &self.outputs {
             if let RouterOutput::Send { id, .. } = output
                 && let Some(flight) = self.flights.get_mut(id)
@@ -90,7 +91,7 @@ impl Router {
                 flight.sent_at = Added(now);
             }
         }
-        // Replies to what is not alone on its connection come in order: any of them is a sign of life for all behind it.
+        // Replies on a shared connection arrive in order, so any reply is a sign of life for all later sends.
         let mut owing: BTreeMap<&Address, (u64, Option<u64>)> = BTreeMap::new();
         let mut alone = Vec::new();
         for (id, flight) in self.flights.iter().filter(|(_, flight)| !flight.given_up.0) {
@@ -104,7 +105,7 @@ impl Router {
             let (_, longest) = owing.entry(&flight.node).or_insert((since.max(heard), Some(0)));
             *longest = longest.and_then(|longest| Some(longest.max(waits?)));
         }
-        // What was heard before something was sent, and connections that nothing is under way on, are of no account.
+        // Forget the last replies of idle nodes, and the reconnects that precede every send in flight.
         self.nodes.heard.retain(|node, _| owing.contains_key(node));
         let oldest = self.flights.keys().next().copied().unwrap_or(self.next);
         self.nodes.renewed.retain(|_, from| oldest < *from);
@@ -129,7 +130,7 @@ impl Router {
         let late: Vec<u64> = late.map(|(id, _)| *id).collect();
         self.avoid(&node, now);
         self.want_map(now);
-        // Whatever is sent again must find that it hangs.
+        // Mark the node before abandoning its sends, so that their retries see it as unresponsive.
         let question = self.next;
         let is_member = self.map.find_address(&node).is_some();
         match is_member {
@@ -147,7 +148,7 @@ impl Router {
         }
     }
 
-    /// What was sent is waited for no more. Its replies may still come, and answer nothing.
+    /// Stops waiting for a send. Its replies may still arrive, and are discarded.
     fn give_up(&mut self, id: u64, now: u64) {
         let Some(flight) = self.flights.get_mut(&id) else {
             return;
@@ -158,7 +159,7 @@ impl Router {
         self.unanswered(request, part, true, now);
     }
 
-    /// Somebody else serves what these waited for at a node that hangs: they would wait there for ever.
+    /// Abandons the sends to unresponsive nodes whose slots now have another owner. They could otherwise wait forever.
     pub(super) fn leave_hanging(&mut self, now: u64) {
         if self.nodes.silent.is_empty() {
             return;

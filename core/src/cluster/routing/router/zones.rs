@@ -1,4 +1,5 @@
-//! The zones of nodes, which Valkey has in its maps since 9.1 and in `INFO` since 8.0: nodes are asked for what their map does not say.
+//! Discovers the availability zones of nodes. Valkey reports them in slot maps since 9.1, and in `INFO` since 8.0.
+//! Nodes whose zone is not in the map are queried with `INFO`.
 
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
@@ -12,7 +13,7 @@ use crate::cluster::routing::read::ReadPolicy;
 use crate::hash::pinned;
 use crate::resp::{Value, encode_command};
 
-/// What nodes said of themselves; one that is in no zone, and one that cannot say it, has an empty one.
+/// The zones that nodes reported. The zone is empty if a node has none or does not support zones.
 #[pinned("Zones said")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -21,7 +22,7 @@ pub(super) struct Zones {
 }
 
 impl Zones {
-    /// Puts what nodes said into a map that does not say it.
+    /// Adds the reported zones to a map that lacks them.
     pub(super) fn fill(&mut self, map: &mut SlotMap) {
         self.said.retain(|node, _| map.find_address(node).is_some());
         for (node, zone) in self.said.iter().filter(|(_, zone)| !zone.is_empty()) {
@@ -32,7 +33,7 @@ impl Zones {
     }
 }
 
-/// The zone in a reply to `INFO server`; `None` if it is none.
+/// Returns the zone in a reply to `INFO server`, or `None` if it is another kind of reply.
 fn zone_of(reply: &Value) -> Option<&str> {
     let (Value::BulkString(text) | Value::Verbatim { data: text, .. }) = reply else {
         return None;
@@ -43,7 +44,7 @@ fn zone_of(reply: &Value) -> Option<&str> {
 }
 
 impl Router {
-    /// Asks the nodes whose zone nobody said yet, if reads go by them.
+    /// Queries the nodes whose zone is unknown, if the read policy uses zones.
     pub(super) fn ask_for_zones(&mut self, now: u64) {
         let goes_by_zone = matches!(self.config.reads, ReadPolicy::Zone(_) | ReadPolicy::ZoneWithPrimary(_));
         if !self.learning.is_on || !goes_by_zone {
@@ -63,7 +64,7 @@ impl Router {
         }
     }
 
-    /// Takes a reply that no request waits for.
+    /// Records the zone in a reply that no request waits for, if it is an `INFO` reply.
     pub(super) fn learn_zone(&mut self, node: &Address, reply: &Value) {
         if let Some(zone) = zone_of(reply) {
             self.zones.said.insert(node.clone(), zone.to_string());
