@@ -587,6 +587,6 @@ fn a_migration_is_read_in_both_protocols() {
     let over = |entry: Value| migration_over(&Value::Array([entry].into())).map_err(|error| error.to_string());
     assert_eq!(said("snapshotting").map(over), [Ok(false), Ok(false)]);
     assert_eq!(said("success").map(over), [Ok(true), Ok(true)]);
-    let failed = Err("the slots did not move: failed: no memory".to_owned());
+    let failed = Err("slot migration did not complete: failed: no memory".to_owned());
     assert_eq!(said("failed").map(over), [failed.clone(), failed]);
 }

@@ -482,17 +482,17 @@ fn what_changes_a_connection_for_all_is_refused_and_the_right_way_named() {
     let right_ways = [
         ("submit the commands of a transaction together", "MULTI/exec/DISCARD"),
         (
-            "open a connection of your own for it",
+            "open a dedicated connection for it",
             "WATCH foo/UNWATCH/SUBSCRIBE a/psubscribe a*/SSUBSCRIBE foo/UNSUBSCRIBE/PUNSUBSCRIBE/SUNSUBSCRIBE foo/MONITOR/SYNC/\
              PSYNC ? -1/REPLCONF ACK 0/CLIENT REPLY OFF/client caching YES/SCRIPT DEBUG YES",
         ),
         (
-            "say it over each connection when that is opened",
+            "send it when each connection is opened",
             "SELECT 1/AUTH x/HELLO 3/CLIENT SETNAME a/CLIENT TRACKING ON/CLIENT NO-EVICT ON/CLIENT SETINFO LIB-NAME a/\
              CLIENT NO-TOUCH ON/CLIENT CAPA redirect",
         ),
         ("close the connection", "QUIT/RESET"),
-        ("it is sent by itself where it is needed", "ASKING/READONLY/READWRITE"),
+        ("it is sent automatically when needed", "ASKING/READONLY/READWRITE"),
     ];
     for (way, commands) in right_ways {
         for command in commands.split('/') {

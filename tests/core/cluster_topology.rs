@@ -733,7 +733,7 @@ fn a_saved_refusal_is_reported_as_one() {
         "\u{feff}-NOAUTH Authentication required.",
     ] {
         let error = SlotMap::from_nodes(text.as_bytes(), &asked()).expect_err(text);
-        assert_eq!(error.to_string(), "the server refused: NOAUTH Authentication required.");
+        assert_eq!(error.to_string(), "server error: NOAUTH Authentication required.");
     }
     let text = b"ERR This instance has cluster support disabled\n";
     assert_eq!(

@@ -226,23 +226,23 @@ impl SlotMap {
     /// Adds a node and returns its index, or `None` if the map is full. Indices go up to 65,534: a bus message cannot
     /// list more nodes.
     pub(super) fn add_node(&mut self, node: ClusterNode) -> Option<u16> {
-        let place = u16::try_from(self.nodes.len()).ok().filter(|place| *place < NONE)?;
+        let index = u16::try_from(self.nodes.len()).ok().filter(|index| *index < NONE)?;
         self.nodes.push(node);
-        Some(place)
+        Some(index)
     }
 
     pub(super) fn add_shard(&mut self, shard: Shard) -> Option<u16> {
-        let place = u16::try_from(self.shards.len()).ok().filter(|place| *place < NONE)?;
+        let index = u16::try_from(self.shards.len()).ok().filter(|index| *index < NONE)?;
         self.shards.push(shard);
-        Some(place)
+        Some(index)
     }
 
-    pub(super) fn node_mut(&mut self, place: u16) -> Option<&mut ClusterNode> {
-        self.nodes.get_mut(usize::from(place))
+    pub(super) fn node_mut(&mut self, index: u16) -> Option<&mut ClusterNode> {
+        self.nodes.get_mut(usize::from(index))
     }
 
-    pub(super) fn shard_mut(&mut self, place: u16) -> Option<&mut Shard> {
-        self.shards.get_mut(usize::from(place))
+    pub(super) fn shard_mut(&mut self, index: u16) -> Option<&mut Shard> {
+        self.shards.get_mut(usize::from(index))
     }
 
     pub(super) fn add_open(&mut self, open: OpenSlot) {
@@ -252,7 +252,7 @@ impl SlotMap {
     /// Assigns a slot to a shard, or unassigns it with [`NONE`]. Returns the previous shard index.
     pub(super) fn set(&mut self, slot: u16, shard: u16) -> u16 {
         match self.table.get_mut(usize::from(slot)) {
-            Some(place) => core::mem::replace(place, shard),
+            Some(owner) => core::mem::replace(owner, shard),
             None => NONE,
         }
     }
@@ -264,8 +264,8 @@ impl SlotMap {
         // Usually all are still `NONE`, which has all bits set. A loop without an early exit can be vectorised.
         if slots.iter().fold(NONE, |all, owner| all & owner) != NONE {
             let others = |owner: &u16| *owner != NONE && *owner != shard;
-            if let Some(place) = slots.iter().position(others) {
-                return u16::try_from(place).ok().map(|place| first + place);
+            if let Some(index) = slots.iter().position(others) {
+                return u16::try_from(index).ok().map(|index| first + index);
             }
         }
         slots.fill(shard);
@@ -301,8 +301,8 @@ impl SlotMap {
     }
 
     /// Returns the node with the given index into [`nodes`](Self::nodes), or `None` if it is out of range.
-    pub fn node(&self, place: u16) -> Option<&ClusterNode> {
-        self.nodes.get(usize::from(place))
+    pub fn node(&self, index: u16) -> Option<&ClusterNode> {
+        self.nodes.get(usize::from(index))
     }
 
     /// Returns the index of the node whose client address is `address`, if any.
@@ -311,13 +311,13 @@ impl SlotMap {
             .nodes
             .iter()
             .position(|node| node.address.as_ref() == Some(address));
-        found.and_then(|place| u16::try_from(place).ok())
+        found.and_then(|index| u16::try_from(index).ok())
     }
 
     /// Returns the index of the node with this ID, if any.
     pub fn find_id(&self, id: &str) -> Option<u16> {
         let found = self.nodes.iter().position(|node| node.id == id && !id.is_empty());
-        found.and_then(|place| u16::try_from(place).ok())
+        found.and_then(|index| u16::try_from(index).ok())
     }
 
     /// Returns the index of the shard that contains the node with index `node`, if any.
@@ -326,7 +326,7 @@ impl SlotMap {
             .shards
             .iter()
             .position(|shard| shard.primary == Some(node) || shard.replicas.contains(&node));
-        found.and_then(|place| u16::try_from(place).ok())
+        found.and_then(|index| u16::try_from(index).ok())
     }
 
     /// Returns all shards, including those without slots.

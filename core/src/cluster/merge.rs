@@ -26,10 +26,10 @@ pub struct Merged {
 #[non_exhaustive]
 pub enum NoPlurality {
     /// No views were given.
-    #[error("there is no view to choose from")]
+    #[error("no views to choose from")]
     NoViews,
     /// Several views are tied for most frequent, among at least three. Query the nodes again.
-    #[error("{views} views and no agreement: {tied} of them came equally often")]
+    #[error("no plurality among {views} views: {tied} are tied")]
     Tied {
         /// The number of views.
         views: usize,
@@ -37,7 +37,7 @@ pub enum NoPlurality {
         tied: usize,
     },
     /// The most frequent view makes up less than a fifth of all views.
-    #[error("the commonest of {views} views came only {count} times")]
+    #[error("the most frequent of {views} views occurs only {count} times")]
     TooRare {
         /// The number of views.
         views: usize,
@@ -74,16 +74,16 @@ impl SlotMap {
                 let key = node.name();
                 match nodes.get_mut(&key) {
                     // The record with the highest epoch wins. In a tie, the node's own record does.
-                    Some((place, best)) if epoch > *best || (node.myself && epoch == *best) => {
+                    Some((index, best)) if epoch > *best || (node.myself && epoch == *best) => {
                         *best = epoch;
-                        if let Some(known) = merged.map.node_mut(*place) {
+                        if let Some(known) = merged.map.node_mut(*index) {
                             *known = node.clone();
                         }
                     }
                     Some(_) => {}
                     None => {
-                        if let Some(place) = merged.map.add_node(node.clone()) {
-                            nodes.insert(key, (place, epoch));
+                        if let Some(index) = merged.map.add_node(node.clone()) {
+                            nodes.insert(key, (index, epoch));
                         }
                     }
                 }
@@ -116,9 +116,9 @@ impl SlotMap {
             .collect();
         let count = counts.iter().copied().max().ok_or(NoPlurality::NoViews)?;
         // The first of several equal views represents them.
-        let first = |place: &usize| shapes.iter().position(|shape| *shape == shapes[*place]) == Some(*place);
+        let first = |index: &usize| shapes.iter().position(|shape| *shape == shapes[*index]) == Some(*index);
         let best: Vec<usize> = (0..views.len())
-            .filter(|place| counts[*place] == count)
+            .filter(|index| counts[*index] == count)
             .filter(first)
             .collect();
         if best.len() > 1 && views.len() >= 3 && !last_try {
@@ -133,7 +133,7 @@ impl SlotMap {
                 count,
             });
         }
-        let covers = |place: &usize| views[*place].coverage().assigned;
+        let covers = |index: &usize| views[*index].coverage().assigned;
         // Reversed so that the first wins a tie: `max_by_key` returns the last maximum.
         best.iter()
             .rev()
@@ -149,9 +149,9 @@ type Shape = Vec<(u16, u16, Option<Address>, Vec<Address>)>;
 fn shape(view: &SlotMap) -> Shape {
     let ranges = view.ranges().into_iter().map(|range| {
         let shard = view.shards().get(usize::from(range.shard));
-        let address = |place: u16| view.node(place).and_then(|node| node.address.clone());
+        let address = |index: u16| view.node(index).and_then(|node| node.address.clone());
         let mut replicas: Vec<Address> = shard
-            .map(|shard| shard.replicas.iter().filter_map(|place| address(*place)).collect())
+            .map(|shard| shard.replicas.iter().filter_map(|index| address(*index)).collect())
             .unwrap_or_default();
         replicas.sort();
         let primary = shard.and_then(|shard| shard.primary).and_then(address);
@@ -163,41 +163,41 @@ fn shape(view: &SlotMap) -> Shape {
 /// Adds a shard for each node that is a primary in any view. Returns the shard indices by the primary's node index. A
 /// replica's primary is taken from the view in which the replica has the highest epoch.
 fn merge_shards(map: &mut SlotMap, views: &[SlotMap], nodes: &BTreeMap<String, (u16, u64)>) -> BTreeMap<u16, u16> {
-    let place_of = |node: &ClusterNode| nodes.get(&node.name()).map(|(place, _)| *place);
+    let index_of = |node: &ClusterNode| nodes.get(&node.name()).map(|(index, _)| *index);
     // A slot's owner may be a replica in the latest view, which no longer claims the slot. It still needs a shard.
     let mut shards = BTreeMap::new();
     for view in views {
         for shard in view.shards() {
-            let primary = shard.primary.and_then(|primary| view.node(primary)).and_then(place_of);
+            let primary = shard.primary.and_then(|primary| view.node(primary)).and_then(index_of);
             let Some(primary) = primary else { continue };
             if !shards.contains_key(&primary)
-                && let Some(place) = map.add_shard(Shard {
+                && let Some(index) = map.add_shard(Shard {
                     primary: Some(primary),
                     replicas: Vec::new(),
                 })
             {
-                shards.insert(primary, place);
+                shards.insert(primary, index);
             }
         }
     }
-    let mut follows: BTreeMap<u16, (u16, u64)> = BTreeMap::new();
+    let mut primary_by_replica: BTreeMap<u16, (u16, u64)> = BTreeMap::new();
     for view in views {
         for shard in view.shards() {
-            let Some(primary) = shard.primary.and_then(|primary| view.node(primary)).and_then(place_of) else {
+            let Some(primary) = shard.primary.and_then(|primary| view.node(primary)).and_then(index_of) else {
                 continue;
             };
             for replica in shard.replicas.iter().filter_map(|replica| view.node(*replica)) {
-                let (Some(place), epoch) = (place_of(replica), replica.config_epoch.unwrap_or(0)) else {
+                let (Some(index), epoch) = (index_of(replica), replica.config_epoch.unwrap_or(0)) else {
                     continue;
                 };
-                let known = follows.entry(place).or_insert((primary, epoch));
+                let known = primary_by_replica.entry(index).or_insert((primary, epoch));
                 if epoch > known.1 {
                     *known = (primary, epoch);
                 }
             }
         }
     }
-    for (replica, (primary, _)) in follows {
+    for (replica, (primary, _)) in primary_by_replica {
         let is_replica = map.node(replica).is_some_and(|node| node.role == NodeRole::Replica);
         if let (true, Some(shard)) = (is_replica, shards.get(&primary))
             && let Some(shard) = map.shard_mut(*shard)
@@ -218,16 +218,16 @@ fn merge_slot(
     let mut best: Option<(u64, u16)> = None;
     let (mut disputed, mut outdated) = (false, false);
     for owner in views.iter().filter_map(|view| view.node_for_slot(slot)) {
-        let Some((place, _)) = nodes.get(&owner.name()) else {
+        let Some((index, _)) = nodes.get(&owner.name()) else {
             continue;
         };
-        let claim = (owner.config_epoch.unwrap_or(0), *place);
+        let claim = (owner.config_epoch.unwrap_or(0), *index);
         match best {
             None => best = Some(claim),
             Some(known) if known.1 == claim.1 => best = Some((known.0.max(claim.0), claim.1)),
             Some(known) if claim.0 == known.0 => {
                 disputed = true;
-                let name = |place| merged.map.node(place).map(|node| &node.id);
+                let name = |index| merged.map.node(index).map(|node| &node.id);
                 if name(claim.1) < name(known.1) {
                     best = Some(claim);
                 }

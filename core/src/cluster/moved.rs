@@ -47,16 +47,16 @@ impl SlotMap {
         let Some(node) = self.find_address(address) else {
             let node = ClusterNode::new("", Some(address.clone()), NodeRole::Primary);
             let node = self.add_node(node);
-            return self.own_shard(node, slot, Moved::NewNode);
+            return self.assign_to_new_shard(node, slot, Moved::NewNode);
         };
         let shard = self.shard_of_node(node);
-        let leads = |place: u16| {
+        let is_primary_of = |index: u16| {
             self.shards()
-                .get(usize::from(place))
+                .get(usize::from(index))
                 .is_some_and(|shard| shard.primary == Some(node))
         };
         match shard {
-            Some(shard) if leads(shard) => match owner == Some(shard) {
+            Some(shard) if is_primary_of(shard) => match owner == Some(shard) {
                 true => Moved::Known,
                 false => {
                     self.set(slot, shard);
@@ -71,9 +71,9 @@ impl SlotMap {
                 if let Some(shard) = self.shard_mut(shard) {
                     shard.replicas.retain(|replica| *replica != node);
                 }
-                self.own_shard(Some(node), slot, Moved::ReplicaLeft)
+                self.assign_to_new_shard(Some(node), slot, Moved::ReplicaLeft)
             }
-            None => self.own_shard(Some(node), slot, Moved::NewNode),
+            None => self.assign_to_new_shard(Some(node), slot, Moved::NewNode),
         }
     }
 
@@ -84,14 +84,14 @@ impl SlotMap {
             shard.replicas.retain(|replica| *replica != node);
             shard.replicas.extend(before);
         }
-        for (place, role) in [(Some(node), NodeRole::Primary), (before, NodeRole::Replica)] {
-            if let Some(node) = place.and_then(|place| self.node_mut(place)) {
+        for (index, role) in [(Some(node), NodeRole::Primary), (before, NodeRole::Replica)] {
+            if let Some(node) = index.and_then(|index| self.node_mut(index)) {
                 node.role = role;
             }
         }
     }
 
-    fn own_shard(&mut self, node: Option<u16>, slot: u16, moved: Moved) -> Moved {
+    fn assign_to_new_shard(&mut self, node: Option<u16>, slot: u16, moved: Moved) -> Moved {
         let Some(node) = node else { return Moved::Ignored };
         let shard = Shard {
             primary: Some(node),

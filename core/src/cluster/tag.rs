@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_a_slot_is_refused() {
+    fn an_out_of_range_slot_is_rejected() {
         let error = tag_for_slot(16384).unwrap_err();
         assert_eq!((error, error.code()), (UnknownSlot(16384), "unknown_slot"));
         assert_eq!(error.to_string(), "slots are numbered 0 to 16383, found 16384");

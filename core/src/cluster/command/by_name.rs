@@ -21,10 +21,10 @@ pub(in crate::cluster) fn deserialize<'de, D: Deserializer<'de>>(
     if name.is_empty() {
         return Ok(&CommandInfo::UNKNOWN);
     }
-    let place = CommandInfo::ALL.binary_search_by(|info| info.name.cmp(&name));
-    place
-        .map(|place| &CommandInfo::ALL[place])
-        .map_err(|_| D::Error::custom("a command of the table"))
+    let index = CommandInfo::ALL.binary_search_by(|info| info.name.cmp(&name));
+    index
+        .map(|index| &CommandInfo::ALL[index])
+        .map_err(|_| D::Error::custom("a known command name"))
 }
 
 /// Deserializes a command, and returns only its name.

@@ -27,10 +27,10 @@ impl fmt::Display for Instead {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Transaction => "submit the commands of a transaction together",
-            Self::OwnConnection => "open a connection of your own for it",
-            Self::Opening => "say it over each connection when that is opened",
+            Self::OwnConnection => "open a dedicated connection for it",
+            Self::Opening => "send it when each connection is opened",
             Self::Closing => "close the connection",
-            Self::Nothing => "it is sent by itself where it is needed",
+            Self::Nothing => "it is sent automatically when needed",
         })
     }
 }
@@ -86,8 +86,8 @@ pub(crate) fn instead_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<(&'static str, In
     if let (b"client" | b"script" | b"cluster", Some(sub)) = (folded.as_bytes(), sub) {
         folded = Folded::new(name, Some(sub))?;
     }
-    let place = CHANGES.binary_search_by(|(known, _)| known.as_bytes().cmp(folded.as_bytes()));
-    let found = place.ok().map(|place| CHANGES[place]);
+    let index = CHANGES.binary_search_by(|(known, _)| known.as_bytes().cmp(folded.as_bytes()));
+    let found = index.ok().map(|index| CHANGES[index]);
     // Without arguments, `HELLO` only describes the connection.
     found.filter(|(name, _)| *name != "hello" || sub.is_some())
 }
@@ -101,23 +101,23 @@ pub(crate) enum Waits {
     #[default]
     No,
     /// The command waits for other clients. It needs a dedicated connection, so that it does not delay other commands.
-    Alone(Option<u64>),
+    OwnConnection(Option<u64>),
     /// `WAIT` and `WAITAOF` refer to earlier writes on the same connection (`client.woff`). On a dedicated connection
     /// they would succeed at once and prove nothing. So they share the connection of the writes, and delay later
     /// commands.
-    InLine(Option<u64>),
+    SameConnection(Option<u64>),
 }
 
 impl Waits {
     pub(crate) fn is_alone(self) -> bool {
-        matches!(self, Self::Alone(_))
+        matches!(self, Self::OwnConnection(_))
     }
 
     /// Returns the longest time that the command blocks, in milliseconds, or `None` if there is no limit.
     pub(crate) fn most(self) -> Option<u64> {
         match self {
             Self::No => Some(0),
-            Self::Alone(most) | Self::InLine(most) => most,
+            Self::OwnConnection(max_ms) | Self::SameConnection(max_ms) => max_ms,
         }
     }
 }
@@ -132,14 +132,15 @@ pub(crate) fn waits_of<A: AsRef<[u8]>>(argv: &[A]) -> Waits {
     // Fast path: the first letter rules out most commands.
     match name.first().map(u8::to_ascii_lowercase) {
         Some(b'b') if is(&["blpop", "brpop", "brpoplpush", "blmove", "bzpopmin", "bzpopmax"]) => {
-            Waits::Alone(time(last, 1000.0))
+            Waits::OwnConnection(parse_timeout(last, 1000.0))
         }
-        Some(b'b') if is(&["blmpop", "bzmpop"]) => {
-            Waits::Alone(time(argv.get(1).map(AsRef::as_ref).unwrap_or_default(), 1000.0))
-        }
-        Some(b'w') if is(&["wait", "waitaof"]) => Waits::InLine(time(last, 1.0)),
+        Some(b'b') if is(&["blmpop", "bzmpop"]) => Waits::OwnConnection(parse_timeout(
+            argv.get(1).map(AsRef::as_ref).unwrap_or_default(),
+            1000.0,
+        )),
+        Some(b'w') if is(&["wait", "waitaof"]) => Waits::SameConnection(parse_timeout(last, 1.0)),
         Some(b'x') if is(&["xread", "xreadgroup"]) => {
-            block_of(argv).map_or(Waits::No, |block| Waits::Alone(time(block, 1.0)))
+            block_of(argv).map_or(Waits::No, |block| Waits::OwnConnection(parse_timeout(block, 1.0)))
         }
         _ => Waits::No,
     }
@@ -147,11 +148,11 @@ pub(crate) fn waits_of<A: AsRef<[u8]>>(argv: &[A]) -> Waits {
 
 /// Returns the value of the `BLOCK` option, if it comes before `STREAMS` (`xreadCommand`).
 fn block_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<&[u8]> {
-    let mut place = 1;
-    while let Some(word) = argv.get(place).map(AsRef::as_ref) {
+    let mut index = 1;
+    while let Some(word) = argv.get(index).map(AsRef::as_ref) {
         let is = |known: &[u8]| word.eq_ignore_ascii_case(known);
-        place += match () {
-            () if is(b"BLOCK") => return argv.get(place + 1).map(AsRef::as_ref),
+        index += match () {
+            () if is(b"BLOCK") => return argv.get(index + 1).map(AsRef::as_ref),
             () if is(b"STREAMS") => return None,
             () if is(b"GROUP") => 3,
             () if is(b"COUNT") || is(b"CLAIM") => 2,
@@ -163,13 +164,13 @@ fn block_of<A: AsRef<[u8]>>(argv: &[A]) -> Option<&[u8]> {
 
 /// Parses a timeout in units of `unit` milliseconds. Returns milliseconds plus 1, or `None` for 0, which means no
 /// timeout.
-fn time(text: &[u8], unit: f64) -> Option<u64> {
-    let time = core::str::from_utf8(text)
+fn parse_timeout(text: &[u8], unit: f64) -> Option<u64> {
+    let timeout = core::str::from_utf8(text)
         .ok()
         .and_then(|text| text.parse::<f64>().ok());
-    let time = time.unwrap_or(-1.0);
+    let timeout = timeout.unwrap_or(-1.0);
     // The server rejects a negative or non-numeric timeout at once. The cast turns it into 0.
-    (time != 0.0).then_some(((time * unit) as u64).saturating_add(1))
+    (timeout != 0.0).then_some(((timeout * unit) as u64).saturating_add(1))
 }
 
 #[cfg(test)]
@@ -192,7 +193,7 @@ mod tests {
     fn every_name_can_be_looked_up() {
         let names = CommandInfo::ALL.iter().map(|info| info.name);
         for name in names.chain(CHANGES.iter().map(|(name, _)| *name)) {
-            let folded = Folded::new(name.as_bytes(), None).expect("it is short enough");
+            let folded = Folded::new(name.as_bytes(), None).expect("the name fits");
             assert_eq!(folded.as_bytes(), name.as_bytes());
         }
         assert!(Folded::new(&[b'a'; 40], None).is_none() && Folded::new(b"client", Some(&[b'a'; 30])).is_none());

@@ -72,10 +72,10 @@ impl KeyPosition {
 #[non_exhaustive]
 pub enum KeysError {
     /// The command is not in the built-in table. It may belong to a module or a newer server.
-    #[error("there is no such command")]
+    #[error("unknown command")]
     UnknownCommand,
     /// The command has too few or too many arguments.
-    #[error("{name} takes {arity} arguments (at least so many, if negative), found {found}")]
+    #[error("wrong number of arguments for {name}: arity is {arity}, found {found}")]
     WrongArity {
         /// The command name, in lowercase.
         #[cfg_attr(feature = "serde", serde(deserialize_with = "by_name::name"))]
@@ -86,7 +86,7 @@ pub enum KeysError {
         found: usize,
     },
     /// The arguments are invalid, for example because `numkeys` exceeds the number of arguments.
-    #[error("the arguments of {name} are not as it needs them, so that its keys cannot be told")]
+    #[error("invalid arguments for {name}: cannot determine its keys")]
     InvalidArguments {
         /// The command name, in lowercase.
         #[cfg_attr(feature = "serde", serde(deserialize_with = "by_name::name"))]
@@ -195,12 +195,12 @@ fn has_word<A: AsRef<[u8]>>(argv: &[A], from: usize, word: &[u8]) -> bool {
 
 /// Returns whether every `BITFIELD` operation is `GET type offset` (`bitfieldGetKeys`).
 fn only_reads<A: AsRef<[u8]>>(argv: &[A]) -> bool {
-    let mut place = 2;
-    while place < argv.len() {
-        if !is_word(&argv[place], b"GET") || place + 2 >= argv.len() {
+    let mut position = 2;
+    while position < argv.len() {
+        if !is_word(&argv[position], b"GET") || position + 2 >= argv.len() {
             return false;
         }
-        place += 3;
+        position += 3;
     }
     true
 }
@@ -210,7 +210,7 @@ fn spec_keys<A: AsRef<[u8]>>(spec: &KeySpec, argv: &[A], keys: &mut Vec<KeyPosit
     let begin = match spec.begin {
         BeginSearch::Index(index) => usize::from(index),
         BeginSearch::Keyword(word, from) => match find_keyword(argv, word, from) {
-            Some(place) => place + 1,
+            Some(position) => position + 1,
             None => return Some(()),
         },
         BeginSearch::Unknown => return Some(()),
@@ -253,8 +253,8 @@ fn spec_keys<A: AsRef<[u8]>>(spec: &KeySpec, argv: &[A], keys: &mut Vec<KeyPosit
 /// Returns the index of a keyword, searching forwards from `from`, or backwards from the end if `from` is negative. A
 /// forward search skips the last argument, because a key must follow the keyword.
 fn find_keyword<A: AsRef<[u8]>>(argv: &[A], word: &str, from: i8) -> Option<usize> {
-    let is = |place: &usize| {
-        argv.get(*place)
+    let is = |position: &usize| {
+        argv.get(*position)
             .is_some_and(|argument| is_word(argument, word.as_bytes()))
     };
     match usize::try_from(from) {
@@ -274,18 +274,18 @@ fn sort_keys<A: AsRef<[u8]>>(argv: &[A], keys: &mut Vec<KeyPosition>) {
         access: READ_ONLY | ACCESS,
     });
     let mut store = None;
-    let mut place = 2;
-    while place < argv.len() {
-        let word = &argv[place];
+    let mut position = 2;
+    while position < argv.len() {
+        let word = &argv[position];
         if is_word(word, b"LIMIT") {
-            place += 2;
+            position += 2;
         } else if is_word(word, b"GET") || is_word(word, b"BY") {
-            place += 1;
-        } else if is_word(word, b"STORE") && place + 1 < argv.len() {
-            store = u32::try_from(place + 1).ok();
-            place += 1;
+            position += 1;
+        } else if is_word(word, b"STORE") && position + 1 < argv.len() {
+            store = u32::try_from(position + 1).ok();
+            position += 1;
         }
-        place += 1;
+        position += 1;
     }
     keys.extend(store.map(|index| KeyPosition {
         index,
@@ -297,14 +297,14 @@ fn sort_keys<A: AsRef<[u8]>>(argv: &[A], keys: &mut Vec<KeyPosition>) {
 /// (`migrateGetKeys`).
 fn migrate_keys<A: AsRef<[u8]>>(argv: &[A], keys: &mut Vec<KeyPosition>) {
     let (mut first, mut end) = (3, 4);
-    let mut place = 6;
-    while place < argv.len() {
-        let word = &argv[place];
+    let mut position = 6;
+    while position < argv.len() {
+        let word = &argv[position];
         if is_word(word, b"KEYS") && argv[3].as_ref().is_empty() {
-            (first, end) = (place + 1, argv.len());
+            (first, end) = (position + 1, argv.len());
             break;
         }
-        place += match () {
+        position += match () {
             () if is_word(word, b"AUTH") => 2,
             () if is_word(word, b"AUTH2") => 3,
             () => 1,

@@ -25,7 +25,7 @@ pub(crate) use recent::{Nature, Recent};
 /// ```
 /// use quorate::cluster::{CommandInfo, RequestPolicy};
 ///
-/// let mget = CommandInfo::find(&["mget", "a", "b"]).expect("it is a command");
+/// let mget = CommandInfo::find(&["mget", "a", "b"]).expect("MGET is in the table");
 /// assert_eq!((mget.name, mget.arity), ("mget", -2));
 /// assert!(mget.is_readonly());
 /// assert_eq!(mget.request_policy, RequestPolicy::MultiShard);
@@ -229,12 +229,12 @@ impl ResponsePolicy {
 /// For each letter, the table index of the first name that starts with it. The last element is the end of `z`.
 static LETTERS: [u16; 27] = {
     let mut letters = [0; 27];
-    let (mut letter, mut place) = (0, 0);
+    let (mut letter, mut index) = (0, 0);
     while letter < letters.len() {
-        while place < CommandInfo::ALL.len() && CommandInfo::ALL[place].name.as_bytes()[0] < b'a' + letter as u8 {
-            place += 1;
+        while index < CommandInfo::ALL.len() && CommandInfo::ALL[index].name.as_bytes()[0] < b'a' + letter as u8 {
+            index += 1;
         }
-        letters[letter] = place as u16;
+        letters[letter] = index as u16;
         letter += 1;
     }
     letters
@@ -295,39 +295,39 @@ impl CommandInfo {
     pub fn find<A: AsRef<[u8]>>(argv: &[A]) -> Option<&'static Self> {
         // `config|get` is the table's notation, not a valid command name.
         let name = argv.first().map(AsRef::as_ref).filter(|name| !name.contains(&b'|'))?;
-        let place = Self::place(&Folded::new(name, None)?)?;
+        let index = Self::index_of(&Folded::new(name, None)?)?;
         match argv.get(1) {
-            Some(sub) if Self::has_subcommands_at(place) => {
-                let place = Self::place(&Folded::new(name, Some(sub.as_ref()))?)?;
-                Self::ALL.get(place)
+            Some(sub) if Self::has_subcommands_at(index) => {
+                let index = Self::index_of(&Folded::new(name, Some(sub.as_ref()))?)?;
+                Self::ALL.get(index)
             }
-            _ => Self::ALL.get(place),
+            _ => Self::ALL.get(index),
         }
     }
 
     /// Returns whether the command's second argument is a subcommand, as in `CONFIG GET`.
     pub fn has_subcommands(&self) -> bool {
-        let place = Self::ALL.binary_search_by(|info| info.name.cmp(self.name));
-        place.is_ok_and(Self::has_subcommands_at)
+        let index = Self::ALL.binary_search_by(|info| info.name.cmp(self.name));
+        index.is_ok_and(Self::has_subcommands_at)
     }
 
-    fn has_subcommands_at(place: usize) -> bool {
-        let mut names = Self::ALL.iter().skip(place).map(|info| info.name);
+    fn has_subcommands_at(index: usize) -> bool {
+        let mut names = Self::ALL.iter().skip(index).map(|info| info.name);
         let name = names.next().unwrap_or_default();
         let mut rests = names.map_while(|longer| longer.strip_prefix(name));
         rests.any(|rest| rest.starts_with('|'))
     }
 
-    fn place(name: &Folded) -> Option<usize> {
+    fn index_of(name: &Folded) -> Option<usize> {
         let letter = usize::from(name.bytes[0].checked_sub(b'a')?);
         let (from, to) = (
             usize::from(*LETTERS.get(letter)?),
             usize::from(*LETTERS.get(letter + 1)?),
         );
-        let place = Self::ALL
+        let index = Self::ALL
             .get(from..to)?
             .binary_search_by(|info| info.name.as_bytes().cmp(name.as_bytes()));
-        Some(from + place.ok()?)
+        Some(from + index.ok()?)
     }
 
     /// Returns whether the command has `flag`.

@@ -26,19 +26,19 @@ impl Nature {
     }
 }
 
-const PLACES: usize = 16;
+const CAPACITY: usize = 16;
 
 /// A direct-mapped cache of recent commands whose properties depend only on the name. Keys are case-sensitive.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Recent([(u128, bool, CommandName); PLACES]);
+pub(crate) struct Recent([(u128, bool, CommandName); CAPACITY]);
 
 impl Recent {
     /// Returns the properties of a command.
     pub(crate) fn nature(&mut self, argv: &[&[u8]]) -> Nature {
-        let Some((name, (key, place))) = argv.first().and_then(|name| Some((*name, packed(name)?))) else {
+        let Some((name, (key, index))) = argv.first().and_then(|name| Some((*name, packed(name)?))) else {
             return Nature::of(argv);
         };
-        let known = &mut self.0[place];
+        let known = &mut self.0[index];
         if known.0 != key {
             if !is_plain(name) {
                 return Nature::of(argv);
@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_remembered_is_what_is_so() {
+    fn cached_lookups_match_uncached_ones() {
         let mut recent = Recent::default();
         let commands = CommandInfo::ALL
             .iter()

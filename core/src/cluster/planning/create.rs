@@ -23,7 +23,8 @@ const BUS_PORT_OFFSET: u16 = 10_000;
 pub struct Meeting {
     /// The first node's IP address. Required if its host is a name.
     pub ip: Option<String>,
-    /// The first node's bus port: the number after `@` in its `CLUSTER NODES`. Required if the server sets `cluster-port`.
+    /// The first node's bus port: the number after `@` in its `CLUSTER NODES`. Required if the server sets
+    /// `cluster-port`.
     pub bus_port: Option<u16>,
 }
 
@@ -87,12 +88,14 @@ impl Creation {
     /// Returns the steps that create the cluster, in a safe order: assign slots, set epochs, meet, wait for agreement,
     /// then attach the replicas. `nodes` must be the list that was planned for, and `names` their node IDs.
     ///
-    /// Prefer [`try_steps`](Self::try_steps). If the first node's host is a name, these steps fail at once, before they change a server.
+    /// Prefer [`try_steps`](Self::try_steps). If the first node's host is a name, these steps fail at once, before they
+    /// change a server.
     pub fn steps(&self, nodes: &[Address], names: &[String]) -> Vec<Step> {
         self.plan(nodes, names, &Meeting::default())
     }
 
-    /// Returns the [`steps`](Self::steps) after checking the input, for a first node that may have a host name or its own bus port.
+    /// Returns the [`steps`](Self::steps) after checking the input, for a first node that may have a host name or its
+    /// own bus port.
     ///
     /// # Errors
     /// - [`PlanningError::InvalidNodes`]: a node or a node ID is missing, or `meeting` lacks a field that the first
@@ -111,12 +114,12 @@ impl Creation {
         let mut planned = planned.chain(self.replicas.iter().map(|(index, _)| *index));
         if let Some(index) = planned.find(|index| *index >= nodes.len()) {
             return invalid(format!(
-                "the plan has a node {index}, but only {} nodes are given",
+                "the plan uses node {index}, but only {} nodes are given",
                 nodes.len()
             ));
         }
         if let Some((_, index)) = self.replicas.iter().find(|(_, primary)| name(*primary).is_empty()) {
-            return invalid(format!("the name (CLUSTER MYID) of node {index} is missing"));
+            return invalid(format!("the ID (CLUSTER MYID) of node {index} is missing"));
         }
         if let Some(first) = nodes.first() {
             let ip = meeting.ip.as_ref().unwrap_or(&first.host);
@@ -139,14 +142,14 @@ impl Creation {
 
     fn plan(&self, nodes: &[Address], names: &[String], meeting: &Meeting) -> Vec<Step> {
         let mut steps = Vec::new();
-        for (place, slots) in &self.primaries {
+        for (index, slots) in &self.primaries {
             let words: Vec<String> = slots.clone().map(|slot| slot.to_string()).collect();
             let words = ["CLUSTER", "ADDSLOTS"]
                 .into_iter()
                 .chain(words.iter().map(String::as_str));
             steps.extend(
                 nodes
-                    .get(*place)
+                    .get(*index)
                     .map(|node| Step::command(node, &words.collect::<Vec<_>>())),
             );
         }
@@ -186,15 +189,15 @@ impl Creation {
 /// Returns the node indices, taking one node from each host in turn. Hosts are in order of first appearance.
 fn interleave(nodes: &[Address]) -> Vec<usize> {
     let mut hosts: Vec<(&str, Vec<usize>)> = Vec::new();
-    for (place, node) in nodes.iter().enumerate() {
+    for (index, node) in nodes.iter().enumerate() {
         match hosts.iter_mut().find(|(host, _)| *host == node.host) {
-            Some((_, places)) => places.push(place),
-            None => hosts.push((&node.host, alloc::vec![place])),
+            Some((_, indices)) => indices.push(index),
+            None => hosts.push((&node.host, alloc::vec![index])),
         }
     }
-    let most = hosts.iter().map(|(_, places)| places.len()).max().unwrap_or(0);
-    (0..most)
-        .flat_map(|turn| hosts.iter().filter_map(move |(_, places)| places.get(turn).copied()))
+    let largest = hosts.iter().map(|(_, indices)| indices.len()).max().unwrap_or(0);
+    (0..largest)
+        .flat_map(|turn| hosts.iter().filter_map(move |(_, indices)| indices.get(turn).copied()))
         .collect()
 }
 
@@ -204,11 +207,11 @@ fn slot_ranges(count: usize) -> Vec<RangeInclusive<u16>> {
     let each = f32::from(SLOTS) / count as f32;
     let (mut first, mut cursor) = (0_i64, 0_f32);
     let mut ranges = Vec::with_capacity(count);
-    for place in 0..count {
+    for index in 0..count {
         // `lround` rounds half away from zero. All values are positive here.
         let exact = f64::from(cursor + each - 1.0);
         let mut last = (exact + 0.5) as i64;
-        if last > i64::from(SLOTS) || place == count - 1 {
+        if last > i64::from(SLOTS) || index == count - 1 {
             last = i64::from(SLOTS) - 1;
         }
         last = last.max(first);
@@ -224,20 +227,22 @@ fn slot_ranges(count: usize) -> Vec<RangeInclusive<u16>> {
 /// primary.
 fn assign(nodes: &[Address], primaries: &[usize], rest: &[usize], replicas: usize) -> Vec<(usize, usize)> {
     // Rotate by one, so that a replica is less likely to get the primary on its own host.
-    let mut left: Vec<usize> = rest.iter().skip(1).chain(rest.first()).copied().collect();
+    let mut remaining: Vec<usize> = rest.iter().skip(1).chain(rest.first()).copied().collect();
     let mut assigned = Vec::new();
     let mut wanted = replicas;
     loop {
         for &primary in primaries {
             for _ in 0..wanted {
-                if left.is_empty() {
+                if remaining.is_empty() {
                     return assigned;
                 }
-                let other_host = left.iter().position(|place| nodes[*place].host != nodes[primary].host);
-                assigned.push((left.remove(other_host.unwrap_or(0)), primary));
+                let other_host = remaining
+                    .iter()
+                    .position(|index| nodes[*index].host != nodes[primary].host);
+                assigned.push((remaining.remove(other_host.unwrap_or(0)), primary));
             }
         }
-        if left.is_empty() {
+        if remaining.is_empty() {
             return assigned;
         }
         wanted = 1;
@@ -251,10 +256,10 @@ fn affinity(nodes: &[Address], creation: &Creation) -> (u32, Vec<usize>) {
     for (primary, _) in &creation.primaries {
         groups.insert((&nodes[*primary].host, *primary), (true, 0, None));
     }
-    for (place, (replica, primary)) in creation.replicas.iter().enumerate() {
+    for (index, (replica, primary)) in creation.replicas.iter().enumerate() {
         let group = groups.entry((&nodes[*replica].host, *primary)).or_default();
         group.1 += 1;
-        group.2.get_or_insert(place);
+        group.2.get_or_insert(index);
     }
     let (mut score, mut offenders) = (0, Vec::new());
     for (with_primary, count, offender) in groups.into_values() {

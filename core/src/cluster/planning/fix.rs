@@ -59,9 +59,10 @@ pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step
 /// `SETSLOT NODE` first, which it refuses while it has keys. Keys in other databases stay where they are if their node
 /// is not the slot's only owner. [`fix_with_databases`] moves those as well.
 ///
-/// **`nodes` must be all primaries; if one may be down, use [`try_fix`] with maps.** `nodes` alone do not show whether a slot is unowned
-/// or its primary is down. If more than 64 slots have no owner, or an open slot names a missing node, this plan claims slots with
-/// `ADDSLOTS`, and so stops with `Slot … is already busy` if the servers know of an owner. Otherwise a missing primary loses its keys.
+/// **`nodes` must be all primaries; if one may be down, use [`try_fix`] with maps.** `nodes` alone do not show whether
+/// a slot is unowned or its primary is down. If more than 64 slots have no owner, or an open slot names a missing node,
+/// this plan claims slots with `ADDSLOTS`, and so stops with `Slot … is already busy` if the servers know of an owner.
+/// Otherwise a missing primary loses its keys.
 pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
     fix_with_databases(nodes, 0)
 }
@@ -142,23 +143,24 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
                 Some(target)
             }
             _ => {
-                // Redis 8.8 does not count the keys of a slot that it has dropped, but the other nodes still name it as the owner.
+                // Redis 8.8 does not count the keys of a slot that it has dropped, but the other nodes still name it as
+                // the owner.
                 let listed = options.maps.iter().filter_map(|map| map.node_for_slot(slot));
                 let listed: Vec<&String> = listed.map(|node| &node.id).collect();
-                let candidates = (0..nodes.len()).filter(|place| open || owners.is_empty() || owners.contains(place));
-                candidates.max_by_key(|place| {
-                    let fewest = if owners.is_empty() { counts[*place] } else { 0 };
-                    let keys = nodes[*place].keys_in(slot);
+                let candidates = (0..nodes.len()).filter(|index| open || owners.is_empty() || owners.contains(index));
+                candidates.max_by_key(|index| {
+                    let fewest = if owners.is_empty() { counts[*index] } else { 0 };
+                    let keys = nodes[*index].keys_in(slot);
                     // A move that stopped after the old owner gave up the slot left all keys with the importer.
-                    let imports = nodes[*place].imports(slot);
-                    let was_owner = owners.is_empty() && listed.contains(&&nodes[*place].name);
+                    let imports = nodes[*index].imports(slot);
+                    let was_owner = owners.is_empty() && listed.contains(&&nodes[*index].name);
                     (
                         keys,
-                        owners.contains(place),
+                        owners.contains(index),
                         imports,
                         was_owner,
                         Reverse(fewest),
-                        Reverse(*place),
+                        Reverse(*index),
                     )
                 })
             }
@@ -205,18 +207,18 @@ fn may_lose_all_slots(node: &NodeSlots) -> bool {
 
 /// Chooses the final owner of an open slot that has a single owner (`clusterManagerFixOpenSlot`).
 fn choose(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
-    let others = || (0..nodes.len()).filter(|place| *place != owner);
-    if others().any(|place| nodes[place].keys_in(slot) > 0) {
-        let rank = |place: &usize| (nodes[*place].keys_in(slot), *place == owner, Reverse(*place));
+    let others = || (0..nodes.len()).filter(|index| *index != owner);
+    if others().any(|index| nodes[index].keys_in(slot) > 0) {
+        let rank = |index: &usize| (nodes[*index].keys_in(slot), *index == owner, Reverse(*index));
         return (0..nodes.len()).max_by_key(rank).unwrap_or(owner);
     }
     let given = nodes[owner].migrating.iter().find(|(open, _)| *open == slot);
-    let importers: Vec<usize> = others().filter(|place| nodes[*place].imports(slot)).collect();
+    let importers: Vec<usize> = others().filter(|index| nodes[*index].imports(slot)).collect();
     match (given, &importers[..]) {
         (Some(_), [importer]) => *importer,
         (Some((_, to)), _) => importers
             .into_iter()
-            .find(|place| nodes[*place].name == *to)
+            .find(|index| nodes[*index].name == *to)
             .unwrap_or(owner),
         (None, _) => owner,
     }
@@ -225,7 +227,8 @@ fn choose(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
 /// Like [`choose`], but completes a migration that both sides know of. Reversing it would temporarily hide the moved
 /// keys from clients.
 ///
-/// With several databases, the slot also passes only to a node that imports it, so that the owner can refuse to leave keys behind.
+/// With several databases, the slot also passes only to a node that imports it, so that the owner can refuse to leave
+/// keys behind.
 fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots], databases: Databases) -> usize {
     let destination = nodes
         .iter()
@@ -265,8 +268,8 @@ impl Closing<'_> {
             let words = ["CLUSTER", "SETSLOT", &text, "NODE", &nodes[owner].name];
             steps.push(Step::command(&node.address, &words));
         }
-        // Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so the owner's destination may hold some though it reports
-        // none. If the destination was replaced by its replica, that may be any other primary.
+        // Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so the owner's destination may hold
+        // some though it reports none. If the destination was replaced by its replica, that may be any other primary.
         let has_left = |(open, to): &(u16, String)| *open == slot && nodes.iter().all(|node| node.name != *to);
         let is_replaced = self.is_checked && nodes[owner].migrating.iter().any(has_left);
         let may_hold_keys = |index: usize| {
@@ -275,10 +278,11 @@ impl Closing<'_> {
                 nodes[owner].migrates_to(slot, node) || (is_replaced && index != owner && !self.may_empty[index]);
             node.keys_in(slot) > 0 || (is_destination && !node.imports(slot))
         };
-        let sources = || (0..nodes.len()).filter(|place| *place != target && may_hold_keys(*place));
-        // They open the slot before the owner closes it. Otherwise an interrupted plan would leave no trace of their keys.
-        for source in sources().filter(|place| *place != owner && !nodes[*place].imports(slot)) {
-            steps.push(let_out(slot, &nodes[source], &nodes[target]));
+        let sources = || (0..nodes.len()).filter(|index| *index != target && may_hold_keys(*index));
+        // They open the slot before the owner closes it. Otherwise an interrupted plan would leave no trace of their
+        // keys.
+        for source in sources().filter(|index| *index != owner && !nodes[*index].imports(slot)) {
+            steps.push(open_for_migration(slot, &nodes[source], &nodes[target]));
             opened.push(source);
         }
         if target == owner && nodes[owner].opens(slot) {
@@ -300,7 +304,8 @@ impl Closing<'_> {
             });
         }
         if self.is_checked && target != owner {
-            // The owner refuses this if it was replaced since the survey. The target's claim would then delete its successor's keys.
+            // The owner refuses this if it was replaced since the survey. The target's claim would then delete its
+            // successor's keys.
             let words = ["CLUSTER", "SETSLOT", &text, "MIGRATING", &nodes[target].name];
             steps.push(Step::command(&nodes[owner].address, &words));
         }
@@ -308,11 +313,11 @@ impl Closing<'_> {
         let first: &[usize] = if is_owner_first { &[owner, target] } else { &[target] };
         let is_involved = |index: usize| index == owner || nodes[index].opens(slot) || opened.contains(&index);
         let rest =
-            (0..nodes.len()).filter(|place| !first.contains(place) && (!self.may_empty[*place] || is_involved(*place)));
-        for place in first.iter().copied().chain(rest) {
-            let node = &nodes[place];
-            let open = node.opens(slot) || opened.contains(&place);
-            if open && place != target && place != owner {
+            (0..nodes.len()).filter(|index| !first.contains(index) && (!self.may_empty[*index] || is_involved(*index)));
+        for index in first.iter().copied().chain(rest) {
+            let node = &nodes[index];
+            let open = node.opens(slot) || opened.contains(&index);
+            if open && index != target && index != owner {
                 steps.push(Step::command(&node.address, &["CLUSTER", "SETSLOT", &text, "STABLE"]));
             }
             steps.push(Step::command(
@@ -328,27 +333,28 @@ impl Closing<'_> {
 fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots], is_probed: bool) -> Vec<Step> {
     let (text, name) = (slot.to_string(), nodes[target].name.as_str());
     let mut steps = Vec::new();
-    let mut tell = |place: usize, words: &[&str]| {
+    let mut push_command = |index: usize, words: &[&str]| {
         let argv: Vec<&str> = ["CLUSTER"].iter().chain(words).copied().collect();
-        steps.push(Step::command(&nodes[place].address, &argv));
+        steps.push(Step::command(&nodes[index].address, &argv));
     };
-    // The target's import ends with its `SETSLOT NODE`. If it ended earlier and the plan stopped there, Redis 8.8 would report none of its
-    // keys, and the next plan would give the slot to another node.
-    let needs_closing = |place: &usize| nodes[*place].opens(slot) && !(*place == target && nodes[target].imports(slot));
-    for place in (0..nodes.len()).filter(needs_closing) {
-        tell(place, &["SETSLOT", &text, "STABLE"]);
+    // The target's import ends with its `SETSLOT NODE`. If it ended earlier and the plan stopped there, Redis 8.8 would
+    // report none of its keys, and the next plan would give the slot to another node.
+    let needs_closing = |index: &usize| nodes[*index].opens(slot) && !(*index == target && nodes[target].imports(slot));
+    for index in (0..nodes.len()).filter(needs_closing) {
+        push_command(index, &["SETSLOT", &text, "STABLE"]);
     }
     // An owner that still holds keys would refuse `SETSLOT NODE`, or drop the keys when it learns of the new owner.
-    for &other in owners.iter().filter(|place| **place != target) {
-        tell(other, &["DELSLOTS", &text]);
+    for &other in owners.iter().filter(|index| **index != target) {
+        push_command(other, &["DELSLOTS", &text]);
     }
-    // `ADDSLOTS` refuses a slot of which the node knows an owner. That owner may be down, but may also have given the slot up.
+    // `ADDSLOTS` refuses a slot of which the node knows an owner. That owner may be down, but may also have given the
+    // slot up.
     match is_probed {
-        true => tell(target, &["ADDSLOTS", &text]),
-        false => tell(target, &["SETSLOT", &text, "NODE", name]),
+        true => push_command(target, &["ADDSLOTS", &text]),
+        false => push_command(target, &["SETSLOT", &text, "NODE", name]),
     }
-    for other in (0..nodes.len()).filter(|place| *place != target) {
-        tell(other, &["SETSLOT", &text, "NODE", name]);
+    for other in (0..nodes.len()).filter(|index| *index != target) {
+        push_command(other, &["SETSLOT", &text, "NODE", name]);
     }
     steps
 }
@@ -361,7 +367,7 @@ fn gather(slot: u16, target: usize, nodes: &[NodeSlots]) -> Vec<Step> {
         .filter(|node| node.name != to.name && node.keys_in(slot) > 0);
     let steps = sources.flat_map(|from| {
         [
-            let_out(slot, from, to),
+            open_for_migration(slot, from, to),
             Step::MigrateKeys {
                 slot,
                 from: from.address.clone(),
@@ -375,7 +381,7 @@ fn gather(slot: u16, target: usize, nodes: &[NodeSlots]) -> Vec<Step> {
 
 /// Returns the step that marks a slot as importing on a node that holds its keys but does not own it. Otherwise
 /// `MIGRATE` would be redirected to the owner. `clusterManagerFixSlotsCoverage` does the same.
-fn let_out(slot: u16, from: &NodeSlots, to: &NodeSlots) -> Step {
+fn open_for_migration(slot: u16, from: &NodeSlots, to: &NodeSlots) -> Step {
     let words = ["CLUSTER", "SETSLOT", &slot.to_string(), "IMPORTING", &to.name];
     Step::command(&from.address, &words)
 }

@@ -25,7 +25,8 @@ pub enum Servers {
 /// Returns the steps that migrate slots atomically, with their keys in all databases. Clients never see a partly moved
 /// slot. Moves between the same two primaries are batched.
 ///
-/// The last steps send each new owner an `EXISTS` for a key of its new slots. It answers `MOVED` if the slots did not arrive.
+/// The last steps send each new owner an `EXISTS` for a key of its new slots. It answers `MOVED` if the slots did not
+/// arrive.
 ///
 /// # Errors
 /// [`PlanningError::NoSlots`], [`PlanningError::SlotOpen`], and those of [`move_slots`](super::move_slots).
@@ -89,13 +90,13 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
         if let Some(Ok(key)) = slots.iter().rfind(stays).map(|slot| tag_for_slot(*slot)) {
             checks.push(Step::command(target, &["EXISTS", &key]));
         }
-        let export = |slots: &[u16], question| {
+        let export = |slots: &[u16], status_command| {
             migration(
                 source,
                 &["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"],
                 slots,
                 &["NODE", name],
-                question,
+                status_command,
             )
         };
         const STATUS: &[&str] = &["CLUSTER", "GETSLOTMIGRATIONS"];
@@ -110,7 +111,8 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
                     &status,
                 ));
             }
-            // Without slots, Valkey becomes a replica and forgets its migrations. Only its map shows that the last slot has left.
+            // Without slots, Valkey becomes a replica and forgets its migrations. Only its map shows that the last slot
+            // has left.
             (Servers::Valkey, Some((last, rest))) if empties_source => {
                 if !rest.is_empty() {
                     steps.extend(export(rest, STATUS));
@@ -128,12 +130,12 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
 }
 
 /// Returns the command that starts a migration, with the slots between `before` and `after`, and the wait for its end.
-fn migration(node: &Address, before: &[&str], slots: &[u16], after: &[&str], question: &[&str]) -> [Step; 2] {
+fn migration(node: &Address, before: &[&str], slots: &[u16], after: &[&str], status_command: &[&str]) -> [Step; 2] {
     let ranges = ranges(slots.to_vec());
     let ranges: Vec<&str> = ranges.iter().map(String::as_str).collect();
     let wait = Step::AwaitMigration {
         node: node.clone(),
-        argv: question.iter().map(|word| word.as_bytes().to_vec()).collect(),
+        argv: status_command.iter().map(|word| word.as_bytes().to_vec()).collect(),
     };
     [Step::command(node, &[before, &ranges, after].concat()), wait]
 }
@@ -163,8 +165,8 @@ fn ranges(mut slots: Vec<u16>) -> Vec<String> {
 /// but not failure. So give every wait a time limit.
 ///
 /// # Errors
-/// [`PlanningError::MigrationFailed`] if the latest migration failed or was cancelled, or if the node lists none, as after a restart.
-/// Read the map again before you make another plan.
+/// [`PlanningError::MigrationFailed`] if the latest migration failed or was cancelled, or if the node lists none, as
+/// after a restart. Read the map again before you make another plan.
 pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
     let nodes = reply
         .as_bytes()
@@ -188,7 +190,7 @@ pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
                 .unwrap_or_default()
         };
         let state = text(&["state"]);
-        if !ENDS.contains(&state) {
+        if !FINAL_STATES.contains(&state) {
             return Ok(false);
         }
         let created = match field(entry, "create_time") {
@@ -214,7 +216,7 @@ pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
 }
 
 /// The states of a finished migration.
-const ENDS: [&str; 5] = ["success", "completed", "failed", "cancelled", "canceled"];
+const FINAL_STATES: [&str; 5] = ["success", "completed", "failed", "cancelled", "canceled"];
 
 fn field<'a>(entry: &'a Value, name: &str) -> Option<&'a Value> {
     let mut fields = entry.fields()?;

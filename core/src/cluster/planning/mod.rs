@@ -123,30 +123,31 @@ pub enum PlanningError {
         primaries: usize,
     },
     /// The node with this address is listed twice.
-    #[error("{0} is named twice")]
+    #[error("{0} is listed twice")]
     Twice(Address),
     /// The slot map has no primary with this node ID.
-    #[error("{0} is no primary that can be reached")]
+    #[error("{0} is not a known primary")]
     NoSuchPrimary(String),
     /// The node with this ID is both the source and the target of a move.
-    #[error("{0} cannot give slots to itself")]
+    #[error("{0} cannot move slots to itself")]
     ToItself(String),
     /// A slot has no owner. Run [`fix`] first.
     #[error("slot {0} has no owner; fix the cluster first")]
     SlotUnassigned(u16),
     /// There are no slots to move.
-    #[error("there are no slots to be moved")]
+    #[error("no slots to move")]
     NoSlots,
     /// A weight is negative or not finite, or all weights are 0.
-    #[error("a weight must be a number from 0 on, and one of them must be more than 0")]
+    #[error("weights must be finite and non-negative, and at least one must be positive")]
     InvalidWeight,
     /// An atomic slot migration failed, for the given reason.
-    #[error("the slots did not move: {0}")]
+    #[error("slot migration did not complete: {0}")]
     MigrationFailed(String),
     /// A primary that the plan depends on is down, or is missing from the input of [`try_fix`].
     #[error("primary {0} is unreachable, and the plan could lose its keys; wait for its return or its failover")]
     PrimaryUnreachable(String),
-    /// A slot was migrating to a primary that is missing from the input of [`try_fix`], and no other node shows the moved keys.
+    /// A slot was migrating to a primary that is missing from the input of [`try_fix`], and no other node shows the
+    /// moved keys.
     #[error(
         "slot {slot} was migrating to the unreachable primary {node}; wait for its return, or force the plan if a replica has replaced it"
     )]

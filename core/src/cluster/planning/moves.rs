@@ -25,9 +25,10 @@ pub struct SlotMove {
 /// Returns the steps that move a slot while it keeps serving clients. `from` and `to` are each an address and a node
 /// ID. `others` are the remaining primaries.
 ///
-/// The steps move the keys of database 0. The old owner gives up the slot before the new owner claims it, and refuses while it has keys of
-/// the slot in any database. The slot then stays open, and no key is lost. Between those two steps the nodes redirect clients to each other
-/// (redis#7116). [`with_databases`](super::with_databases) avoids that on a cluster with one database, and moves all keys on one with more.
+/// The steps move the keys of database 0. The old owner gives up the slot before the new owner claims it, and refuses
+/// while it has keys of the slot in any database. The slot then stays open, and no key is lost. Between those two steps
+/// the nodes redirect clients to each other (redis#7116). [`with_databases`](super::with_databases) avoids that on a
+/// cluster with one database, and moves all keys on one with more.
 ///
 /// Prefer [`move_slots`], which checks the move against the map and handles a primary's last slot.
 pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others: &[Address]) -> Vec<Step> {
@@ -48,23 +49,26 @@ pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others
     steps
 }
 
-/// Returns the steps for `moves`, one slot after the other, as in [`move_slot`]. Pass them to [`with_databases`](super::with_databases).
+/// Returns the steps for `moves`, one slot after the other, as in [`move_slot`]. Pass them to
+/// [`with_databases`](super::with_databases).
 ///
 /// Dead primaries get no commands. A primary gives up its last slot before the new owner claims it, and gets no later
 /// commands, because it becomes a replica. Each move has the checks of [`with_owner_checks`]. An interrupted move may
 /// be planned again.
 ///
 /// # Errors
-/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::PrimaryUnreachable`], [`PlanningError::ToItself`]: about a source or a target.
-/// - [`PlanningError::SlotUnassigned`], [`PlanningError::NotOwner`]: the map gives the slot to another node than the source, or to none.
+/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::PrimaryUnreachable`], [`PlanningError::ToItself`]: a source or
+///   a target is invalid.
+/// - [`PlanningError::SlotUnassigned`], [`PlanningError::NotOwner`]: the map gives the slot to another node than the
+///   source, or to none.
 /// - [`PlanningError::SlotOpen`]: the slot is open between other nodes.
 /// - [`PlanningError::InvalidNodes`]: a primary gives away its last slot before it receives one.
 pub fn move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>, PlanningError> {
     legacy_move_slots(map, moves).map(with_owner_checks)
 }
 
-/// Adds two steps to each move, between its keys and the target's claim: both nodes must agree on all owners, and the source must still
-/// own the slot.
+/// Adds two steps to each move, between its keys and the target's claim: both nodes must agree on all owners, and the
+/// source must still own the slot.
 ///
 /// A source that was replaced during a stall accepts `MIGRATING` until it learns of the failover. Without the checks
 /// the target then claims the slot, and the source's successor deletes its keys. `redis-cli` has that fault. A failover
@@ -156,7 +160,7 @@ pub(super) fn check_moves(
         }
         if is_emptied[to] {
             let reason = format!(
-                "{} becomes a replica before it gets slot {slot}: let it give away its last slot later",
+                "{} becomes a replica before it receives slot {slot}: move its last slot later",
                 one.to
             );
             return Err(PlanningError::InvalidNodes(reason));

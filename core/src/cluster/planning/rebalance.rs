@@ -33,7 +33,7 @@ impl Default for Balance {
     }
 }
 
-struct Side {
+struct Participant {
     name: String,
     slots: Vec<u16>,
     /// The number of slots above its share; negative if it has too few.
@@ -45,9 +45,11 @@ struct Side {
 /// no moves if every primary is within the threshold.
 ///
 /// # Errors
-/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::InvalidWeight`]: about the weights.
+/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::InvalidWeight`]: a weight is invalid, or names an unknown
+///   primary.
 /// - [`PlanningError::NoSlots`]: no primary takes part.
-/// - [`PlanningError::PrimaryUnreachable`], [`PlanningError::SlotOpen`], [`PlanningError::SlotUnassigned`]: the cluster needs a repair first.
+/// - [`PlanningError::PrimaryUnreachable`], [`PlanningError::SlotOpen`], [`PlanningError::SlotUnassigned`]: the cluster
+///   needs a repair first.
 pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, PlanningError> {
     let primaries = primaries(map);
     for (name, weight) in &balance.weights {
@@ -80,38 +82,38 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
     if total <= 0.0 {
         return Err(PlanningError::InvalidWeight);
     }
-    let mut off = false;
-    let mut sides: Vec<Side> = Vec::new();
+    let mut is_unbalanced = false;
+    let mut participants: Vec<Participant> = Vec::new();
     for (name, slots) in involved {
         let expected = (f32::from(SLOTS) / total * weight(&name)) as i32;
-        let have = i32::try_from(slots.len()).unwrap_or(i32::MAX);
+        let actual = i32::try_from(slots.len()).unwrap_or(i32::MAX);
         // Computed in double precision and stored in single, as redis-cli does.
-        let by = match have {
+        let deviation = match actual {
             0 => None,
-            _ => Some((100.0 - 100.0 * f64::from(expected) / f64::from(have)) as f32),
+            _ => Some((100.0 - 100.0 * f64::from(expected) / f64::from(actual)) as f32),
         };
-        off |= balance.threshold > 0.0
-            && match by {
-                Some(by) => by > balance.threshold || -by > balance.threshold,
+        is_unbalanced |= balance.threshold > 0.0
+            && match deviation {
+                Some(deviation) => deviation > balance.threshold || -deviation > balance.threshold,
                 None => expected > 1,
             };
-        sides.push(Side {
+        participants.push(Participant {
             has_weight: weight(&name) > 0.0,
             name,
             slots,
-            balance: have - expected,
+            balance: actual - expected,
         });
     }
-    if !off {
+    if !is_unbalanced {
         return Ok(Vec::new());
     }
     // Rounding leaves some slots over. Primaries without a surplus take one more each, in turn, until the sum is 0.
-    let mut sum: i32 = sides.iter().map(|side| side.balance).sum();
+    let mut sum: i32 = participants.iter().map(|participant| participant.balance).sum();
     while sum > 0 {
         let before = sum;
-        for side in &mut sides {
-            if side.has_weight && side.balance <= 0 && sum > 0 {
-                side.balance -= 1;
+        for participant in &mut participants {
+            if participant.has_weight && participant.balance <= 0 && sum > 0 {
+                participant.balance -= 1;
                 sum -= 1;
             }
         }
@@ -119,30 +121,33 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
             break;
         }
     }
-    sides.sort_by_key(|side| side.balance);
-    Ok(exchange(&mut sides))
+    participants.sort_by_key(|participant| participant.balance);
+    Ok(exchange(&mut participants))
 }
 
 /// Moves slots from the primary with the largest surplus to the one with the largest deficit, until one of them is
 /// balanced, and repeats.
-fn exchange(sides: &mut [Side]) -> Vec<SlotMove> {
+fn exchange(participants: &mut [Participant]) -> Vec<SlotMove> {
     let mut moves = Vec::new();
-    let (mut to, mut from) = (0, sides.len().saturating_sub(1));
+    let (mut to, mut from) = (0, participants.len().saturating_sub(1));
     while to < from {
-        let count = sides[to].balance.saturating_neg().min(sides[from].balance);
-        let given = usize::try_from(count).unwrap_or(0).min(sides[from].slots.len());
-        let (source, target) = (sides[from].name.clone(), sides[to].name.clone());
-        moves.extend(sides[from].slots.drain(..given).map(|slot| SlotMove {
+        let count = participants[to]
+            .balance
+            .saturating_neg()
+            .min(participants[from].balance);
+        let given = usize::try_from(count).unwrap_or(0).min(participants[from].slots.len());
+        let (source, target) = (participants[from].name.clone(), participants[to].name.clone());
+        moves.extend(participants[from].slots.drain(..given).map(|slot| SlotMove {
             slot,
             from: source.clone(),
             to: target.clone(),
         }));
-        sides[to].balance += count.max(0);
-        sides[from].balance -= count.max(0);
-        if sides[to].balance >= 0 {
+        participants[to].balance += count.max(0);
+        participants[from].balance -= count.max(0);
+        if participants[to].balance >= 0 {
             to += 1;
         }
-        if sides[from].balance <= 0 {
+        if participants[from].balance <= 0 {
             from = from.saturating_sub(1);
         }
     }

@@ -14,8 +14,10 @@ use crate::cluster::map::SlotMap;
 /// the sources have that many.
 ///
 /// # Errors
-/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::ToItself`], [`PlanningError::NoSlots`]: about the arguments.
-/// - [`PlanningError::PrimaryUnreachable`], [`PlanningError::SlotOpen`], [`PlanningError::SlotUnassigned`]: the cluster needs a repair first.
+/// - [`PlanningError::NoSuchPrimary`], [`PlanningError::ToItself`], [`PlanningError::NoSlots`]: the arguments are
+///   invalid.
+/// - [`PlanningError::PrimaryUnreachable`], [`PlanningError::SlotOpen`], [`PlanningError::SlotUnassigned`]: the cluster
+///   needs a repair first.
 pub fn reshard(map: &SlotMap, slots: u16, to: &str, from: &[&str]) -> Result<Vec<SlotMove>, PlanningError> {
     let primaries = primaries(map);
     let sources = sources(&primaries, to, from)?;

@@ -97,7 +97,8 @@ pub(super) fn holders_by_slot(nodes: &[NodeSlots]) -> BTreeMap<u16, Vec<usize>> 
     holders
 }
 
-/// Returns the nodes without the replicas among them. A map may be older than a promotion, so a node that claims slots stays.
+/// Returns the nodes without the replicas among them. A map may be older than a promotion, so a node that claims slots
+/// stays.
 pub(super) fn without_replicas(nodes: &[NodeSlots], maps: &[SlotMap]) -> Vec<NodeSlots> {
     let is_replica = |name: &str| {
         let known = maps.iter().flat_map(SlotMap::nodes).filter(|node| node.id == name);
@@ -111,7 +112,8 @@ pub(super) fn without_replicas(nodes: &[NodeSlots], maps: &[SlotMap]) -> Vec<Nod
     primaries.cloned().collect()
 }
 
-/// Refuses a repair that a missing primary's keys may not survive: it would drop them on its return, or clients would not find them.
+/// Refuses a repair that a missing primary's keys may not survive: it would drop them on its return, or clients would
+/// not find them.
 pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) -> Result<(), PlanningError> {
     let names: BTreeSet<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
     let is_missing = |name: &str| !names.contains(name);
@@ -128,7 +130,7 @@ pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) ->
         .filter(|node| node.role == NodeRole::Primary && is_missing(&node.name()) && !demoted.contains(&node.id))
         .map(ClusterNode::name)
         .collect();
-    // As in redis-cli, any missing primary counts: the others may not have heard of its latest claims.
+    // As in redis-cli, any missing primary counts: the others may not know its latest claims.
     if let (Some(any), Some(slot)) = (missing.first(), (0..SLOTS).find(|slot| is_unowned(*slot))) {
         let owner = maps
             .iter()

@@ -34,8 +34,8 @@ pub enum Expected {
 impl fmt::Display for Expected {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Integers => "integers, as the other parts have",
-            Self::ValueForEachKey => "an array of a value for each key",
+            Self::Integers => "integers, as in the other parts",
+            Self::ValueForEachKey => "an array with one value per key",
         })
     }
 }
@@ -47,7 +47,7 @@ impl fmt::Display for Expected {
 #[non_exhaustive]
 pub enum MergeError {
     /// The number of replies differs from the number of parts.
-    #[error("expected {parts} replies, one a part, found {replies}")]
+    #[error("expected {parts} replies, one per part, found {replies}")]
     WrongCount {
         /// The number of parts in the plan.
         parts: usize,
@@ -157,10 +157,10 @@ fn fold(values: Vec<Value>, combine: fn(i64, i64) -> i64) -> Result<Value, Merge
 fn in_order_of_keys(plan: &Plan, values: Vec<Value>) -> Result<Value, MergeError> {
     let mut all: Vec<Value> = Vec::new();
     all.resize_with(plan.keys as usize, || Value::Null);
-    for (part, (place, value)) in plan.parts.iter().zip(values).enumerate() {
+    for (part, (planned, value)) in plan.parts.iter().zip(values).enumerate() {
         match value {
-            Value::Array(items) if items.len() == place.keys.len() => {
-                for (key, item) in place.keys.iter().zip(items) {
+            Value::Array(items) if items.len() == planned.keys.len() => {
+                for (key, item) in planned.keys.iter().zip(items) {
                     if let Some(slot) = all.get_mut(*key as usize) {
                         *slot = item;
                     }
@@ -196,8 +196,8 @@ fn joined(values: Vec<Value>) -> Value {
         });
         return Value::Map(pairs.collect());
     }
-    let something = values.iter().position(|value| !value.is_null()).unwrap_or(0);
-    values.into_iter().nth(something).unwrap_or(Value::Null)
+    let first_non_null = values.iter().position(|value| !value.is_null()).unwrap_or(0);
+    values.into_iter().nth(first_non_null).unwrap_or(Value::Null)
 }
 
 fn unexpected(part: usize, expected: Expected, found: Value) -> MergeError {

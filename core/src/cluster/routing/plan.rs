@@ -22,7 +22,7 @@ pub enum PlanError {
     #[error(transparent)]
     Keys(#[from] KeysError),
     /// The keys hash to different slots and the command cannot be split. The server would reply `CROSSSLOT`.
-    #[error("{} needs keys of one slot, and has some of slots {first} and {second}", if name.is_empty() { "the command" } else { name })]
+    #[error("{} needs keys in one slot, found slots {first} and {second}", if name.is_empty() { "the command" } else { name })]
     CrossSlot {
         /// The command name in lowercase, or empty if the command is not in the built-in table.
         #[cfg_attr(feature = "serde", serde(deserialize_with = "by_name::name"))]
@@ -33,7 +33,7 @@ pub enum PlanError {
         second: u16,
     },
     /// No node with a known address serves a slot. Refresh the slot map.
-    #[error("nobody is known to serve slot {slot}")]
+    #[error("no known node serves slot {slot}")]
     SlotUnserved {
         /// The hash slot, from 0 to 16383.
         slot: u16,
@@ -174,7 +174,7 @@ pub(super) fn plan_known<A: AsRef<[u8]>>(
                 Scope::Slot(first),
                 alloc::vec![whole(Some(first), node_for(command, first, map, reads)?)],
             ),
-            Some(_) if splits(command) => (Scope::Slots, split(argv.len(), command, &keys, &slots, map, reads)?),
+            Some(_) if can_split(command) => (Scope::Slots, split(argv.len(), command, &keys, &slots, map, reads)?),
             Some(&second) => {
                 return Err(PlanError::CrossSlot {
                     name: command.name,
@@ -186,7 +186,7 @@ pub(super) fn plan_known<A: AsRef<[u8]>>(
         None => {
             let (scope, nodes) = match command.request_policy {
                 RequestPolicy::AllShards => (Scope::AllShards, primaries(map)),
-                RequestPolicy::AllNodes => (Scope::AllNodes, everyone(map)),
+                RequestPolicy::AllNodes => (Scope::AllNodes, all_nodes(map)),
                 _ => (Scope::AnyNode, primaries(map).into_iter().take(1).collect()),
             };
             (scope, nodes.into_iter().map(|node| whole(None, node)).collect())
@@ -233,7 +233,7 @@ fn slots_of<A: AsRef<[u8]>>(argv: &[A], keys: &[KeyPosition]) -> Vec<u16> {
 
 /// Returns whether a command may be split by slot. One with a key count (`MSETEX`) may not: the count would be wrong in
 /// each part, and the command is all-or-nothing.
-fn splits(command: &CommandInfo) -> bool {
+fn can_split(command: &CommandInfo) -> bool {
     let counts = command
         .keys
         .iter()
@@ -243,7 +243,7 @@ fn splits(command: &CommandInfo) -> bool {
 
 fn node_for(command: &CommandInfo, slot: u16, map: &SlotMap, reads: &mut ReadRouter) -> Result<u16, PlanError> {
     let shard = map.shard_for_slot(slot).ok_or(PlanError::SlotUnserved { slot })?;
-    let reachable = |place: &u16| map.node(*place).is_some_and(|node| node.address.is_some());
+    let reachable = |index: &u16| map.node(*index).is_some_and(|node| node.address.is_some());
     let node = match command.is_readonly() {
         true => reads.choose(map, shard),
         false => shard.primary.filter(reachable),
@@ -298,7 +298,7 @@ fn split(
 
 /// Returns the primaries with a known address in map order, including those without slots.
 fn primaries(map: &SlotMap) -> Vec<u16> {
-    let reachable = |place: &u16| map.node(*place).is_some_and(|node| node.address.is_some());
+    let reachable = |index: &u16| map.node(*index).is_some_and(|node| node.address.is_some());
     map.shards()
         .iter()
         .filter_map(|shard| shard.primary)
@@ -307,7 +307,7 @@ fn primaries(map: &SlotMap) -> Vec<u16> {
 }
 
 /// Returns all nodes with a known address.
-fn everyone(map: &SlotMap) -> Vec<u16> {
-    let reachable = |place: &u16| map.node(*place).is_some_and(|node| node.address.is_some());
+fn all_nodes(map: &SlotMap) -> Vec<u16> {
+    let reachable = |index: &u16| map.node(*index).is_some_and(|node| node.address.is_some());
     (0..map.nodes().len() as u16).filter(reachable).collect()
 }

@@ -54,11 +54,11 @@ pub enum SubscriptionOutput {
 #[pinned("Wanted, Asked, Confirmed")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-enum Standing {
+enum ChannelState {
     /// No `SSUBSCRIBE` was sent yet.
     Wanted,
     /// `SSUBSCRIBE` was sent, and is not confirmed yet.
-    Asked,
+    Requested,
     /// The node confirmed the subscription.
     Confirmed,
 }
@@ -68,7 +68,7 @@ enum Standing {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Channel {
     node: Option<Address>,
-    standing: Standing,
+    state: ChannelState,
 }
 
 /// Keeps each sharded pub/sub subscription on the node that serves its channel's slot.
@@ -88,7 +88,7 @@ struct Channel {
 /// subscriptions.subscribe(&[b"foo"]);
 /// assert!(matches!(subscriptions.poll(), Some(SubscriptionOutput::Subscribe { node, .. }) if node == a));
 ///
-/// map.apply_moved(12182, &b);                            // the slot went to another node
+/// map.apply_moved(12182, &b);                            // the slot moved to another node
 /// subscriptions.topology(&map);
 /// assert!(matches!(subscriptions.poll(), Some(SubscriptionOutput::Unsubscribe { node, .. }) if node == a));
 /// assert!(matches!(subscriptions.poll(), Some(SubscriptionOutput::Subscribe { node, .. }) if node == b));
@@ -100,7 +100,7 @@ pub struct ShardSubscriptions {
     map: SlotMap,
     channels: BTreeMap<Vec<u8>, Channel>,
     /// The `SUNSUBSCRIBE`s that await a reply, by node and channel.
-    leaving: BTreeSet<(Address, Vec<u8>)>,
+    unsubscribing: BTreeSet<(Address, Vec<u8>)>,
     outputs: VecDeque<SubscriptionOutput>,
 }
 
@@ -115,24 +115,24 @@ impl ShardSubscriptions {
         for channel in channels {
             self.channels.entry(channel.as_ref().to_vec()).or_insert(Channel {
                 node: None,
-                standing: Standing::Wanted,
+                state: ChannelState::Wanted,
             });
         }
-        self.settle();
+        self.reconcile();
     }
 
     /// Unsubscribes from channels.
     pub fn unsubscribe<C: AsRef<[u8]>>(&mut self, channels: &[C]) {
-        let mut leaving = BTreeMap::new();
+        let mut unsubscribing = BTreeMap::new();
         for channel in channels {
             let channel = channel.as_ref();
             if let Some(Channel { node: Some(node), .. }) = self.channels.remove(channel) {
-                self.leaving.insert((node.clone(), channel.to_vec()));
-                let group: &mut Vec<Vec<u8>> = leaving.entry((node, key_slot(channel))).or_default();
+                self.unsubscribing.insert((node.clone(), channel.to_vec()));
+                let group: &mut Vec<Vec<u8>> = unsubscribing.entry((node, key_slot(channel))).or_default();
                 group.push(channel.to_vec());
             }
         }
-        for ((node, _), channels) in leaving {
+        for ((node, _), channels) in unsubscribing {
             self.outputs
                 .push_back(SubscriptionOutput::Unsubscribe { node, channels });
         }
@@ -141,7 +141,7 @@ impl ShardSubscriptions {
     /// Sets a new slot map, and moves each subscription to the node that now serves its slot.
     pub fn topology(&mut self, map: &SlotMap) {
         self.map = map.clone();
-        self.settle();
+        self.reconcile();
     }
 
     /// Call this with each push message from a node (an array in RESP2). Handles `ssubscribe`, `sunsubscribe` and
@@ -163,12 +163,12 @@ impl ShardSubscriptions {
                     .get_mut(name)
                     .filter(|channel| channel.node.as_ref() == Some(node));
                 if let Some(channel) = known {
-                    channel.standing = Standing::Confirmed;
+                    channel.state = ChannelState::Confirmed;
                     self.outputs
                         .push_back(SubscriptionOutput::Resubscribed { channel: name.to_vec() });
                 }
             }
-            b"sunsubscribe" if self.leaving.remove(&(node.clone(), name.to_vec())) => {}
+            b"sunsubscribe" if self.unsubscribing.remove(&(node.clone(), name.to_vec())) => {}
             b"sunsubscribe" => {
                 // Unsolicited: the slot has moved away from the node.
                 self.interrupt(node, Some(name));
@@ -199,7 +199,7 @@ impl ShardSubscriptions {
 
     /// Call this when the connection to a node is lost. Its subscriptions are restored with the next slot map.
     pub fn lost(&mut self, node: &Address) {
-        self.leaving.retain(|(at, _)| at != node);
+        self.unsubscribing.retain(|(at, _)| at != node);
         self.interrupt(node, None);
         self.outputs.push_back(SubscriptionOutput::Refresh);
     }
@@ -211,11 +211,11 @@ impl ShardSubscriptions {
 
     /// Returns the channels whose subscriptions are currently confirmed.
     pub fn standing(&self) -> impl Iterator<Item = &[u8]> {
-        let standing = self
+        let confirmed = self
             .channels
             .iter()
-            .filter(|(_, channel)| channel.standing == Standing::Confirmed);
-        standing.map(|(name, _)| name.as_slice())
+            .filter(|(_, channel)| channel.state == ChannelState::Confirmed);
+        confirmed.map(|(name, _)| name.as_slice())
     }
 
     /// Returns a hash of the whole state, which is the same on every platform and in every language.
@@ -227,22 +227,22 @@ impl ShardSubscriptions {
     fn interrupt(&mut self, node: &Address, only: Option<&[u8]>) {
         for (name, channel) in &mut self.channels {
             if channel.node.as_ref() == Some(node) && only.is_none_or(|only| only == name) {
-                if channel.standing == Standing::Confirmed {
+                if channel.state == ChannelState::Confirmed {
                     self.outputs
                         .push_back(SubscriptionOutput::Interrupted { channel: name.clone() });
                 }
                 *channel = Channel {
                     node: None,
-                    standing: Standing::Wanted,
+                    state: ChannelState::Wanted,
                 };
             }
         }
     }
 
     /// Subscribes each channel on the node that serves its slot, with one command per node and slot.
-    fn settle(&mut self) {
-        let mut leaving: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
-        let mut coming: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
+    fn reconcile(&mut self) {
+        let mut unsubscribing: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
+        let mut subscribing: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
         for (name, channel) in &mut self.channels {
             let slot = key_slot(name);
             let node = self.map.node_for_slot(slot).and_then(|node| node.address.clone());
@@ -250,21 +250,21 @@ impl ShardSubscriptions {
                 continue;
             };
             if let Some(before) = channel.node.replace(node.clone()) {
-                if channel.standing == Standing::Confirmed {
+                if channel.state == ChannelState::Confirmed {
                     self.outputs
                         .push_back(SubscriptionOutput::Interrupted { channel: name.clone() });
                 }
-                self.leaving.insert((before.clone(), name.clone()));
-                leaving.entry((before, slot)).or_default().push(name.clone());
+                self.unsubscribing.insert((before.clone(), name.clone()));
+                unsubscribing.entry((before, slot)).or_default().push(name.clone());
             }
-            channel.standing = Standing::Asked;
-            coming.entry((node, slot)).or_default().push(name.clone());
+            channel.state = ChannelState::Requested;
+            subscribing.entry((node, slot)).or_default().push(name.clone());
         }
-        for ((node, _), channels) in leaving {
+        for ((node, _), channels) in unsubscribing {
             self.outputs
                 .push_back(SubscriptionOutput::Unsubscribe { node, channels });
         }
-        for ((node, _), channels) in coming {
+        for ((node, _), channels) in subscribing {
             self.outputs.push_back(SubscriptionOutput::Subscribe { node, channels });
         }
     }

@@ -16,7 +16,7 @@ use crate::random::Random;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum ReadPolicy {
-    /// Read from the primary only.
+    /// Read from the primary. A replica is only used if the shard has no primary with a known address.
     #[default]
     Primary,
     /// Read from the replicas in turn, or from the primary if there are none.
@@ -83,27 +83,27 @@ impl ReadRouter {
     /// Chooses the node of `shard` for the next read, and returns its index in `map`. Replicas that are not online are
     /// skipped unless there is no other node. Returns `None` if no node of the shard has a known address.
     pub fn choose(&mut self, map: &SlotMap, shard: &Shard) -> Option<u16> {
-        let usable = |place: &u16| map.node(*place).is_some_and(|node| node.address.is_some());
+        let usable = |index: &u16| map.node(*index).is_some_and(|node| node.address.is_some());
         // Fast path for the most common policy: a command with 10,000 keys calls this thousands of times.
         if self.policy == ReadPolicy::Primary
             && let Some(primary) = shard.primary.filter(usable)
         {
             return Some(primary);
         }
-        let well = |place: &u16| map.node(*place).is_some_and(|node| node.health <= Health::Online);
+        let healthy = |index: &u16| map.node(*index).is_some_and(|node| node.health <= Health::Online);
         let primary = shard.primary.filter(usable);
         if self.policy == ReadPolicy::Primary && primary.is_some() {
             return primary;
         }
         let all: Vec<u16> = shard.replicas.iter().copied().filter(usable).collect();
-        let well: Vec<u16> = all.iter().copied().filter(well).collect();
+        let healthy: Vec<u16> = all.iter().copied().filter(healthy).collect();
         // Unhealthy replicas are only used if there is neither a healthy one nor a primary.
-        let replicas = if well.is_empty() && primary.is_none() {
+        let replicas = if healthy.is_empty() && primary.is_none() {
             all
         } else {
-            well
+            healthy
         };
-        let everyone = || {
+        let all_nodes = || {
             primary
                 .into_iter()
                 .chain(replicas.iter().copied())
@@ -111,26 +111,26 @@ impl ReadRouter {
         };
         let key = shard
             .primary
-            .and_then(|place| map.node(place))
+            .and_then(|index| map.node(index))
             .map(ClusterNode::name)
             .unwrap_or_default();
         match &self.policy {
             ReadPolicy::Primary => primary.or_else(|| replicas.first().copied()),
             ReadPolicy::RoundRobinReplicas => self.next_turn(key, &replicas).or(primary),
-            ReadPolicy::RoundRobin => self.next_turn(key, &everyone()),
+            ReadPolicy::RoundRobin => self.next_turn(key, &all_nodes()),
             ReadPolicy::RandomReplica => self.any(&replicas).or(primary),
-            ReadPolicy::Random => self.any(&everyone()),
+            ReadPolicy::Random => self.any(&all_nodes()),
             ReadPolicy::LowestLatency => {
-                let latency = |place: &u16| {
-                    let name = map.node(*place).map(ClusterNode::name);
+                let latency = |index: &u16| {
+                    let name = map.node(*index).map(ClusterNode::name);
                     name.and_then(|name| self.latencies.get(&name)).copied().unwrap_or(0)
                 };
-                everyone().into_iter().min_by_key(latency)
+                all_nodes().into_iter().min_by_key(latency)
             }
             ReadPolicy::Zone(zone) | ReadPolicy::ZoneWithPrimary(zone) => {
-                let near = |place: &u16| map.node(*place).is_some_and(|node| node.zone.as_ref() == Some(zone));
+                let near = |index: &u16| map.node(*index).is_some_and(|node| node.zone.as_ref() == Some(zone));
                 let with_primary = matches!(self.policy, ReadPolicy::ZoneWithPrimary(_));
-                let near_primary = primary.filter(|place| with_primary && near(place));
+                let near_primary = primary.filter(|index| with_primary && near(index));
                 let (near, far): (Vec<u16>, Vec<u16>) = replicas.iter().copied().partition(near);
                 let first = if near.is_empty() {
                     None
@@ -142,20 +142,20 @@ impl ReadRouter {
         }
     }
 
-    fn next_turn(&mut self, key: String, places: &[u16]) -> Option<u16> {
-        if places.is_empty() {
+    fn next_turn(&mut self, key: String, indices: &[u16]) -> Option<u16> {
+        if indices.is_empty() {
             return None;
         }
         let turn = self.turns.entry(key).or_insert(*self.first_turn);
-        let place = places[*turn as usize % places.len()];
+        let index = indices[*turn as usize % indices.len()];
         *turn = turn.wrapping_add(1);
-        Some(place)
+        Some(index)
     }
 
-    fn any(&mut self, places: &[u16]) -> Option<u16> {
-        if places.is_empty() {
+    fn any(&mut self, indices: &[u16]) -> Option<u16> {
+        if indices.is_empty() {
             return None;
         }
-        places.get(self.random.below(places.len() as u64) as usize).copied()
+        indices.get(self.random.below(indices.len() as u64) as usize).copied()
     }
 }

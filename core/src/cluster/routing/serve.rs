@@ -132,8 +132,8 @@ pub fn decide(slot: u16, serving: &SlotServing, asked: &Asked) -> Decision {
         }
     }
     let is_replica = matches!(serving.owner, Owner::MyPrimary(_));
-    let gives_away = serving.owner == Owner::Me || is_replica && asked.readonly;
-    let migrating = serving.migrating_to.as_ref().filter(|_| gives_away);
+    let can_send_ask = serving.owner == Owner::Me || is_replica && asked.readonly;
+    let migrating = serving.migrating_to.as_ref().filter(|_| can_send_ask);
     if asked.migrate && !is_replica && (migrating.is_some() || serving.importing) {
         return Decision::Serve;
     }

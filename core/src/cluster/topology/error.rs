@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 #[non_exhaustive]
 pub enum TopologyError {
     /// The server replied with this error, for example because cluster mode is disabled.
-    #[error("the server refused: {0}")]
+    #[error("server error: {0}")]
     Refused(String),
     /// A part of the reply has an unexpected type or value.
     #[error("{place}: expected {expected}, found {found}")]
@@ -21,7 +21,7 @@ pub enum TopologyError {
         found: String,
     },
     /// Two shards claim the same slot.
-    #[error("{place}: slot {slot} belongs to another shard already")]
+    #[error("{place}: slot {slot} already belongs to another shard")]
     SlotTwice {
         /// The location of the second claim in the reply.
         place: String,
@@ -29,7 +29,7 @@ pub enum TopologyError {
         slot: u16,
     },
     /// The reply lists too many nodes: node indices end at 65,534.
-    #[error("there are more nodes than a map has room for")]
+    #[error("too many nodes for a slot map")]
     TooManyNodes,
 }
 
@@ -47,26 +47,26 @@ impl TopologyError {
 
 /// A location in a reply. It is only formatted when there is an error.
 #[derive(Clone, Copy)]
-pub(super) enum Place<'a> {
+pub(super) enum Location<'a> {
     Reply,
-    Item(&'a Place<'a>, usize),
-    Field(&'a Place<'a>, &'a [u8]),
+    Item(&'a Location<'a>, usize),
+    Field(&'a Location<'a>, &'a [u8]),
     Line(usize),
 }
 
-impl Place<'_> {
+impl Location<'_> {
     pub(super) fn text(&self) -> String {
         let mut steps = Vec::new();
-        let mut place = self;
+        let mut location = self;
         let start = loop {
-            let (before, step) = match place {
+            let (before, step) = match location {
                 Self::Reply => break String::from("reply"),
                 Self::Line(number) => break alloc::format!("line {number}"),
                 Self::Item(before, index) => (*before, alloc::format!("[{index}]")),
                 Self::Field(before, name) => (*before, alloc::format!(".{}", String::from_utf8_lossy(name))),
             };
             steps.push(step);
-            place = before;
+            location = before;
         };
         steps.into_iter().rev().fold(start, |text, step| text + &step)
     }

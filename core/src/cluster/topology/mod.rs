@@ -1,9 +1,9 @@
 //! Parses the replies to `CLUSTER SLOTS`, `SHARDS` and `NODES` into a [`SlotMap`](super::SlotMap).
 
-mod answer;
 mod error;
 mod nodes;
 mod reply;
+mod value;
 
-pub use answer::Reply;
 pub use error::TopologyError;
+pub use value::Reply;

@@ -1,9 +1,10 @@
 //! Parses `CLUSTER NODES` and `nodes.conf`, which has the same format.
 
 use alloc::borrow::ToOwned;
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use super::error::{Place, TopologyError};
+use super::error::{Location, TopologyError};
 use super::reply::claim;
 use crate::cluster::SLOTS;
 use crate::cluster::address::{Address, number, port_or};
@@ -35,7 +36,7 @@ impl SlotMap {
     /// let text = "07c37df 127.0.0.1:30004@31004 slave e7d1eec 0 1426238317239 4 connected\n\
     ///             e7d1eec 127.0.0.1:30001@31001 myself,master - 0 0 1 connected 0-5460 [5461->-07c37df]\n";
     /// let map = SlotMap::from_nodes(text.as_bytes(), &Address::new("127.0.0.1", 30001))?;
-    /// let shard = map.shard_for_slot(0).expect("it is served");
+    /// let shard = map.shard_for_slot(0).expect("slot 0 is assigned");
     /// assert_eq!(shard.replicas.len(), 1);
     /// assert_eq!(map.node_for_slot(0).and_then(|node| node.config_epoch), Some(1));
     /// assert_eq!(map.open_slots()[0].slot, 5461);
@@ -43,8 +44,8 @@ impl SlotMap {
     /// ```
     pub fn from_nodes(text: &[u8], asked: &Address) -> Result<Self, TopologyError> {
         let text = crate::text::decode(text)
-            .map_err(|error| Place::Line(error.line).expected("a text in UTF-8 or UTF-16", "other bytes"))?;
-        if let Some(error) = refusal(&text) {
+            .map_err(|error| Location::Line(error.line).expected("UTF-8 or UTF-16 text", "invalid bytes"))?;
+        if let Some(error) = error_reply(&text) {
             return Err(TopologyError::Refused(error.to_owned()));
         }
         let mut lines = Vec::new();
@@ -59,7 +60,7 @@ impl SlotMap {
 }
 
 /// Returns the message if `text` is an error reply, in wire format or as `redis-cli` prints it.
-fn refusal(text: &str) -> Option<&str> {
+fn error_reply(text: &str) -> Option<&str> {
     let text = text.trim_start_matches('\u{feff}').trim();
     let has_code = |code: &&str| text.strip_prefix(*code).is_some_and(|rest| rest.starts_with(' '));
     let is_bare = ["ERR", "NOAUTH", "NOPERM", "WRONGPASS", "LOADING", "BUSY", "DENIED"]
@@ -71,30 +72,30 @@ fn refusal(text: &str) -> Option<&str> {
 
 fn assemble(lines: Vec<Line<'_>>) -> Result<SlotMap, TopologyError> {
     let mut map = SlotMap::new();
-    let mut places = Vec::new();
+    let mut indices = Vec::new();
     for line in &lines {
-        places.push(map.add_node(line.node.clone()).ok_or(TopologyError::TooManyNodes)?);
+        indices.push(map.add_node(line.node.clone()).ok_or(TopologyError::TooManyNodes)?);
     }
-    for (line, &place) in lines.iter().zip(&places) {
+    for (line, &index) in lines.iter().zip(&indices) {
         if line.node.role != NodeRole::Primary {
             continue;
         }
         let shard = Shard {
-            primary: Some(place),
+            primary: Some(index),
             replicas: Vec::new(),
         };
         let shard = map.add_shard(shard).ok_or(TopologyError::TooManyNodes)?;
         for &(first, last) in &line.slots {
-            claim(&mut map, first, last, shard, &Place::Line(line.number))?;
+            claim(&mut map, first, last, shard, &Location::Line(line.number))?;
         }
     }
-    for (line, &place) in lines.iter().zip(&places) {
+    for (line, &index) in lines.iter().zip(&indices) {
         let primary = primary_of(line, &lines).and_then(|id| map.find_id(id));
         let shard = primary.and_then(|primary| map.shard_of_node(primary));
         if let (NodeRole::Replica, Some(shard)) = (line.node.role, shard)
             && let Some(shard) = map.shard_mut(shard)
         {
-            shard.replicas.push(place);
+            shard.replicas.push(index);
         }
         for open in &line.open {
             map.add_open(open.clone());
@@ -123,12 +124,12 @@ fn parse_line<'a>(
     number_of_line: usize,
     asked: &Address,
 ) -> Result<Option<Line<'a>>, TopologyError> {
-    let here = Place::Line(number_of_line);
-    let [id, place, flags, primary, _ping, _pong, epoch, link, slots @ ..] = words else {
-        return Err(here.expected("at least eight fields", alloc::format!("{} of them", words.len())));
+    let here = Location::Line(number_of_line);
+    let [id, endpoint, flags, primary, _ping, _pong, epoch, link, slots @ ..] = words else {
+        return Err(here.expected("at least eight fields", words.len().to_string()));
     };
     if id.contains(['"', '\'']) {
-        return Err(here.expected("the name of a node, without quotes", *id));
+        return Err(here.expected("a node ID without quotes", *id));
     }
     let mut node = ClusterNode::new(*id, None, NodeRole::Replica);
     let mut noaddr = false;
@@ -145,7 +146,7 @@ fn parse_line<'a>(
     }
     node.config_epoch = Some(number(epoch.as_bytes()).ok_or_else(|| here.expected("a config epoch", *epoch))?);
     node.linked = Some(link.eq_ignore_ascii_case("connected"));
-    read_place(&mut node, place, noaddr, asked, &here)?;
+    read_endpoint(&mut node, endpoint, noaddr, asked, &here)?;
     let mut line = Line {
         node,
         primary: (*primary != "-").then_some(*primary),
@@ -159,22 +160,22 @@ fn parse_line<'a>(
     Ok(Some(line))
 }
 
-fn read_place(
+fn read_endpoint(
     node: &mut ClusterNode,
-    place: &str,
+    endpoint: &str,
     noaddr: bool,
     asked: &Address,
-    here: &Place<'_>,
+    here: &Location<'_>,
 ) -> Result<(), TopologyError> {
-    let wrong = || here.expected("an address as ip:port@bus-port", place);
-    let mut parts = place.split(',');
+    let invalid = || here.expected("an address as ip:port@bus-port", endpoint);
+    let mut parts = endpoint.split(',');
     let address = parts.next().unwrap_or("");
     let (address, bus) = match address.split_once('@') {
-        Some((address, bus)) => (address, Some(number::<u16>(bus.as_bytes()).ok_or_else(wrong)?)),
+        Some((address, bus)) => (address, Some(number::<u16>(bus.as_bytes()).ok_or_else(invalid)?)),
         // Servers before 4.0 do not list the bus port.
         None => (address, None),
     };
-    let mut address = Address::parse(address).ok_or_else(wrong)?;
+    let mut address = Address::parse(address).ok_or_else(invalid)?;
     node.bus_port = bus.filter(|port| *port != 0);
     node.hostname = parts.next().filter(|name| !name.is_empty()).map(ToOwned::to_owned);
     // Valkey's `nodes.conf` has the announced client address in auxiliary fields. Its `CLUSTER NODES` puts it in the
@@ -214,18 +215,18 @@ fn read_place(
 }
 
 /// Parses `5`, `0-5460`, `[93->-id]` or `[77-<-id]`.
-fn read_slots(line: &mut Line<'_>, word: &str, here: &Place<'_>) -> Result<(), TopologyError> {
-    let wrong = || here.expected("slots as 5, 0-5460, [93->-id] or [77-<-id]", word);
+fn read_slots(line: &mut Line<'_>, word: &str, here: &Location<'_>) -> Result<(), TopologyError> {
+    let invalid = || here.expected("slots as 5, 0-5460, [93->-id] or [77-<-id]", word);
     let slot = |text: &str| {
         number::<u16>(text.as_bytes())
             .filter(|slot| *slot < SLOTS)
-            .ok_or_else(wrong)
+            .ok_or_else(invalid)
     };
     if let Some(open) = word.strip_prefix('[') {
-        let open = open.strip_suffix(']').ok_or_else(wrong)?;
+        let open = open.strip_suffix(']').ok_or_else(invalid)?;
         let migrating = open.split_once("->-").map(|parts| (parts, OpenWay::Migrating));
         let importing = || open.split_once("-<-").map(|parts| (parts, OpenWay::Importing));
-        let ((number, peer), way) = migrating.or_else(importing).ok_or_else(wrong)?;
+        let ((number, peer), way) = migrating.or_else(importing).ok_or_else(invalid)?;
         line.open.push(OpenSlot {
             slot: slot(number)?,
             way,

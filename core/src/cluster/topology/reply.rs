@@ -9,8 +9,8 @@ use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 use hashbrown::hash_map::Entry;
 
-use super::answer::Reply;
-use super::error::{Place, TopologyError};
+use super::error::{Location, TopologyError};
+use super::value::Reply;
 use crate::cluster::SLOTS;
 use crate::cluster::address::{Address, number, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, Shard, SlotMap};
@@ -25,31 +25,31 @@ impl SlotMap {
     /// [`TopologyError`] if the reply is an error, is malformed, or gives a slot to two shards.
     pub fn from_slots<'a>(reply: impl Reply<'a>, asked: &Address) -> Result<Self, TopologyError> {
         let (mut map, mut known) = (Self::new(), Known::default());
-        let top = Place::Reply;
+        let top = Location::Reply;
         for (index, range) in elements(reply, &top)?.enumerate() {
-            let here = Place::Item(&top, index);
+            let here = Location::Item(&top, index);
             let mut nodes = elements(range, &here)?;
             let (Some(first), Some(last)) = (nodes.next(), nodes.next()) else {
                 return Err(unexpected(range, "a first slot, a last slot and nodes", &here));
             };
             let (first, last) = (
-                slot(first, &Place::Item(&here, 0))?,
-                slot(last, &Place::Item(&here, 1))?,
+                slot(first, &Location::Item(&here, 0))?,
+                slot(last, &Location::Item(&here, 1))?,
             );
             if first > last {
                 return Err(here.expected("a range of slots", alloc::format!("{first} to {last}")));
             }
-            let mut places = Vec::new();
+            let mut members = Vec::new();
             for (index, node) in nodes.enumerate() {
                 let role = if index == 0 {
                     NodeRole::Primary
                 } else {
                     NodeRole::Replica
                 };
-                let node = slots_node(node, role, asked, &Place::Item(&here, index + 2))?;
-                places.push(known.node(&mut map, node)?);
+                let node = slots_node(node, role, asked, &Location::Item(&here, index + 2))?;
+                members.push(known.node(&mut map, node)?);
             }
-            let shard = known.shard(&mut map, &places)?;
+            let shard = known.shard(&mut map, &members)?;
             claim(&mut map, first, last, shard, &here)?;
         }
         Ok(map)
@@ -65,17 +65,17 @@ impl SlotMap {
     /// [`TopologyError`] if the reply is an error, is malformed, or gives a slot to two shards.
     pub fn from_shards<'a>(reply: impl Reply<'a>, asked: &Address) -> Result<Self, TopologyError> {
         let mut map = Self::new();
-        let top = Place::Reply;
+        let top = Location::Reply;
         for (index, shard) in elements(reply, &top)?.enumerate() {
-            let here = Place::Item(&top, index);
+            let here = Location::Item(&top, index);
             let (mut slots, mut found) = (Vec::new(), Shard::default());
             for (name, value) in fields(shard, &here)? {
-                let here = Place::Field(&here, &name);
+                let here = Location::Field(&here, &name);
                 match &*name {
                     b"slots" => slots = ranges(value, &here)?,
                     b"nodes" => {
                         for (index, node) in elements(value, &here)?.enumerate() {
-                            let node = shards_node(node, asked, &Place::Item(&here, index))?;
+                            let node = shards_node(node, asked, &Location::Item(&here, index))?;
                             join(&mut map, &mut found, node)?;
                         }
                     }
@@ -84,7 +84,7 @@ impl SlotMap {
             }
             let shard = map.add_shard(found).ok_or(TopologyError::TooManyNodes)?;
             for (first, last) in slots {
-                claim(&mut map, first, last, shard, &Place::Field(&here, b"slots"))?;
+                claim(&mut map, first, last, shard, &Location::Field(&here, b"slots"))?;
             }
         }
         prefer_tls_if_asked(&mut map, asked);
@@ -98,7 +98,7 @@ pub(super) fn claim(
     first: u16,
     last: u16,
     shard: u16,
-    here: &Place<'_>,
+    here: &Location<'_>,
 ) -> Result<(), TopologyError> {
     if first > last {
         return Err(here.expected("a range of slots", alloc::format!("{first} to {last}")));
@@ -137,26 +137,26 @@ impl Known {
     /// replicas.
     fn shard(&mut self, map: &mut SlotMap, nodes: &[u16]) -> Result<u16, TopologyError> {
         let primary = nodes.first().copied();
-        let place = match primary.and_then(|primary| self.shards.get(&primary)) {
-            Some(place) => *place,
+        let index = match primary.and_then(|primary| self.shards.get(&primary)) {
+            Some(index) => *index,
             None => {
                 let shard = Shard {
                     primary,
                     replicas: Vec::new(),
                 };
-                let place = map.add_shard(shard).ok_or(TopologyError::TooManyNodes)?;
-                self.shards.extend(primary.map(|primary| (primary, place)));
-                place
+                let index = map.add_shard(shard).ok_or(TopologyError::TooManyNodes)?;
+                self.shards.extend(primary.map(|primary| (primary, index)));
+                index
             }
         };
-        if let Some(shard) = map.shard_mut(place) {
+        if let Some(shard) = map.shard_mut(index) {
             for &replica in nodes.iter().skip(1) {
                 if !shard.replicas.contains(&replica) {
                     shard.replicas.push(replica);
                 }
             }
         }
-        Ok(place)
+        Ok(index)
     }
 }
 
@@ -164,16 +164,16 @@ impl Known {
 /// as healthy.
 pub(super) fn join(map: &mut SlotMap, shard: &mut Shard, node: ClusterNode) -> Result<u16, TopologyError> {
     let (role, health) = (node.role, node.health);
-    let place = map.add_node(node).ok_or(TopologyError::TooManyNodes)?;
+    let index = map.add_node(node).ok_or(TopologyError::TooManyNodes)?;
     let before = shard.primary;
     let better = before.is_none_or(|before| map.node(before).is_some_and(|before| health < before.health));
     if role == NodeRole::Primary && better {
-        shard.primary = Some(place);
+        shard.primary = Some(index);
         shard.replicas.extend(before);
     } else {
-        shard.replicas.push(place);
+        shard.replicas.push(index);
     }
-    Ok(place)
+    Ok(index)
 }
 
 /// Parses `[endpoint, port, id, metadata]`. Servers before 4.0 send two elements, and those before 7.0 three.
@@ -181,26 +181,26 @@ fn slots_node<'a>(
     value: impl Reply<'a>,
     role: NodeRole,
     asked: &Address,
-    here: &Place<'_>,
+    here: &Location<'_>,
 ) -> Result<ClusterNode, TopologyError> {
     let mut parts = elements(value, here)?;
     let (Some(endpoint), Some(port)) = (parts.next(), parts.next()) else {
         return Err(unexpected(value, "an endpoint and a port", here));
     };
-    let port = port_of(port, &Place::Item(here, 1))?;
+    let port = port_of(port, &Location::Item(here, 1))?;
     let host = match endpoint.is_null() {
         true => Cow::Borrowed(asked.host.as_str()),
-        false => text(endpoint, &Place::Item(here, 0))?,
+        false => text(endpoint, &Location::Item(here, 0))?,
     };
     let id = match parts.next() {
-        Some(id) => text(id, &Place::Item(here, 2))?,
+        Some(id) => text(id, &Location::Item(here, 2))?,
         None => "".into(),
     };
     let mut node = ClusterNode::new(id, usable(&host, port, asked), role);
     if let Some(metadata) = parts.next().filter(|metadata| !metadata.is_null()) {
-        let here = Place::Item(here, 3);
+        let here = Location::Item(here, 3);
         for (name, value) in fields(metadata, &here)? {
-            let here = Place::Field(&here, &name);
+            let here = Location::Field(&here, &name);
             match &*name {
                 b"ip" => node.ip = Some(text(value, &here)?.into()),
                 b"hostname" => node.hostname = Some(text(value, &here)?.into()),
@@ -212,20 +212,20 @@ fn slots_node<'a>(
     Ok(node)
 }
 
-fn shards_node<'a>(value: impl Reply<'a>, asked: &Address, here: &Place<'_>) -> Result<ClusterNode, TopologyError> {
+fn shards_node<'a>(value: impl Reply<'a>, asked: &Address, here: &Location<'_>) -> Result<ClusterNode, TopologyError> {
     let (mut endpoint, mut plain, mut tls) = (Cow::Borrowed(""), None, None);
     let mut node = ClusterNode::new("", None, NodeRole::Replica);
     for (name, value) in fields(value, here)? {
-        let here = Place::Field(here, &name);
+        let here = Location::Field(here, &name);
         match &*name {
             b"id" => node.id = text(value, &here)?.into(),
             b"port" => plain = Some(port_of(value, &here)?),
             b"tls-port" => tls = Some(port_of(value, &here)?),
             // Some servers send null for an unknown name.
             b"endpoint" if !value.is_null() => endpoint = text(value, &here)?,
-            b"ip" if !value.is_null() => node.ip = filled(text(value, &here)?),
-            b"hostname" if !value.is_null() => node.hostname = filled(text(value, &here)?),
-            b"availability-zone" if !value.is_null() => node.zone = filled(text(value, &here)?),
+            b"ip" if !value.is_null() => node.ip = non_empty(text(value, &here)?),
+            b"hostname" if !value.is_null() => node.hostname = non_empty(text(value, &here)?),
+            b"availability-zone" if !value.is_null() => node.zone = non_empty(text(value, &here)?),
             b"role" => {
                 node.role = match value.bytes().as_deref() {
                     Some(b"master" | b"primary") => NodeRole::Primary,
@@ -265,8 +265,8 @@ fn prefer_tls_if_asked(map: &mut SlotMap, asked: &Address) {
     if map.nodes().iter().any(is_plain) || !map.nodes().iter().any(is_tls) {
         return;
     }
-    for place in 0..map.nodes().len() {
-        let node = u16::try_from(place).ok().and_then(|place| map.node_mut(place));
+    for index in 0..map.nodes().len() {
+        let node = u16::try_from(index).ok().and_then(|index| map.node_mut(index));
         if let Some(ClusterNode {
             address: Some(address),
             tls_port: Some(port),
@@ -284,18 +284,18 @@ fn usable(host: &str, port: u16, asked: &Address) -> Option<Address> {
     (host != "?" && port != 0).then(|| Address::new(host, port).or_host(&asked.host))
 }
 
-fn filled(text: Cow<'_, str>) -> Option<String> {
+fn non_empty(text: Cow<'_, str>) -> Option<String> {
     (!text.is_empty()).then(|| text.into_owned())
 }
 
 // ---- reading values
 
 #[cold]
-fn unexpected<'a>(found: impl Reply<'a>, expected: &'static str, here: &Place<'_>) -> TopologyError {
+fn unexpected<'a>(found: impl Reply<'a>, expected: &'static str, here: &Location<'_>) -> TopologyError {
     here.expected(expected, found.to_string())
 }
 
-fn elements<'a, R: Reply<'a>>(value: R, here: &Place<'_>) -> Result<impl Iterator<Item = R>, TopologyError> {
+fn elements<'a, R: Reply<'a>>(value: R, here: &Location<'_>) -> Result<impl Iterator<Item = R>, TopologyError> {
     if value.is_error() {
         let message = value.bytes().unwrap_or_default();
         return Err(TopologyError::Refused(String::from_utf8_lossy(&message).into_owned()));
@@ -306,7 +306,7 @@ fn elements<'a, R: Reply<'a>>(value: R, here: &Place<'_>) -> Result<impl Iterato
 /// Returns the fields of a map. A key that is not a string becomes empty, so it matches no known field.
 fn fields<'a, R: Reply<'a>>(
     value: R,
-    here: &Place<'_>,
+    here: &Location<'_>,
 ) -> Result<impl Iterator<Item = (Cow<'a, [u8]>, R)>, TopologyError> {
     let fields = value.fields();
     let fields = fields.ok_or_else(|| unexpected(value, "a map", here))?;
@@ -314,37 +314,37 @@ fn fields<'a, R: Reply<'a>>(
 }
 
 /// Parses a flat list of slot ranges, in which first and last slots alternate.
-fn ranges<'a>(value: impl Reply<'a>, here: &Place<'_>) -> Result<Vec<(u16, u16)>, TopologyError> {
+fn ranges<'a>(value: impl Reply<'a>, here: &Location<'_>) -> Result<Vec<(u16, u16)>, TopologyError> {
     let slots = elements(value, here)?.enumerate();
-    let slots = slots.map(|(index, value)| slot(value, &Place::Item(here, index)));
+    let slots = slots.map(|(index, value)| slot(value, &Location::Item(here, index)));
     let slots = slots.collect::<Result<Vec<_>, _>>()?;
-    let (pairs, alone) = slots.as_chunks();
-    match alone {
+    let (pairs, remainder) = slots.as_chunks();
+    match remainder {
         [] => Ok(pairs.iter().map(|&[first, last]| (first, last)).collect()),
-        _ => Err(here.expected("a first and a last slot", "a first one alone")),
+        _ => Err(here.expected("a first and a last slot", "only a first slot")),
     }
 }
 
-fn text<'a>(value: impl Reply<'a>, here: &Place<'_>) -> Result<Cow<'a, str>, TopologyError> {
+fn text<'a>(value: impl Reply<'a>, here: &Location<'_>) -> Result<Cow<'a, str>, TopologyError> {
     let text = value.bytes().and_then(|bytes| match bytes {
         Cow::Borrowed(bytes) => core::str::from_utf8(bytes).ok().map(Cow::Borrowed),
         Cow::Owned(bytes) => String::from_utf8(bytes).ok().map(Cow::Owned),
     });
-    text.ok_or_else(|| unexpected(value, "a text", here))
+    text.ok_or_else(|| unexpected(value, "a string", here))
 }
 
-fn integer<'a>(value: impl Reply<'a>, here: &Place<'_>) -> Result<i64, TopologyError> {
+fn integer<'a>(value: impl Reply<'a>, here: &Location<'_>) -> Result<i64, TopologyError> {
     let digits = || number(&value.bytes()?);
     let found = value.integer().or_else(digits);
     found.ok_or_else(|| unexpected(value, "a number", here))
 }
 
-fn port_of<'a>(value: impl Reply<'a>, here: &Place<'_>) -> Result<u16, TopologyError> {
+fn port_of<'a>(value: impl Reply<'a>, here: &Location<'_>) -> Result<u16, TopologyError> {
     let port = u16::try_from(integer(value, here)?).ok();
     port.ok_or_else(|| unexpected(value, "a port", here))
 }
 
-fn slot<'a>(value: impl Reply<'a>, here: &Place<'_>) -> Result<u16, TopologyError> {
+fn slot<'a>(value: impl Reply<'a>, here: &Location<'_>) -> Result<u16, TopologyError> {
     let slot = u16::try_from(integer(value, here)?).ok().filter(|slot| *slot < SLOTS);
     slot.ok_or_else(|| unexpected(value, "a slot from 0 to 16383", here))
 }

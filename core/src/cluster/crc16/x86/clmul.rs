@@ -43,13 +43,13 @@ fn sum<const SCAN: bool>(bytes: &[u8]) -> (u16, bool) {
     let mut scan = Scan::<SCAN>(_mm_setzero_si128());
     let sum = if bytes.len() <= 8 {
         let sum = _mm_cvtsi64_si128(short(bytes) as i64);
-        scan.see(sum);
+        scan.check(sum);
         return (finish_short(sum), scan.found());
     } else if let (true, Some(first), Some(last)) = (bytes.len() <= 16, bytes.first_chunk(), bytes.last_chunk()) {
         // The loads overlap. The shared bytes are shifted out of the first.
         let first = u64::from_be_bytes(*first) >> (8 * (16 - bytes.len()));
         let sum = _mm_set_epi64x(first as i64, u64::from_be_bytes(*last) as i64);
-        scan.see(sum);
+        scan.check(sum);
         sum
     } else {
         long(bytes, &mut scan)
@@ -68,14 +68,14 @@ fn long<const SCAN: bool>(bytes: &[u8], scan: &mut Scan<SCAN>) -> __m128i {
         Some(block) => shift_out(load(block), 16 - head),
         None => _mm_cvtsi64_si128(short(front) as i64),
     };
-    scan.see(sum);
+    scan.check(sum);
     if rest.len() >= 256 {
         let zero = _mm_setzero_si128();
         let mut sums = [zero, zero, zero, sum];
         while let Some((blocks, after)) = rest.split_first_chunk::<64>() {
             for (sum, block) in sums.iter_mut().zip(blocks.as_chunks::<16>().0) {
                 let block = load(block);
-                scan.see(block);
+                scan.check(block);
                 *sum = _mm_xor_si128(fold::<512>(*sum), block);
             }
             rest = after;
@@ -88,7 +88,7 @@ fn long<const SCAN: bool>(bytes: &[u8], scan: &mut Scan<SCAN>) -> __m128i {
     }
     while let Some((block, after)) = rest.split_first_chunk::<16>() {
         let block = load(block);
-        scan.see(block);
+        scan.check(block);
         sum = _mm_xor_si128(fold::<128>(sum), block);
         rest = after;
     }
@@ -171,7 +171,7 @@ struct Scan<const SCAN: bool>(__m128i);
 impl<const SCAN: bool> Scan<SCAN> {
     #[inline]
     #[target_feature(enable = "pclmulqdq,ssse3,sse4.1")]
-    fn see(&mut self, bytes: __m128i) {
+    fn check(&mut self, bytes: __m128i) {
         if SCAN {
             self.0 = _mm_or_si128(self.0, _mm_cmpeq_epi8(bytes, _mm_set1_epi8(b'{' as i8)));
         }

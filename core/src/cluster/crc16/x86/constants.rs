@@ -51,4 +51,4 @@ pub(super) const fn quotient_48(n: u32) -> i64 {
 }
 
 /// The bit at which a word's contribution starts in its product with [`quotient_48`].
-pub(super) const WANTED_48: u32 = 64 - 17;
+pub(super) const SHIFT_48: u32 = 64 - 17;

@@ -36,12 +36,12 @@ pub(super) fn best() -> Option<Level> {
     } else if best == NEITHER {
         None
     } else {
-        ask()
+        detect()
     }
 }
 
 #[cold]
-fn ask() -> Option<Level> {
+fn detect() -> Option<Level> {
     let best = available().last();
     BEST.store(best.map_or(NEITHER, |level| level.0 as u8), Ordering::Relaxed);
     best

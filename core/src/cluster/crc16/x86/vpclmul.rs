@@ -10,7 +10,7 @@ use core::arch::x86_64::{
 };
 
 use super::super::portable::remainder;
-use super::constants::{WANTED_48, power, quotient_48, quotient_64};
+use super::constants::{SHIFT_48, power, quotient_48, quotient_64};
 use crate::cluster::hash_tag;
 
 /// Returns the CRC-16 of `bytes`.
@@ -139,7 +139,7 @@ fn finish_short(bytes: __m512i, end: u32) -> u16 {
         _mm512_clmulepi64_epi128::<0x00>(words, by),
         _mm512_clmulepi64_epi128::<0x11>(words, by),
     );
-    remainder(add_lanes(_mm512_xor_si512(even, odd)) >> WANTED_48)
+    remainder(add_lanes(_mm512_xor_si512(even, odd)) >> SHIFT_48)
 }
 
 /// Returns the checksum of four 128-bit numbers. Sums the contributions of eight 8-byte words, with two products each.
@@ -172,8 +172,11 @@ fn finish(sum: __m512i) -> u16 {
 /// Returns the xor of the low words of the four 128-bit lanes.
 #[inline]
 #[target_feature(enable = "vpclmulqdq,avx512f,avx512bw,avx512vbmi,bmi2")]
-fn add_lanes(shares: __m512i) -> u64 {
-    let half = _mm256_xor_si256(_mm512_castsi512_si256(shares), _mm512_extracti64x4_epi64::<1>(shares));
+fn add_lanes(products: __m512i) -> u64 {
+    let half = _mm256_xor_si256(
+        _mm512_castsi512_si256(products),
+        _mm512_extracti64x4_epi64::<1>(products),
+    );
     let sum = _mm_xor_si128(_mm256_castsi256_si128(half), _mm256_extracti128_si256::<1>(half));
     _mm_cvtsi128_si64(sum) as u64
 }

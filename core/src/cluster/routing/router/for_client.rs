@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{NOBODY, RouteError, Router};
+use super::{NO_REQUEST, RouteError, Router};
 use crate::cluster::command::keys_of;
 use crate::cluster::key_slot;
 
@@ -16,7 +16,7 @@ impl Router {
     pub(crate) fn submit_to_primary<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, RouteError> {
         let mut request = self.request_for(argv)?;
         *request.primary_only = true;
-        self.take(request, now)
+        self.enqueue(request, now)
     }
 
     /// Returns whether a command that is not in the table can be planned without a `COMMAND INFO` query.
@@ -27,7 +27,7 @@ impl Router {
     /// Returns the request of a send, unless the send was abandoned.
     pub(crate) fn request_of(&self, send: u64) -> Option<u64> {
         let flight = self.flights.get(&send)?;
-        (flight.request != NOBODY && !*flight.given_up).then_some(flight.request)
+        (flight.request != NO_REQUEST && !*flight.abandoned).then_some(flight.request)
     }
 
     /// Returns whether a send is one of several parts of its request.

@@ -12,7 +12,7 @@ use crate::hash::pinned;
 use crate::resp::Value;
 
 /// The capacity of the cache of learned commands, which is more than any application uses.
-const MOST: usize = 1_000;
+const MAX_LEARNED: usize = 1_000;
 
 /// A command's metadata from `COMMAND INFO`.
 #[pinned("Learned is_readonly first last step")]
@@ -34,15 +34,15 @@ pub(super) struct Learning {
     /// The learned commands, by lowercase name.
     known: BTreeMap<Vec<u8>, Learned>,
     /// The command names with a pending `COMMAND INFO`, by request ID.
-    asked: BTreeMap<u64, Vec<u8>>,
+    queries: BTreeMap<u64, Vec<u8>>,
     /// Whether a command was just learned, so that waiting requests can be planned.
     is_new: bool,
 }
 
 impl Learning {
     /// Returns whether a request is one of the router's own `COMMAND INFO` queries.
-    pub(super) fn is_asking(&self, request: u64) -> bool {
-        self.asked.contains_key(&request)
+    pub(super) fn is_own_query(&self, request: u64) -> bool {
+        self.queries.contains_key(&request)
     }
 
     #[cfg(feature = "client")]
@@ -58,11 +58,11 @@ impl Learning {
     }
 
     /// Consumes the result of a request if it is a `COMMAND INFO` query. Returns whether it was one.
-    pub(super) fn take(&mut self, request: u64, reply: &Result<Value, RouteError>) -> bool {
-        let Some(name) = self.asked.remove(&request) else {
+    pub(super) fn consume_reply(&mut self, request: u64, reply: &Result<Value, RouteError>) -> bool {
+        let Some(name) = self.queries.remove(&request) else {
             return false;
         };
-        if self.known.len() >= MOST {
+        if self.known.len() >= MAX_LEARNED {
             self.known.clear();
         }
         // If the query failed, the command is sent anyway: the server may still accept it.
@@ -81,7 +81,7 @@ impl Learned {
             return Self::default();
         };
         let flags = info.get(2).map(Value::items).unwrap_or_default();
-        let number = |place: usize| match info.get(place) {
+        let number = |index: usize| match info.get(index) {
             Some(Value::Integer(number)) => i32::try_from(*number).unwrap_or(0),
             _ => 0,
         };
@@ -100,11 +100,11 @@ impl Learned {
             Err(_) => arguments.saturating_sub(self.last.unsigned_abs() as usize),
         };
         let step = usize::try_from(self.step).unwrap_or(1).max(1);
-        let places = (first..=last).step_by(step).take_while(|place| *place < arguments);
-        let places = places
+        let indices = (first..=last).step_by(step).take_while(|index| *index < arguments);
+        let indices = indices
             .filter(|_| first > 0)
-            .filter_map(|place| u32::try_from(place).ok());
-        places.map(|index| KeyPosition { index, access: 0 }).collect()
+            .filter_map(|index| u32::try_from(index).ok());
+        indices.map(|index| KeyPosition { index, access: 0 }).collect()
     }
 }
 
@@ -118,7 +118,7 @@ impl Router {
 
     /// Plans a request. For a command that is not learned yet, sends `COMMAND INFO` and returns `None`, and the request
     /// waits.
-    pub(super) fn plan_or_ask(&mut self, id: u64, now: u64) -> Result<Option<Plan>, PlanError> {
+    pub(super) fn plan_or_query(&mut self, id: u64, now: u64) -> Result<Option<Plan>, PlanError> {
         let Some(request) = self.requests.get(id) else {
             return Ok(None);
         };
@@ -144,20 +144,20 @@ impl Router {
             self.requests.set_readonly(id, learned.is_readonly);
             return Ok(Some(planned));
         }
-        if !self.learning.asked.values().any(|asked| *asked == name) {
-            let question = [&b"COMMAND"[..], b"INFO", &name].map(<[u8]>::to_vec).to_vec();
-            let asked = self.next;
+        if !self.learning.queries.values().any(|queried| *queried == name) {
+            let query = [&b"COMMAND"[..], b"INFO", &name].map(<[u8]>::to_vec).to_vec();
+            let query_id = self.next;
             self.next += 1;
-            self.learning.asked.insert(asked, name);
+            self.learning.queries.insert(query_id, name);
             self.requests
-                .insert(asked, Request::new(alloc::vec![question], false, None));
-            self.begin(asked, now)?;
+                .insert(query_id, Request::new(alloc::vec![query], false, None));
+            self.begin(query_id, now)?;
         }
         Ok(None)
     }
 
     /// Starts the requests that were waiting for a newly learned command.
-    pub(super) fn go_on(&mut self, now: u64) {
+    pub(super) fn resume_after_learning(&mut self, now: u64) {
         if core::mem::take(&mut self.learning.is_new) {
             self.begin_unplanned(now);
         }

@@ -1,14 +1,14 @@
 //! A cluster client as a state machine. It takes commands and replies, and emits sends, map refreshes and results.
 
 mod config;
+mod expiry;
 #[cfg(feature = "client")]
 mod for_client;
-mod giving_up;
 mod learning;
+mod liveness;
 mod output;
 mod request;
 mod scan;
-mod silence;
 mod zones;
 
 use alloc::collections::{BTreeMap, VecDeque};
@@ -16,11 +16,11 @@ use alloc::vec::Vec;
 
 pub use config::RouterConfig;
 use learning::Learning;
+use liveness::Liveness;
 pub use output::{RouteError, RouterOutput};
 use request::{Part, PartState, Request, Requests};
 #[cfg(feature = "client")]
 pub(crate) use scan::{cursor as scan_cursor, restart_cursor as scan_restart_cursor};
-use silence::Nodes;
 use zones::Zones;
 
 use super::merge::merge;
@@ -37,7 +37,7 @@ use crate::random::Random;
 use crate::resp::{Value, encode_command};
 
 /// The request ID of a send that no request waits for. Real IDs start at 1.
-const NOBODY: u64 = 0;
+const NO_REQUEST: u64 = 0;
 
 /// A send that is in flight.
 #[pinned("Flight request part node skip wanted replies sent_at waits given_up")]
@@ -54,7 +54,7 @@ struct Flight {
     sent_at: Added<u64>,
     waits: Added<Waits>,
     /// Whether the send was abandoned and its connection is to be closed. Replies may still arrive.
-    given_up: Added<bool>,
+    abandoned: Added<bool>,
 }
 
 /// A Redis Cluster client without I/O. It routes commands, follows redirects, retries, and requests slot map refreshes.
@@ -116,7 +116,7 @@ pub struct Router {
     /// Whether to refresh the map as soon as the rate limit allows.
     stale: bool,
     outputs: VecDeque<RouterOutput>,
-    nodes: Added<Nodes>,
+    nodes: Added<Liveness>,
     /// How long a node with pending replies may stay silent. 0 means no limit, as in states saved without this field.
     answer_timeout_ms: Added<u64>,
     learning: Added<Learning>,
@@ -170,7 +170,7 @@ impl Router {
     ///   do.
     pub fn submit<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, RouteError> {
         let request = self.request_for(argv)?;
-        self.take(request, now)
+        self.enqueue(request, now)
     }
 
     fn request_for<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Request, RouteError> {
@@ -209,7 +209,7 @@ impl Router {
             return Err(PlanError::Keys(KeysError::UnknownCommand).into());
         }
         check(argv)?;
-        self.take(Request::new(alloc::vec![owned(argv)], false, Some(slot)), now)
+        self.enqueue(Request::new(alloc::vec![owned(argv)], false, Some(slot)), now)
     }
 
     /// Submits a transaction, and returns the request ID. Pass the commands without `MULTI` and `EXEC`. Their keys must
@@ -244,21 +244,21 @@ impl Router {
         let wrap = |word: &str| alloc::vec![word.as_bytes().to_vec()];
         let commands = commands.iter().map(|argv| owned(argv));
         let all = [wrap("MULTI")].into_iter().chain(commands).chain([wrap("EXEC")]);
-        self.take(Request::new(all.collect(), false, slot), now)
+        self.enqueue(Request::new(all.collect(), false, slot), now)
     }
 
-    fn take(&mut self, taken: Request, now: u64) -> Result<u64, RouteError> {
+    fn enqueue(&mut self, submitted: Request, now: u64) -> Result<u64, RouteError> {
         let request = self.next;
         self.next += 1;
-        self.requests.insert(request, taken);
+        self.requests.insert(request, submitted);
         if !self.has_map {
-            self.want_map(now);
+            self.request_map(now);
             return Ok(request);
         }
         match self.begin(request, now) {
             // The map may be stale, so wait for a new one.
             Err(PlanError::SlotUnserved { .. } | PlanError::NoNodes) => {
-                self.want_map(now);
+                self.request_map(now);
                 Ok(request)
             }
             Err(error) => {
@@ -291,7 +291,7 @@ impl Router {
     pub fn cancel(&mut self, request: u64) -> Result<(), RouteError> {
         let cancelled = self.requests.remove(request);
         let cancelled = cancelled.ok_or(RouteError::UnknownRequest(request))?;
-        for send in cancelled.parts.iter().filter_map(Part::under_way) {
+        for send in cancelled.parts.iter().filter_map(Part::in_flight) {
             self.abandon(send);
         }
         Ok(())
@@ -305,7 +305,7 @@ impl Router {
         let flight = self.flights.get_mut(&id).ok_or(RouteError::UnknownSend(id))?;
         // A reply on a dedicated connection does not prove that the shared ones are alive.
         if !flight.waits.is_alone() {
-            self.nodes.heard(&flight.node, now);
+            self.nodes.record_reply(&flight.node, now);
         }
         if flight.skip > 0 {
             flight.skip -= 1;
@@ -315,13 +315,13 @@ impl Router {
         if (flight.replies.len() as u64) < u64::from(flight.wanted) {
             return Ok(());
         }
-        if let Some(flight) = self.flights.remove(&id).filter(|flight| !flight.given_up.0) {
+        if let Some(flight) = self.flights.remove(&id).filter(|flight| !flight.abandoned.0) {
             self.avoided.remove(&flight.node);
-            if let (NOBODY, Some(reply)) = (flight.request, flight.replies.last()) {
+            if let (NO_REQUEST, Some(reply)) = (flight.request, flight.replies.last()) {
                 self.learn_zone(&flight.node, reply);
             }
-            self.settle(id, flight, now);
-            self.go_on(now);
+            self.handle_replies(id, flight, now);
+            self.resume_after_learning(now);
         }
         Ok(())
     }
@@ -331,17 +331,17 @@ impl Router {
     /// the reply must be passed to [`reply`](Self::reply).
     pub fn answered(&mut self, id: u64, now: u64) -> Option<u64> {
         let flight = self.flights.get(&id)?;
-        if (flight.skip, flight.wanted, flight.given_up.0) != (0, 1, false) {
+        if (flight.skip, flight.wanted, flight.abandoned.0) != (0, 1, false) {
             return None;
         }
         let number = flight.request;
         let request = self.requests.get(number)?;
-        if request.parts.len() != 1 || *request.scan || self.learning.is_asking(number) {
+        if request.parts.len() != 1 || *request.scan || self.learning.is_own_query(number) {
             return None;
         }
         let flight = self.flights.remove(&id)?;
         if !flight.waits.is_alone() {
-            self.nodes.heard(&flight.node, now);
+            self.nodes.record_reply(&flight.node, now);
         }
         if !self.avoided.is_empty() {
             self.avoided.remove(&flight.node);
@@ -353,7 +353,7 @@ impl Router {
     /// Requests a new slot map as soon as the rate limit allows. Call this when you learn outside the router that a
     /// slot has moved.
     pub fn refresh(&mut self, now: u64) {
-        self.want_map(now);
+        self.request_map(now);
     }
 
     /// Call this when the connection for the send `id` could not be opened, or was lost before all replies arrived.
@@ -364,11 +364,11 @@ impl Router {
     pub fn lost(&mut self, id: u64, sent: bool, now: u64) -> Result<(), RouteError> {
         let flight = self.flights.remove(&id).ok_or(RouteError::UnknownSend(id))?;
         self.nodes.lost(&flight.node, id);
-        if !flight.given_up.0 {
+        if !flight.abandoned.0 {
             self.avoid(&flight.node, now);
-            self.want_map(now);
+            self.request_map(now);
             self.unanswered(flight.request, flight.part, sent, now);
-            self.go_on(now);
+            self.resume_after_learning(now);
         }
         Ok(())
     }
@@ -384,13 +384,13 @@ impl Router {
         self.has_map = true;
         if !changes.is_empty() {
             self.outputs.push_back(RouterOutput::Changed(changes));
-            self.ask_for_zones(now);
+            self.query_zones(now);
         }
         self.begin_unplanned(now);
         for (request, part) in self.requests.waiting_for_map() {
             self.send_again(request, part, now);
         }
-        self.leave_hanging(now);
+        self.leave_unresponsive_nodes(now);
     }
 
     /// Call this when no node returned a slot map. Requests that are not planned yet fail. Other requests that wait for
@@ -412,15 +412,15 @@ impl Router {
     /// Advances the time to `now`, in milliseconds, and handles due retries, refreshes, timeouts and deadlines.
     pub fn tick(&mut self, now: u64) {
         self.avoided.retain(|_, until| *until > now);
-        self.look_for_silence(now);
+        self.check_timeouts(now);
         self.expire(now);
         if self.stale {
-            self.want_map(now);
+            self.request_map(now);
         }
         for (request, part) in self.requests.due(now) {
             self.send_again(request, part, now);
         }
-        self.go_on(now);
+        self.resume_after_learning(now);
     }
 
     /// Sets how long a node with pending replies may stay silent, in milliseconds. 0 means no limit. Default 10,000.
@@ -434,7 +434,7 @@ impl Router {
 
     /// Records a node's response time in microseconds, for [`ReadPolicy::LowestLatency`].
     pub fn measured(&mut self, node: &Address, microseconds: u64) {
-        if let Some(node) = self.map.find_address(node).and_then(|place| self.map.node(place)) {
+        if let Some(node) = self.map.find_address(node).and_then(|index| self.map.node(index)) {
             self.reads.measured(&node.name(), microseconds);
         }
     }
@@ -460,7 +460,7 @@ impl Router {
         let refresh = self.refreshed.map_or(0, |at| at.saturating_add(every));
         let refresh = (self.stale && !self.refreshing).then_some(refresh);
         let is_watched = *self.answer_timeout_ms > 0 && !self.flights.is_empty();
-        let silence = self.nodes.look_at().filter(|_| is_watched);
+        let silence = self.nodes.next_check().filter(|_| is_watched);
         self.requests.next_due().into_iter().chain(refresh).chain(silence).min()
     }
 
@@ -482,7 +482,7 @@ impl Router {
     // ---- internals
 
     /// Requests a new map, now if the rate limit allows and otherwise later.
-    fn want_map(&mut self, now: u64) {
+    fn request_map(&mut self, now: u64) {
         if self.refreshing {
             return;
         }
@@ -525,7 +525,7 @@ impl Router {
         let planned = match request.slot {
             Some(slot) if *request.scan => plan_for_slot(scan::served(&self.map, slot), arguments, &self.map)?,
             Some(slot) => plan_for_slot(slot, arguments, &self.map)?,
-            None => match self.plan_or_ask(id, now)? {
+            None => match self.plan_or_query(id, now)? {
                 Some(planned) => planned,
                 None => return Ok(()),
             },
@@ -533,7 +533,7 @@ impl Router {
         let Some(request) = self.requests.get(id) else {
             return Ok(());
         };
-        let address = |place: u16| self.map.node(place).and_then(|node| node.address.clone());
+        let address = |index: u16| self.map.node(index).and_then(|node| node.address.clone());
         let whole = request.commands.len() > 1;
         let parts = planned.parts.iter().take(if whole { 1 } else { usize::MAX });
         let parts: Vec<Part> = parts
@@ -557,7 +557,7 @@ impl Router {
     }
 
     fn is_avoided(&self, node: &Address) -> bool {
-        self.avoided.contains_key(node) || self.nodes.is_silent(node)
+        self.avoided.contains_key(node) || self.nodes.is_unresponsive(node)
     }
 
     /// Handles a part that got no reply. A write that may have been executed is only retried with `retry_writes`.
@@ -568,17 +568,17 @@ impl Router {
         if sent && !request.readonly && !self.config.retry_writes {
             return match request.parts.len() {
                 1 => self.finish(id, Err(RouteError::Unknown)),
-                _ => self.over(id, part, None),
+                _ => self.complete_part(id, part, None),
             };
         }
-        self.again_later(id, part, None, now);
+        self.retry_later(id, part, None, now);
     }
 
     /// Sends a part to a node. If the node is unresponsive, the part waits until it replies or the map replaces it.
     fn send(&mut self, id: u64, part: usize, node: Address, asking: bool, now: u64) {
-        if self.nodes.is_silent(&node) {
-            self.want_map(now);
-            return self.again_later(id, part, None, now);
+        if self.nodes.is_unresponsive(&node) {
+            self.request_map(now);
+            return self.retry_later(id, part, None, now);
         }
         self.requests.set(id, part, PartState::Sent);
         let Some(request) = self.requests.get(id) else {
@@ -597,7 +597,7 @@ impl Router {
             let argv: Vec<&[u8]> = match transaction {
                 true => argv.iter().map(Vec::as_slice).collect(),
                 false => {
-                    let argument = |place: &u32| argv.get(*place as usize).map(Vec::as_slice);
+                    let argument = |index: &u32| argv.get(*index as usize).map(Vec::as_slice);
                     state.arguments.iter().filter_map(argument).collect()
                 }
             };
@@ -620,13 +620,13 @@ impl Router {
             waits: Added(waits),
             ..Flight::new(id, part, node, now)
         };
-        self.fly(send, flight, bytes, readonly);
+        self.emit_send(send, flight, bytes, readonly);
     }
 
-    fn fly(&mut self, id: u64, flight: Flight, bytes: Vec<u8>, readonly: bool) {
-        if let (Some(waits), patience @ 1..) = (flight.waits.most(), *self.answer_timeout_ms) {
-            let until = flight.sent_at.saturating_add(patience).saturating_add(waits);
-            self.nodes.owes_until(until);
+    fn emit_send(&mut self, id: u64, flight: Flight, bytes: Vec<u8>, readonly: bool) {
+        if let (Some(waits), timeout @ 1..) = (flight.waits.most(), *self.answer_timeout_ms) {
+            let until = flight.sent_at.saturating_add(timeout).saturating_add(waits);
+            self.nodes.schedule_check(until);
         }
         self.outputs.push_back(RouterOutput::Send {
             id,
@@ -658,7 +658,7 @@ impl Router {
         };
         let Some(slot) = state.slot else {
             let any = request.plan.as_ref().is_some_and(|plan| plan.scope == Scope::AnyNode);
-            let meant = state.node.clone();
+            let planned_node = state.node.clone();
             // A command that any node can serve goes to a primary that is not avoided.
             let other = || {
                 let primaries = self
@@ -666,23 +666,23 @@ impl Router {
                     .shards()
                     .iter()
                     .filter_map(|shard| self.map.node(shard.primary?));
-                let mut there = primaries.filter_map(|node| node.address.clone());
-                there.find(|address| !self.is_avoided(address))
+                let mut addresses = primaries.filter_map(|node| node.address.clone());
+                addresses.find(|address| !self.is_avoided(address))
             };
-            match (if any { other() } else { None }).or(meant) {
+            match (if any { other() } else { None }).or(planned_node) {
                 Some(address) => self.send(id, part, address, false, now),
                 None => self.wait_for_map(id, part, now),
             }
             return;
         };
-        let is_avoided = |router: &Self, place: u16| {
-            let address = router.map.node(place).and_then(|node| node.address.as_ref());
+        let is_avoided = |router: &Self, index: u16| {
+            let address = router.map.node(index).and_then(|node| node.address.as_ref());
             address.is_some_and(|address| router.is_avoided(address))
         };
         let shard = self.map.shard_for_slot(slot).cloned();
         let node = shard.and_then(|mut shard| match readonly {
             true => {
-                shard.replicas.retain(|place| !is_avoided(self, *place));
+                shard.replicas.retain(|index| !is_avoided(self, *index));
                 let chosen = self.reads.choose(&self.map, &shard)?;
                 match is_avoided(self, chosen) && self.config.reads != ReadPolicy::Primary {
                     // The primary is the avoided node, so try a replica.
@@ -693,7 +693,7 @@ impl Router {
             false => shard.primary,
         });
         match node
-            .and_then(|place| self.map.node(place))
+            .and_then(|index| self.map.node(index))
             .and_then(|node| node.address.clone())
         {
             Some(address) => self.send(id, part, address, false, now),
@@ -716,18 +716,18 @@ impl Router {
             return self.finish(id, Err(error));
         }
         self.requests.set(id, part, PartState::WaitingForMap);
-        self.want_map(now);
+        self.request_map(now);
     }
 
     /// Handles the complete set of replies to a send.
-    fn settle(&mut self, id: u64, mut flight: Flight, now: u64) {
+    fn handle_replies(&mut self, id: u64, mut flight: Flight, now: u64) {
         let redirect = flight.replies.iter().find_map(redirect_of);
         // In a transaction, a redirect can be any of the replies. Errors from running its commands are nested in the
         // reply to `EXEC`.
         let Some(reply) = flight.replies.pop() else { return };
         let (request, part) = (flight.request, flight.part);
         let Some(redirect) = redirect.map(|redirect| redirect.seen_at(&flight.node)) else {
-            return self.over(request, part, Some(reply));
+            return self.complete_part(request, part, Some(reply));
         };
         match redirect {
             Redirect::Moved { slot, address } => {
@@ -738,26 +738,26 @@ impl Router {
                     self.map.apply_moved(slot, &address);
                     self.outputs.push_back(RouterOutput::Changed(self.map.diff(&before)));
                 }
-                self.want_map(now);
+                self.request_map(now);
                 match address == flight.node {
                     // A redirect to the same address means that it now refers to a different server.
                     true => self.reconnect(id, &address),
                     false => return self.redirect(request, part, address, false, now),
                 }
-                self.again_later(request, part, Some(reply), now);
+                self.retry_later(request, part, Some(reply), now);
             }
             Redirect::Ask { address, .. } => self.redirect(request, part, address, true, now),
             Redirect::Redirect { address } => {
-                self.want_map(now);
+                self.request_map(now);
                 self.redirect(request, part, address, false, now);
             }
-            Redirect::CrossSlot => self.over(request, part, Some(reply)),
+            Redirect::CrossSlot => self.complete_part(request, part, Some(reply)),
             // `WAIT` refers to the writes on the old connection. On another connection it would prove nothing.
-            Redirect::Unblocked if !flight.waits.is_alone() => self.over(request, part, Some(reply)),
+            Redirect::Unblocked if !flight.waits.is_alone() => self.complete_part(request, part, Some(reply)),
             // The command was not executed, and can be retried later or on another node.
             _ => {
                 if redirect != Redirect::TryAgain {
-                    self.want_map(now);
+                    self.request_map(now);
                 }
                 if redirect == Redirect::ReadOnly {
                     self.reconnect(id, &flight.node);
@@ -767,14 +767,14 @@ impl Router {
                     let until = now.saturating_add(self.config.max_backoff_ms);
                     self.avoided.insert(flight.node, until);
                 }
-                self.again_later(request, part, Some(reply), now);
+                self.retry_later(request, part, Some(reply), now);
             }
         }
     }
 
     /// Requests new connections to `node`, because the connection of `send` leads to the wrong server.
     fn reconnect(&mut self, send: u64, node: &Address) {
-        if self.nodes.renew(node, send, self.next) {
+        if self.nodes.record_reconnect(node, send, self.next) {
             self.outputs.push_back(RouterOutput::Reconnect { node: node.clone() });
         }
     }
@@ -793,7 +793,7 @@ impl Router {
     }
 
     /// Schedules a retry, with exponential backoff and 50% jitter.
-    fn again_later(&mut self, request: u64, part: usize, last: Option<Value>, now: u64) {
+    fn retry_later(&mut self, request: u64, part: usize, last: Option<Value>, now: u64) {
         let limit = self.config.max_retries;
         let Some(state) = self.requests.part_mut(request, part) else {
             return;
@@ -805,12 +805,12 @@ impl Router {
             return self.finish(request, Err(RouteError::TooManyRetries { tries, last }));
         }
         state.last = last;
-        let most = self.config.max_backoff_ms.max(1);
+        let max_backoff = self.config.max_backoff_ms.max(1);
         let wait = self
             .config
             .backoff_ms
             .saturating_mul(1 << retries.min(32))
-            .clamp(1, most);
+            .clamp(1, max_backoff);
         let wait = wait - wait / 2 + self.random.below(wait / 2 + 1);
         // Parts that failed together are retried together. Otherwise the jitter would reorder a pipeline.
         let at = self
@@ -820,8 +820,8 @@ impl Router {
         self.requests.set(request, part, PartState::Waiting(at));
     }
 
-    fn over(&mut self, id: u64, part: usize, reply: Option<Value>) {
-        self.requests.set(id, part, PartState::Over(reply));
+    fn complete_part(&mut self, id: u64, part: usize, reply: Option<Value>) {
+        self.requests.set(id, part, PartState::Complete(reply));
         let Some(mut replies) = self.requests.replies(id) else {
             return;
         };
@@ -846,7 +846,7 @@ impl Router {
     }
 
     fn finish(&mut self, request: u64, reply: Result<Value, RouteError>) {
-        if self.requests.remove(request).is_some() && !self.learning.take(request, &reply) {
+        if self.requests.remove(request).is_some() && !self.learning.consume_reply(request, &reply) {
             self.outputs.push_back(RouterOutput::Done { request, reply });
         }
     }
@@ -864,7 +864,7 @@ impl Flight {
             replies: Vec::new(),
             sent_at: Added(now),
             waits: Added(Waits::No),
-            given_up: Added(false),
+            abandoned: Added(false),
         }
     }
 }

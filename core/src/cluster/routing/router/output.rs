@@ -70,7 +70,7 @@ pub enum RouterOutput {
 #[non_exhaustive]
 pub enum RouteError {
     /// The configuration has no seed nodes from which to fetch the slot map.
-    #[error("there are no seeds to ask for the map")]
+    #[error("no seed nodes are configured")]
     NoSeeds,
     /// The command cannot be routed.
     #[error(transparent)]
@@ -79,10 +79,10 @@ pub enum RouteError {
     #[error(transparent)]
     Merge(#[from] MergeError),
     /// The command was redirected more often than this limit, `max_redirects`.
-    #[error("sent elsewhere {0} times, and still not served")]
+    #[error("too many redirects; the limit is {0}")]
     TooManyRedirects(u32),
     /// The command was still not served after `max_retries` retries.
-    #[error("tried {tries} times, and still not served")]
+    #[error("request failed after {tries} attempts")]
     TooManyRetries {
         /// The number of attempts.
         tries: u32,
@@ -90,16 +90,16 @@ pub enum RouteError {
         last: Option<Value>,
     },
     /// The connection was lost or timed out after a write was sent. The write may or may not have been executed.
-    #[error("the connection was lost behind a write, which may have been done")]
+    #[error("the connection was lost after sending a write; it may have run")]
     Unknown,
     /// No send with this ID is in flight.
-    #[error("there is no send {0} under way")]
+    #[error("send {0} is not in flight")]
     UnknownSend(u64),
     /// This slot number is not between 0 and 16383.
-    #[error("a slot is from 0 to 16383, found {0}")]
+    #[error("slots are numbered 0 to 16383, found {0}")]
     UnknownSlot(u16),
     /// The command would change the state of a connection that other requests share.
-    #[error("{command} changes the connection that it goes over, which others share: {instead}")]
+    #[error("{command} would change the state of a shared connection: {instead}")]
     ChangesConnection {
         /// The command name, in uppercase.
         command: String,
@@ -107,10 +107,10 @@ pub enum RouteError {
         instead: Instead,
     },
     /// The request with this ID is unknown or already complete.
-    #[error("there is no request {0} that is not over")]
+    #[error("request {0} is unknown or already complete")]
     UnknownRequest(u64),
     /// The request's deadline passed before a node served it. It had no effect.
-    #[error("not served before its deadline")]
+    #[error("request timed out before it was served")]
     TimedOut,
 }
 

@@ -21,7 +21,7 @@ pub(super) enum PartState {
     /// To be retried when a new map arrives.
     WaitingForMap,
     /// Complete, with the reply if there was one.
-    Over(Option<Value>),
+    Complete(Option<Value>),
 }
 
 #[pinned("Part arguments slot node state redirects retries last send")]
@@ -56,12 +56,12 @@ impl Part {
     }
 
     /// Returns the ID of the part's send, if one is in flight.
-    pub(super) fn under_way(&self) -> Option<u64> {
+    pub(super) fn in_flight(&self) -> Option<u64> {
         (self.state == PartState::Sent).then_some(self.send.0)
     }
 
-    pub(super) fn is_over(&self) -> bool {
-        matches!(self.state, PartState::Over(_))
+    pub(super) fn is_complete(&self) -> bool {
+        matches!(self.state, PartState::Complete(_))
     }
 }
 
@@ -165,20 +165,20 @@ impl Requests {
     }
 
     pub(super) fn set(&mut self, id: u64, part: usize, state: PartState) {
-        let Some(place) = self.part_mut(id, part) else { return };
-        let before = core::mem::replace(&mut place.state, PartState::Sent);
+        let Some(entry) = self.part_mut(id, part) else { return };
+        let before = core::mem::replace(&mut entry.state, PartState::Sent);
         self.forget(id, part, &before);
         match state {
             PartState::Waiting(at) => _ = self.waiting.insert((at, id, part)),
             PartState::WaitingForMap => _ = self.waiting_for_map.insert((id, part)),
-            PartState::Sent | PartState::Over(_) => {}
+            PartState::Sent | PartState::Complete(_) => {}
         }
-        let over = |state: &PartState| usize::from(matches!(state, PartState::Over(_)));
+        let count_complete = |state: &PartState| usize::from(matches!(state, PartState::Complete(_)));
         if let Some(request) = self.all.get_mut(&id)
-            && let Some(place) = request.parts.get_mut(part)
+            && let Some(entry) = request.parts.get_mut(part)
         {
-            request.open = (request.open + over(&before)).saturating_sub(over(&state));
-            place.state = state;
+            request.open = (request.open + count_complete(&before)).saturating_sub(count_complete(&state));
+            entry.state = state;
         }
     }
 
@@ -186,7 +186,7 @@ impl Requests {
         match *state {
             PartState::Waiting(at) => _ = self.waiting.remove(&(at, id, part)),
             PartState::WaitingForMap => _ = self.waiting_for_map.remove(&(id, part)),
-            PartState::Sent | PartState::Over(_) => {}
+            PartState::Sent | PartState::Complete(_) => {}
         }
     }
 
@@ -194,7 +194,7 @@ impl Requests {
     pub(super) fn replies(&mut self, id: u64) -> Option<Vec<Option<Value>>> {
         let request = self.all.get_mut(&id).filter(|request| request.open == 0)?;
         let reply = |part: &mut Part| match &mut part.state {
-            PartState::Over(reply) => reply.take(),
+            PartState::Complete(reply) => reply.take(),
             _ => None,
         };
         Some(request.parts.iter_mut().map(reply).collect())
@@ -244,7 +244,7 @@ impl Requests {
     }
 
     /// Returns the requests whose deadline has been reached.
-    pub(super) fn late(&self, now: u64) -> Vec<u64> {
+    pub(super) fn expired(&self, now: u64) -> Vec<u64> {
         self.deadlines.range(..=(now, u64::MAX)).map(|(_, id)| *id).collect()
     }
 

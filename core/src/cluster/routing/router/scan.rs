@@ -17,8 +17,8 @@ const SLOT_BITS: u32 = SLOTS.trailing_zeros();
 pub(super) fn request(mut argv: Vec<Vec<u8>>) -> Request {
     let cursor = argv.get(1).and_then(|cursor| number::<u64>(cursor));
     let slot = (cursor.unwrap_or(0) & u64::from(SLOTS - 1)) as u16;
-    if let (Some(cursor), Some(place)) = (cursor, argv.get_mut(1)) {
-        *place = (cursor >> SLOT_BITS).to_string().into_bytes();
+    if let (Some(cursor), Some(field)) = (cursor, argv.get_mut(1)) {
+        *field = (cursor >> SLOT_BITS).to_string().into_bytes();
     }
     let mut request = Request::new(alloc::vec![argv], true, Some(slot));
     *request.scan = true;
@@ -56,8 +56,8 @@ pub(super) fn reply(reply: Value, slot: u16, map: &SlotMap) -> Value {
         Some(own) => cursor(own, slot),
         None => return Value::Array(items),
     };
-    if let Some(place) = items.first_mut() {
-        *place = Value::bulk(next.to_string());
+    if let Some(field) = items.first_mut() {
+        *field = Value::bulk(next.to_string());
     }
     Value::Array(items)
 }

@@ -6,7 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::str;
 
-use super::{Flight, NOBODY, Router};
+use super::{Flight, NO_REQUEST, Router};
 use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::routing::read::ReadPolicy;
@@ -18,15 +18,15 @@ use crate::resp::{Value, encode_command};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Zones {
-    said: BTreeMap<Address, String>,
+    reported: BTreeMap<Address, String>,
 }
 
 impl Zones {
     /// Adds the reported zones to a map that lacks them.
     pub(super) fn fill(&mut self, map: &mut SlotMap) {
-        self.said.retain(|node, _| map.find_address(node).is_some());
-        for (node, zone) in self.said.iter().filter(|(_, zone)| !zone.is_empty()) {
-            if let Some(node) = map.find_address(node).and_then(|place| map.node_mut(place)) {
+        self.reported.retain(|node, _| map.find_address(node).is_some());
+        for (node, zone) in self.reported.iter().filter(|(_, zone)| !zone.is_empty()) {
+            if let Some(node) = map.find_address(node).and_then(|index| map.node_mut(index)) {
                 node.zone.get_or_insert_with(|| zone.clone());
             }
         }
@@ -45,29 +45,29 @@ fn zone_of(reply: &Value) -> Option<&str> {
 
 impl Router {
     /// Queries the nodes whose zone is unknown, if the read policy uses zones.
-    pub(super) fn ask_for_zones(&mut self, now: u64) {
-        let goes_by_zone = matches!(self.config.reads, ReadPolicy::Zone(_) | ReadPolicy::ZoneWithPrimary(_));
-        if !self.learning.is_on || !goes_by_zone {
+    pub(super) fn query_zones(&mut self, now: u64) {
+        let uses_zones = matches!(self.config.reads, ReadPolicy::Zone(_) | ReadPolicy::ZoneWithPrimary(_));
+        if !self.learning.is_on || !uses_zones {
             return;
         }
         let nodes = self.map.nodes().iter();
         let unknown = nodes.filter(|node| node.zone.is_none() && node.health == Health::Online);
         let unknown = unknown.filter_map(|node| Some((node.address.clone()?, node.role == NodeRole::Replica)));
-        let unknown = unknown.filter(|(node, _)| !self.zones.said.contains_key(node) && !self.is_avoided(node));
+        let unknown = unknown.filter(|(node, _)| !self.zones.reported.contains_key(node) && !self.is_avoided(node));
         let unknown: Vec<(Address, bool)> = unknown.collect();
         for (node, is_replica) in unknown {
             let mut bytes = Vec::new();
             encode_command(&[b"INFO", b"server"], &mut bytes);
             let send = self.next;
             self.next += 1;
-            self.fly(send, Flight::new(NOBODY, 0, node, now), bytes, is_replica);
+            self.emit_send(send, Flight::new(NO_REQUEST, 0, node, now), bytes, is_replica);
         }
     }
 
     /// Records the zone in a reply that no request waits for, if it is an `INFO` reply.
     pub(super) fn learn_zone(&mut self, node: &Address, reply: &Value) {
         if let Some(zone) = zone_of(reply) {
-            self.zones.said.insert(node.clone(), zone.to_string());
+            self.zones.reported.insert(node.clone(), zone.to_string());
             self.zones.fill(&mut self.map);
         }
     }

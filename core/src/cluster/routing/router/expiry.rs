@@ -3,18 +3,18 @@
 use alloc::vec::Vec;
 
 use super::request::{Part, Request};
-use super::{NOBODY, RouteError, Router, RouterOutput};
+use super::{NO_REQUEST, RouteError, Router, RouterOutput};
 use crate::added::Added;
 
 impl Router {
     /// Completes the requests whose deadline has been reached.
     pub(super) fn expire(&mut self, now: u64) {
-        for id in self.requests.late(now) {
+        for id in self.requests.expired(now) {
             let Some(request) = self.requests.get(id) else { continue };
             let (readonly, parts) = (request.readonly, request.parts.len());
-            let mut done = request.parts.iter().any(Part::is_over);
-            let under_way: Vec<u64> = request.parts.iter().filter_map(Part::under_way).collect();
-            for send in under_way {
+            let mut done = request.parts.iter().any(Part::is_complete);
+            let in_flight: Vec<u64> = request.parts.iter().filter_map(Part::in_flight).collect();
+            for send in in_flight {
                 done |= self.abandon(send);
             }
             if readonly || !done {
@@ -23,9 +23,9 @@ impl Router {
                 self.finish(id, Err(RouteError::Unknown));
             } else {
                 for part in 0..parts {
-                    let is_open = |request: &Request| request.parts.get(part).is_some_and(|part| !part.is_over());
+                    let is_open = |request: &Request| request.parts.get(part).is_some_and(|part| !part.is_complete());
                     if self.requests.get(id).is_some_and(is_open) {
-                        self.over(id, part, None);
+                        self.complete_part(id, part, None);
                     }
                 }
             }
@@ -34,19 +34,19 @@ impl Router {
 
     /// Detaches a send from its request. Returns whether it may have been written.
     pub(super) fn abandon(&mut self, send: u64) -> bool {
-        let is_it = |output: &RouterOutput| matches!(output, RouterOutput::Send { id, .. } if *id == send);
-        if let Some(place) = self.outputs.iter().position(is_it) {
-            self.outputs.remove(place);
+        let is_this_send = |output: &RouterOutput| matches!(output, RouterOutput::Send { id, .. } if *id == send);
+        if let Some(index) = self.outputs.iter().position(is_this_send) {
+            self.outputs.remove(index);
             self.flights.remove(&send);
             return false;
         }
-        if let Some(flight) = self.flights.get_mut(&send).filter(|flight| !flight.given_up.0) {
+        if let Some(flight) = self.flights.get_mut(&send).filter(|flight| !flight.abandoned.0) {
             // Keep tracking the send: its replies are still due, and the node may hang.
-            flight.request = NOBODY;
+            flight.request = NO_REQUEST;
             // Close a blocking command's connection. Otherwise the server would consume data for it, which would be
             // lost.
             if flight.waits.is_alone() {
-                flight.given_up = Added(true);
+                flight.abandoned = Added(true);
                 self.outputs.push_back(RouterOutput::Close { id: send });
             }
         }

@@ -36,14 +36,14 @@ impl<'a> Reply<'a> for &'a Value {
     }
 
     fn fields(self) -> Option<impl Iterator<Item = (Self, Self)>> {
-        let (pairs, (items, alone)): (&[(Value, Value)], _) = match bare(self) {
+        let (pairs, (items, remainder)): (&[(Value, Value)], _) = match bare(self) {
             Value::Map(pairs) => (pairs, Default::default()),
             Value::Array(items) => (&[], items.as_chunks()),
             _ => return None,
         };
         let pairs = pairs.iter().map(|(name, value)| (name, value));
         let fields = pairs.chain(items.iter().map(|[name, value]| (name, value)));
-        alone.is_empty().then_some(fields)
+        remainder.is_empty().then_some(fields)
     }
 
     fn bytes(self) -> Option<Cow<'a, [u8]>> {
