@@ -1,4 +1,4 @@
-//! Who may do what (`server/auth`): users have roles, and roles have ranges of keys.
+//! Role-based access control (`server/auth`): users have roles, and roles have permissions on key ranges.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -10,56 +10,56 @@ use super::request::Request;
 use super::store::Store;
 use crate::hash::pinned;
 
-/// The role that may do everything.
+/// The role that has every permission.
 pub(super) const ROOT: &str = "root";
 
-/// What a role may do with a range of keys.
+/// The access that a role has to a range of keys.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "UPPERCASE"))]
 pub enum PermissionType {
-    /// Read.
+    /// Read-only access.
     Read,
-    /// Write.
+    /// Write-only access.
     Write,
-    /// Both.
+    /// Read and write access.
     ReadWrite,
 }
 
-/// Why somebody may not, or why users and roles stay as they are. Texts are etcd's.
+/// An error from a permission check, or from a change to users or roles. The texts are etcd's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum AuthError {
-    /// No role of the user's allows it.
+    /// None of the user's roles permits the request.
     #[error("etcdserver: permission denied")]
     PermissionDenied,
-    /// There is such a user already.
+    /// A user with this name already exists.
     #[error("etcdserver: user name already exists")]
     UserExists,
-    /// There is no such user.
+    /// The user does not exist.
     #[error("etcdserver: user name not found")]
     UserNotFound,
-    /// There is such a role already.
+    /// A role with this name already exists.
     #[error("etcdserver: role name already exists")]
     RoleExists,
-    /// There is no such role.
+    /// The role does not exist.
     #[error("etcdserver: role name not found")]
     RoleNotFound,
     /// The user does not have the role.
     #[error("etcdserver: role is not granted to the user")]
     RoleNotGranted,
-    /// The role does not have the range.
+    /// The role has no permission for exactly this range.
     #[error("etcdserver: permission is not granted to the role")]
     PermissionNotGranted,
-    /// A range ends before it begins.
+    /// The change is invalid, for example because a permission's range is empty.
     #[error("etcdserver: invalid auth management")]
     InvalidAuthMgmt,
 }
 
 impl AuthError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::PermissionDenied => "permission_denied",
@@ -74,20 +74,21 @@ impl AuthError {
     }
 }
 
-/// A range: from a key, to the one before which it ends; `None` for nowhere.
+/// A start key and an exclusive end key; `None` for no upper bound.
 type Span = (Vec<u8>, Option<Vec<u8>>);
 
 fn span(key: &[u8], range_end: &[u8]) -> Span {
     let end = match End::new(range_end) {
         End::Open => None,
-        // The next key that there can be.
+        // The key's immediate successor.
         End::Single => Some([key, &[0]].concat()),
         End::Before(end) => Some(end.into()),
     };
     (key.into(), end)
 }
 
-/// Users, their roles, and what these may do. A request is allowed if each of its ranges lies as a whole in what the user's roles have together.
+/// Users, roles and permissions. A request is allowed if the user's roles together cover each of its key ranges
+/// completely.
 ///
 /// ```
 /// use quorate::revision::{Auth, AuthError, PermissionType, PutRequest, RangeRequest, Request, Store, Config, prefix_end};
@@ -114,7 +115,7 @@ pub struct Auth {
 }
 
 impl Auth {
-    /// No users, and the role `root`, which may do everything.
+    /// Creates an instance with no users and the role `root`, which has every permission.
     pub fn new() -> Self {
         Self {
             users: BTreeMap::new(),
@@ -144,7 +145,7 @@ impl Auth {
         self.users.remove(user).map(drop).ok_or(AuthError::UserNotFound)
     }
 
-    /// Adds a role that may do nothing.
+    /// Adds a role without permissions.
     ///
     /// # Errors
     /// [`AuthError::RoleExists`].
@@ -158,7 +159,7 @@ impl Auth {
         }
     }
 
-    /// Removes a role, from its users too.
+    /// Removes a role, and revokes it from all users.
     ///
     /// # Errors
     /// [`AuthError::RoleNotFound`].
@@ -168,7 +169,7 @@ impl Auth {
         Ok(())
     }
 
-    /// Gives a user a role.
+    /// Grants a role to a user.
     ///
     /// # Errors
     /// [`AuthError::UserNotFound`], [`AuthError::RoleNotFound`].
@@ -181,7 +182,7 @@ impl Auth {
         Ok(())
     }
 
-    /// Takes a role from a user.
+    /// Revokes a role from a user.
     ///
     /// # Errors
     /// [`AuthError::UserNotFound`], [`AuthError::RoleNotGranted`].
@@ -190,8 +191,8 @@ impl Auth {
         roles.remove(role).then_some(()).ok_or(AuthError::RoleNotGranted)
     }
 
-    /// Lets a role do something with a range of keys, as [`RangeRequest`](super::RangeRequest) names them; in place of what it may do with that
-    /// very range.
+    /// Grants a role access to a range of keys, given as in a [`RangeRequest`](super::RangeRequest). Replaces the
+    /// role's permission for exactly that range, if it has one.
     ///
     /// # Errors
     /// [`AuthError::RoleNotFound`], [`AuthError::InvalidAuthMgmt`].
@@ -210,7 +211,7 @@ impl Auth {
         Ok(())
     }
 
-    /// Takes that back.
+    /// Revokes a role's permission for exactly this range of keys.
     ///
     /// # Errors
     /// [`AuthError::RoleNotFound`], [`AuthError::PermissionNotGranted`].
@@ -220,13 +221,14 @@ impl Auth {
         removed.map(drop).ok_or(AuthError::PermissionNotGranted)
     }
 
-    /// Whether a user may make a request: the rules of 3.4.42, 3.5.28 and 3.6.9 (CVE-2026-33413).
+    /// Checks that a user may make a request, by the rules of etcd 3.4.42, 3.5.28 and 3.6.9 (CVE-2026-33413).
     ///
-    /// To end a lease, to keep it alive, or to attach a key to it, one must be allowed to write the keys that live by it; to be told of them, and of
-    /// all leases, to read them: that is what the store is asked for. Forgetting history and hashes are for the role `root` alone.
+    /// Revoking a lease, renewing it or attaching a key to it requires write access to its attached keys. Listing those
+    /// keys requires read access to them, and listing all leases requires read access to the keys of every lease.
+    /// `store` is used to look up these keys. Compaction and hashes require the role `root`.
     ///
     /// # Errors
-    /// [`AuthError::PermissionDenied`], also for a user that there is not.
+    /// [`AuthError::PermissionDenied`], also for an unknown user.
     pub fn check(&self, user: &str, request: &Request, store: &Store) -> Result<(), AuthError> {
         let allowed = Allowed::new(self, user)?;
         let fine = allowed.everything
@@ -251,25 +253,25 @@ impl Auth {
         fine.then_some(()).ok_or(AuthError::PermissionDenied)
     }
 
-    /// A hash of all users and roles, the same on every platform and in every language.
+    /// Returns a hash of all users and roles, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         crate::hash::of_text(self)
     }
 
-    /// Whether a user may make a watch.
+    /// Checks that a user may create a watch, which requires read access to its range.
     ///
     /// # Errors
-    /// As [`check`](Self::check).
+    /// [`AuthError::PermissionDenied`], also for an unknown user.
     pub fn check_watch(&self, user: &str, request: &WatchCreateRequest) -> Result<(), AuthError> {
         let allowed = Allowed::new(self, user)?;
-        // An empty key is the first that there can be, as in `Store::watch`.
+        // An empty key means the smallest possible key, as in `Store::watch`.
         let key = if request.key.is_empty() { &[0] } else { &request.key[..] };
         let fine = allowed.everything || allowed.read(key, &request.range_end);
         fine.then_some(()).ok_or(AuthError::PermissionDenied)
     }
 }
 
-/// What a user's roles have together: ranges in order, of which none touches the next.
+/// The merged permissions of a user's roles, as sorted ranges that neither overlap nor touch.
 struct Allowed {
     everything: bool,
     reads: Vec<Span>,
@@ -300,7 +302,7 @@ impl Allowed {
         match op {
             RequestOp::Range(range) => self.read(&range.key, &range.range_end),
             RequestOp::Put(put) => {
-                // What is kept is not told (`checkPutAuth`).
+                // Keeping the old value or lease does not reveal it, so it needs no read access (`checkPutAuth`).
                 self.write(&put.key, &[])
                     && (!put.prev_kv || self.read(&put.key, &[]))
                     && (put.lease == 0 || self.lease(put.lease, store))
@@ -335,7 +337,7 @@ fn merged(mut spans: Vec<Span>) -> Vec<Span> {
     let mut merged: Vec<Span> = Vec::new();
     for (from, end) in spans {
         match merged.last_mut() {
-            // It begins within the last one, or where that ends.
+            // This span overlaps or touches the previous one.
             Some((_, last)) if last.as_ref().is_none_or(|last| from <= *last) => {
                 let further = last
                     .as_ref()
@@ -358,7 +360,7 @@ fn covers(allowed: &[Span], (from, end): &Span) -> bool {
     match (last, end) {
         (None, _) => true,
         (Some(_), None) => false,
-        // Nor is a range allowed that ends before it begins.
+        // The first test also applies to a range that ends before it starts.
         (Some(last), Some(end)) => from < last && end <= last,
     }
 }

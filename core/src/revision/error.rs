@@ -1,138 +1,140 @@
-//! Why a request was refused, and what is to be done about it.
+//! etcd's errors, and how a client should handle each.
 
 use alloc::string::ToString;
 
 use crate::hash::pinned;
 
-/// Why a request was refused. The state is as it was before, unless [`class`](Self::class) is [`ErrorClass::Transient`]: then a server may have
-/// carried it out all the same. Texts are those that etcd's clients compare with (`api/v3rpc/rpctypes/error.go`).
+/// An error that a request failed with. The state is unchanged, unless the [`class`](Self::class) is
+/// [`ErrorClass::Transient`]: then the server may have applied the request anyway. The texts are the ones that etcd's
+/// clients match on (`api/v3rpc/rpctypes/error.go`).
 ///
-/// A [`Store`](super::Store) alone refuses with those before [`Server`](Self::Server); the others are what servers say.
+/// A [`Store`](super::Store) returns only the variants before [`Server`](Self::Server). The others come from servers.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
-    /// A key is empty.
+    /// The request has an empty key.
     #[error("etcdserver: key is not provided")]
     EmptyKey,
-    /// There is no such key whose value or lease could be kept; or a request of a transaction is none.
+    /// A put with `ignore_value` or `ignore_lease` names a key that does not exist, or a transaction has an empty
+    /// operation.
     #[error("etcdserver: key not found")]
     KeyNotFound,
-    /// A value came with the wish to keep the old one.
+    /// A put has both a value and `ignore_value`.
     #[error("etcdserver: value is provided")]
     ValueProvided,
-    /// A lease came with the wish to keep the old one.
+    /// A put has both a lease and `ignore_lease`.
     #[error("etcdserver: lease is provided")]
     LeaseProvided,
-    /// A transaction has more requests or conditions than [`Config::max_txn_ops`](super::Config::max_txn_ops).
+    /// A transaction has more operations or comparisons than [`Config::max_txn_ops`](super::Config::max_txn_ops).
     #[error("etcdserver: too many operations in txn request")]
     TooManyOps,
     /// A transaction would write a key twice.
     #[error("etcdserver: duplicate key given in txn request")]
     DuplicateKey,
-    /// A range is to be sorted in a way that there is not.
+    /// A range request has an unknown sort order or sort target.
     #[error("etcdserver: invalid sort option")]
     InvalidSortOption,
-    /// That revision is forgotten.
+    /// The requested revision has been compacted.
     #[error("etcdserver: mvcc: required revision has been compacted")]
     Compacted,
-    /// There is no such revision yet.
+    /// The requested revision is greater than the current one.
     #[error("etcdserver: mvcc: required revision is a future revision")]
     FutureRevision,
-    /// There is no such lease.
+    /// The lease does not exist, or has expired.
     #[error("etcdserver: requested lease not found")]
     LeaseNotFound,
-    /// There is a lease of that number already.
+    /// A lease with the requested ID already exists.
     #[error("etcdserver: lease already exists")]
     LeaseExists,
-    /// A lease would last longer than 9,000,000,000 seconds.
+    /// The requested lease TTL is more than 9,000,000,000 seconds.
     #[error("etcdserver: too large lease TTL")]
     LeaseTtlTooLarge,
-    /// A server refused it for a reason that is none of these, with that gRPC code.
-    #[error("the server refused it with gRPC code {0}")]
+    /// Any other server error, with its gRPC status code.
+    #[error("the server returned gRPC error code {0}")]
     Server(u32),
-    /// The server's database is full. It takes no writes until somebody makes room and disarms the alarm.
+    /// The server's database is full. It rejects writes until space is freed and the alarm is disarmed.
     #[error("etcdserver: mvcc: database space exceeded")]
     NoSpace,
-    /// The request is larger than the server takes: 1.5 MiB by default.
+    /// The request exceeds the server's size limit, 1.5 MiB by default.
     #[error("etcdserver: request is too large")]
     RequestTooLarge,
-    /// The server has not caught up with what it was asked before.
+    /// The server is overloaded: it is too far behind in applying earlier requests.
     #[error("etcdserver: too many requests")]
     TooManyRequests,
-    /// No role of the user's allows it.
+    /// None of the user's roles permits the request.
     #[error("etcdserver: permission denied")]
     PermissionDenied,
-    /// Users are told apart there, and nobody said who asks: no token came.
+    /// Authentication is enabled, and the request has no auth token.
     #[error("etcdserver: user name is empty")]
     UserEmpty,
-    /// There is no such user, or the password is another one.
+    /// The user does not exist, or the password is wrong.
     #[error("etcdserver: authentication failed, invalid user ID or password")]
     AuthFailed,
-    /// A token was asked for where users are not told apart.
+    /// An auth token was requested, but authentication is not enabled.
     #[error("etcdserver: authentication is not enabled")]
     AuthNotEnabled,
-    /// The token has expired, or is none of this server's.
+    /// The auth token has expired, or was not issued by this server.
     #[error("etcdserver: invalid auth token")]
     InvalidAuthToken,
-    /// Users or roles have changed since the token was given.
+    /// Users or roles have changed since the auth token was issued.
     #[error("etcdserver: revision of auth store is old")]
     AuthOldRevision,
-    /// The member leads no more, or cannot tell whether it does, and so does not know how leases stand.
+    /// The member is no longer the leader, or cannot confirm that it is, so it does not know the state of leases.
     #[error("not a primary lessor")]
     NotPrimary,
-    /// The member knows of no leader.
+    /// The member has no known leader.
     #[error("etcdserver: no leader")]
     NoLeader,
-    /// Another member became the leader meanwhile.
+    /// The leader changed while the request was in flight.
     #[error("etcdserver: leader changed")]
     LeaderChanged,
-    /// The leader does not take it at present: it hands over, or has too much under way.
+    /// The leader dropped the proposal: it is transferring leadership, or has too many uncommitted entries.
     #[error("raft proposal dropped")]
     ProposalDropped,
-    /// The member is being stopped.
+    /// The member is shutting down.
     #[error("etcdserver: server stopped")]
     ServerStopped,
-    /// The members did not agree on it in time.
+    /// The request was not committed in time.
     #[error("etcdserver: request timed out")]
     Timeout,
-    /// The same, while a leader was lost.
+    /// The request timed out, possibly because the leader failed.
     #[error("etcdserver: request timed out, possibly due to previous leader failure")]
     TimeoutDueToLeaderFail,
-    /// The same, while the member did not reach the others.
+    /// The request timed out, possibly because the member lost its connections to the other members.
     #[error("etcdserver: request timed out, possibly due to connection lost")]
     TimeoutDueToConnectionLost,
-    /// The member did not catch up with the others in time.
+    /// The request timed out while waiting for the member's applied index to catch up.
     #[error("etcdserver: request timed out, waiting for the applied index took too long")]
     TimeoutWaitAppliedIndex,
-    /// Too few members are well.
+    /// Too few members are healthy.
     #[error("etcdserver: unhealthy cluster")]
     UnhealthyCluster,
-    /// The members do not have the same keys any more, and serve nobody.
+    /// The members' data has diverged, so the cluster rejects requests.
     #[error("etcdserver: corrupt cluster")]
     CorruptCluster,
-    /// The member is a learner, which does not serve this. Others do.
+    /// The member is a learner, which does not serve this request. Send it to another member.
     #[error("etcdserver: rpc not supported for learner")]
     NotSupportedForLearner,
 }
 
-/// What a client does about an [`Error`], as etcd's own does (`client/v3`).
+/// How a client should handle an [`Error`], following etcd's Go client (`client/v3`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum ErrorClass {
-    /// It passes by itself: the same request may be sent again after a while, better to another member. It may have been carried out, so a
-    /// request that must not be carried out twice has to tell by itself whether it was.
+    /// A temporary error: retry after a delay, preferably on another member. The request may have been applied, so one
+    /// that is not idempotent must detect that itself.
     Transient,
-    /// Get a new token, and send the same request with it. It was not carried out.
+    /// The auth token is missing or invalid: get a new one and retry. The request was not applied.
     NeedsToken,
-    /// The same request is refused again.
+    /// A permanent error: a retry would fail in the same way.
     Final,
 }
 
 impl Error {
-    /// All that have a text of the server's, by which they are found.
+    /// The variants that have a fixed server message, for lookup by that message.
     const ALL: [Self; 33] = [
         Self::EmptyKey,
         Self::KeyNotFound,
@@ -169,8 +171,8 @@ impl Error {
         Self::NotSupportedForLearner,
     ];
 
-    /// What a server means that answers with a gRPC status, by its message. The code alone does not say it: a member whose leader stalls
-    /// answers with 2, as one does that is broken. It counts where the message is none of etcd's.
+    /// Converts a gRPC status to an error by matching its message. The code alone is ambiguous: a member whose leader
+    /// stalls returns 2, and so does a broken one. The code is used only if the message is not one of etcd's.
     ///
     /// ```
     /// use quorate::revision::{Error, ErrorClass};
@@ -186,17 +188,17 @@ impl Error {
         known.unwrap_or(Self::Server(code))
     }
 
-    /// What is to be done about it.
+    /// Returns how a client should handle this error.
     ///
-    /// | | from where |
+    /// | Rule | Source in etcd |
     /// |---|---|
-    /// | gRPC's `Unavailable` and `Internal` pass | `isHaltErr` in `client.go`, `isSafeRetryImmutableRPC` in `retry.go` |
-    /// | so do deadlines and cancellations that are not the caller's own | `isContextError` in `retry_interceptor.go` |
-    /// | a learner sends one to the other members | `isSafeRetry` there |
-    /// | a token is renewed | `shouldRefreshToken` there |
-    /// | `not a primary lessor`, `too many requests` and dropped proposals, which come as `Unknown`, pass | `recvKeepAliveLoop` in `lease.go`, which outlasts every error; `LeaseRenew` and `processInternalRaftRequestOnce` in the server's `v3_server.go` say them before anything is done |
+    /// | gRPC's `Unavailable` and `Internal` are transient | `isHaltErr` in `client.go`, `isSafeRetryImmutableRPC` in `retry.go` |
+    /// | So are deadlines and cancellations that the caller did not cause | `isContextError` in `retry_interceptor.go` |
+    /// | A request that a learner rejects is retried on other members | `isSafeRetry` in `retry_interceptor.go` |
+    /// | An invalid token is refreshed | `shouldRefreshToken` in `retry_interceptor.go` |
+    /// | `not a primary lessor`, `too many requests` and dropped proposals arrive as `Unknown`, and are transient | `recvKeepAliveLoop` in `lease.go` retries after every error; `LeaseRenew` and `processInternalRaftRequestOnce` in the server's `v3_server.go` return these before applying anything |
     ///
-    /// For a lease that is to be kept alive, etcd's client outlasts final errors too, until the lease's own time is over.
+    /// For keep-alives, etcd's client also retries after final errors, until the lease's TTL has elapsed.
     pub fn class(&self) -> ErrorClass {
         match self {
             Self::TooManyRequests
@@ -218,7 +220,7 @@ impl Error {
         }
     }
 
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::EmptyKey => "empty_key",
@@ -258,7 +260,7 @@ impl Error {
         }
     }
 
-    /// The number that gRPC has for it, which the JSON gateway answers with.
+    /// Returns the gRPC status code, which the JSON gateway also reports.
     pub fn grpc_code(&self) -> u32 {
         match self {
             Self::NotPrimary | Self::ProposalDropped => 2,
@@ -287,9 +289,9 @@ impl Error {
 mod tests {
     use super::*;
 
-    /// Texts and codes are those of `rpctypes/error.go` and `lease/lessor.go`; what is done about them, of `client/v3`.
+    /// Texts and codes come from `rpctypes/error.go` and `lease/lessor.go`, and classes from `client/v3`.
     #[test]
-    fn a_servers_error_is_known_by_its_text() {
+    fn server_errors_are_recognized_by_message() {
         use ErrorClass::{Final, NeedsToken, Transient};
 
         for (code, text, error, class) in [

@@ -1,4 +1,4 @@
-//! The hash by which members are compared (`mvcc/hash.go`): CRC-32C over the bytes that etcd keeps on its disk.
+//! The hash for comparing members (`mvcc/hash.go`): CRC-32C over the bytes that etcd stores on disk.
 
 use alloc::vec::Vec;
 
@@ -10,11 +10,12 @@ use super::range::End;
 use super::slab::Slot;
 use super::store::Store;
 
-/// How many hashes are stored (`hashStorageMaxSize`).
+/// The number of compaction hashes kept (`hashStorageMaxSize`).
 const STORED: usize = 10;
 
 impl Store {
-    /// The hash of all that is stored up to a revision. Cost: linear in what is stored.
+    /// Returns etcd's hash of the stored keys and their history up to a revision. The cost is linear in the stored
+    /// data.
     ///
     /// # Errors
     /// [`Error::FutureRevision`], [`Error::Compacted`].
@@ -39,7 +40,8 @@ impl Store {
         Ok(self.hash_up_to(revision, nothing_holds))
     }
 
-    /// Since 3.5.5 forgetting works out the hash of its revision on the way, and that is told from then on (`scheduleCompaction`).
+    /// Stores the hash of a revision that is being compacted. Since 3.5.5, etcd computes it during compaction and
+    /// returns it from then on (`scheduleCompaction`).
     pub(super) fn store_hash(&mut self, revision: i64) {
         if revision > 0 && !matches!(self.config.profile, Profile::V3_4 | Profile::Latest) {
             self.hashes.push_front((revision, self.hash_up_to(revision, false)));
@@ -50,7 +52,7 @@ impl Store {
     fn hash_up_to(&self, revision: i64, nothing_holds: bool) -> HashKvResponse {
         let rows = self.rows().into_iter();
         let rows = rows.take_while(|version| self.history.get(*version).main <= revision);
-        // Of what is from before the compacted revision, only what still holds counts; all of it if nothing holds.
+        // Up to the compacted revision, only versions that are live at `revision` count, or all if no key is live.
         let holds = |version: Slot| {
             let of = self.history.get(version);
             self.history.at(&self.keys, of.key, revision) == Some(version)
@@ -61,7 +63,7 @@ impl Store {
         let mut row = Vec::new();
         for version in rows {
             let stored = self.history.get(version);
-            // Some versions have dropped such a deletion by now, and all are to have one hash (`kvHasher.WriteKeyValue`).
+            // Some etcd versions have already dropped this deletion, and all must agree (`kvHasher.WriteKeyValue`).
             if stored.is_deletion() && stored.main == self.compacted {
                 continue;
             }
@@ -79,7 +81,7 @@ impl Store {
     }
 }
 
-/// A version as it is stored: its revision, and a `KeyValue` of protocol buffers.
+/// Encodes a version as etcd stores it: its revision, then a protobuf `KeyValue`.
 fn write_row(version: &Version, key: &[u8], row: &mut Vec<u8>) {
     row.extend_from_slice(&version.main.to_be_bytes());
     row.push(b'_');
@@ -124,7 +126,7 @@ fn write_bytes(field: u8, bytes: &[u8], row: &mut Vec<u8>) {
 /// CRC-32 with Castagnoli's polynomial (RFC 3720, appendix B.4), eight bytes at a time.
 struct Crc32c(u32);
 
-/// What each byte adds, by how many bytes come behind it.
+/// Slicing-by-8 tables: each byte's contribution, by the number of bytes that follow it.
 static TABLES: [[u32; 256]; 8] = tables();
 
 const fn tables() -> [[u32; 256]; 8] {
@@ -184,7 +186,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_crc_is_that_of_rfc_3720() {
+    fn crc_matches_rfc_3720() {
         let crc = |bytes: &[u8]| {
             let mut crc = Crc32c::new();
             crc.update(bytes);

@@ -1,8 +1,8 @@
-//! Every version of every key: an append log of changes, and the way from each version to the ones before it.
+//! Every version of every key: an append-only log of changes, with links from each version to earlier ones.
 //!
-//! A version knows the one before it and one that is further back, so that the state at any revision is found in as many steps as the
-//! number of versions has digits (Myers, "An applicative random-access stack", 1983). Forgetting touches what is dropped, and no key that
-//! has nothing to lose.
+//! A version links to its predecessor and has a skip link to an older version, so the state at any revision is found in
+//! a logarithmic number of steps (Myers, "An applicative random-access stack", 1983). Compaction visits only the
+//! changes that it removes, and never an unchanged key.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -12,10 +12,10 @@ use core::hint::select_unpredictable;
 use super::index::Keys;
 use super::slab::{NONE, Slab, Slot};
 
-/// A key as it was from one revision on.
+/// The state of a key from one revision on.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Version {
-    /// The revision, and the place within it.
+    /// The revision (`main`), and the index of the change within it (`sub`).
     pub(super) main: i64,
     pub(super) sub: u32,
     /// 0 if the key was deleted.
@@ -27,17 +27,17 @@ pub(super) struct Version {
     pub(super) way: Way,
 }
 
-/// The way from a version to those before it.
+/// The links from a version to earlier versions of its key.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Way {
-    /// The version before it, deletions too.
+    /// The previous version, which may be a deletion.
     previous: Slot,
-    /// One that is further back, at that revision. It is there as long as its revision is not forgotten.
+    /// An older version, with revision `further_main`. Valid only while that revision is not compacted.
     further: Slot,
     further_main: i64,
-    /// How many versions back that one is.
+    /// The number of versions that the skip link spans.
     back: u32,
-    /// The same of that one, which is so looked at only when it matters.
+    /// The `back` of the skip target, cached so that the target is loaded only when needed.
     next_back: u32,
 }
 
@@ -46,29 +46,29 @@ impl Version {
         self.version == 0
     }
 
-    /// The next one on the way back to a revision that is before it.
+    /// Returns the next version to visit when searching back to an earlier `revision`.
     #[inline]
     fn step_to(&self, revision: i64) -> Slot {
         select_unpredictable(self.way.further_main > revision, self.way.further, self.way.previous)
     }
 }
 
-/// How many keys are looked up together.
+/// The number of keys looked up in one batch.
 pub(super) const TOGETHER: usize = 64;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct History {
     versions: Slab<Version>,
-    /// The versions in the order in which they were made, from the compacted revision on. [`NONE`] where one of that very revision is
-    /// dropped.
+    /// The versions in creation order, from the compacted revision on. [`NONE`] marks a dropped version of exactly that
+    /// revision.
     log: VecDeque<Slot>,
-    /// The revision of those that are [`NONE`].
+    /// The revision of the entries that are [`NONE`].
     dropped_main: i64,
-    /// How many of the compacted revision, at the front of the log, are settled.
+    /// The number of entries of the compacted revision, at the front of the log, that have been pruned.
     settled: usize,
 }
 
-/// What becomes of deletions at the very revision up to which history is forgotten.
+/// Whether compaction keeps the deletions at exactly the compacted revision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AtCompaction {
     Keep,
@@ -85,14 +85,14 @@ impl History {
         self.versions.len()
     }
 
-    /// Appends a version, which becomes the latest of its key. `compacted` is the revision up to which history is forgotten.
+    /// Appends a version to the log and makes it the latest of its key. `compacted` is the compacted revision.
     pub(super) fn append(&mut self, keys: &mut Keys, version: Version, compacted: i64) -> Slot {
         let slot = self.link(keys, version, compacted);
         self.log.push_back(slot);
         slot
     }
 
-    /// The same, for a version that is older than all that the log holds.
+    /// Makes a version the latest of its key without logging it. Use directly for versions older than the whole log.
     pub(super) fn link(&mut self, keys: &mut Keys, mut version: Version, compacted: i64) -> Slot {
         let (key, revision, exists) = (version.key, version.main, !version.is_deletion());
         version.way = self.way(keys.get(key).latest, compacted);
@@ -101,7 +101,7 @@ impl History {
         slot
     }
 
-    /// The way from a version to `previous` and those before it.
+    /// Computes the links for a new version that follows `previous`.
     fn way(&self, previous: Slot, compacted: i64) -> Way {
         let mut way = Way {
             previous,
@@ -113,7 +113,7 @@ impl History {
         }
         let Version { main, way: near, .. } = &self.versions[previous];
         (way.further_main, way.back, way.next_back) = (*main, 1, near.back);
-        // Two steps of one length make one of twice the length, and one more.
+        // Two consecutive skips of length n merge into one of length 2n + 1.
         if near.back > 0 && near.back == near.next_back && near.further_main > compacted {
             let far = &self.versions[near.further].way;
             if far.further_main > compacted {
@@ -124,14 +124,14 @@ impl History {
         way
     }
 
-    /// The version of a key that holds at a revision, which must not be forgotten. Deletions are none.
+    /// Returns a key's version at `revision`, which must not be compacted, or `None` if the key did not exist then.
     #[inline]
     pub(super) fn at(&self, keys: &Keys, key: Slot, revision: i64) -> Option<Slot> {
         let newest = self.newest(keys, key, revision);
         (newest != NONE && !self.versions[newest].is_deletion()).then_some(newest)
     }
 
-    /// The same, deletions included.
+    /// Returns a key's newest version at or before `revision`, which may be a deletion, or [`NONE`].
     #[inline]
     fn newest(&self, keys: &Keys, key: Slot, revision: i64) -> Slot {
         let mut slot = keys.get(key).latest;
@@ -145,7 +145,8 @@ impl History {
         slot
     }
 
-    /// The versions of keys that hold at a revision, which must not be forgotten. Deletions are none.
+    /// Returns the versions of the given keys at `revision`, which must not be compacted. Skips keys that did not
+    /// exist.
     pub(super) fn all_at(&self, keys: &Keys, of: impl Iterator<Item = Slot>, revision: i64) -> Vec<Slot> {
         let mut slots: Vec<Slot> = of.collect();
         for some in slots.chunks_mut(TOGETHER) {
@@ -155,9 +156,9 @@ impl History {
         slots
     }
 
-    /// Puts in place of each key what holds of it, or [`NONE`].
+    /// Replaces each key slot with the key's version at `revision`, or with [`NONE`].
     ///
-    /// All take a step before any takes the next: so the memory of many is on its way at once, and none is waited for alone.
+    /// All lookups advance in lockstep, so that their cache misses overlap.
     fn some_at(&self, keys: &Keys, slots: &mut [Slot], revision: i64) {
         for slot in slots.iter_mut() {
             *slot = keys.get(*slot).latest;
@@ -179,7 +180,8 @@ impl History {
         }
     }
 
-    /// Where in the log the first change of a revision, or of a later one, stands. It is looked for from the end, for mostly it is of late.
+    /// Returns the log index of the first change at or after `revision`. Gallops from the end, because the revision is
+    /// usually recent.
     pub(super) fn position(&self, revision: i64) -> usize {
         let is_before = |slot: Slot| match slot {
             NONE => self.dropped_main < revision,
@@ -193,7 +195,7 @@ impl History {
                 Some(place) => (last, step) = (place, 2 * step),
             }
         };
-        // All from `last` on are not before it, and all before `first` are.
+        // Entries before `first` precede the revision, and entries from `last` on do not.
         let (mut low, mut high) = (first, last);
         while low < high {
             let middle = low.midpoint(high);
@@ -205,7 +207,7 @@ impl History {
         low
     }
 
-    /// The changes from a place in the log on, in order.
+    /// Returns the changes from a log index on, in order.
     pub(super) fn log_from(&self, position: usize) -> impl Iterator<Item = Slot> + Clone + '_ {
         self.log
             .range(position.min(self.log.len())..)
@@ -213,9 +215,11 @@ impl History {
             .filter(|slot| *slot != NONE)
     }
 
-    /// Drops what no revision from `compacted` on can see: at most `limit` changes are looked at. Says whether all is done.
+    /// Removes the versions that no revision from `compacted` on can see, visiting at most `limit` changes in each of
+    /// two passes. Returns whether the sweep is complete.
     ///
-    /// A change is looked at once: then the version before it is of no use any more. One that was deleted for good goes with its key.
+    /// Each change is visited once, to free its predecessor. A deletion that is still the latest version is removed
+    /// together with its key.
     pub(super) fn sweep(&mut self, keys: &mut Keys, compacted: i64, at: AtCompaction, limit: usize) -> bool {
         for _ in 0..limit {
             let Some(&slot) = self.log.front() else { return true };
@@ -228,7 +232,7 @@ impl History {
                 self.settle(keys, slot);
             }
         }
-        // Older ones go first: these drop what the log of those still names.
+        // Finish older revisions first: pruning the compacted revision frees versions that their log entries refer to.
         if self
             .log
             .front()
@@ -252,7 +256,7 @@ impl History {
         false
     }
 
-    /// The version before `slot` is superseded for all that can be asked.
+    /// Frees the predecessor of `slot`, which no readable revision can see any more.
     fn settle(&mut self, keys: &mut Keys, slot: Slot) {
         let version = &mut self.versions[slot];
         let (key, previous) = (version.key, core::mem::replace(&mut version.way.previous, NONE));
@@ -263,20 +267,20 @@ impl History {
         if previous != NONE {
             self.versions.remove(previous);
         }
-        // One that a later version stands behind is dropped with that.
+        // A deletion that has a successor is freed when that successor is pruned.
         if gone {
             keys.remove(key);
             self.versions.remove(slot);
         }
     }
 
-    /// The same, for a change of the compacted revision itself, which watches may still ask for.
+    /// Like `settle`, for a change at exactly the compacted revision, which watches may still request.
     fn settle_at(&mut self, keys: &mut Keys, slot: Slot, at: AtCompaction) {
         let version = &self.versions[slot];
         let (main, sub, previous, deletion) = (version.main, version.sub, version.way.previous, version.is_deletion());
         self.dropped_main = main;
         if previous != NONE && self.versions[previous].main == main {
-            // Both are of one transaction, in which places follow each other.
+            // Both belong to one transaction, whose log entries are consecutive.
             let back = (sub - self.versions[previous].sub) as usize;
             if let Some(place) = self.settled.checked_sub(back) {
                 self.log[place] = NONE;
@@ -297,7 +301,7 @@ impl History {
         }
     }
 
-    /// All that is stored when what is forgotten has gone, in order, whether it has or not.
+    /// Returns the versions that survive compaction, in revision order, whether or not the sweep has finished.
     pub(super) fn rows(&self, keys: &Keys, compacted: i64, at: AtCompaction) -> Vec<Slot> {
         let kept = |slot: Slot| {
             let version = &self.versions[slot];
@@ -307,7 +311,7 @@ impl History {
         };
         let logged = self.log_from(0);
         let place = |slot: Slot| (self.versions[slot].main, self.versions[slot].sub);
-        // The log may begin within a revision.
+        // The log may start in the middle of a revision.
         let first = logged.clone().next().map_or((i64::MAX, 0), place);
         let older = keys.all(compacted).filter_map(|key| self.at(keys, key, compacted));
         let mut rows: Vec<Slot> = older.filter(|&slot| place(slot) < first).collect();

@@ -1,4 +1,4 @@
-//! The keys: found one by one by their hash, and in order by a tree.
+//! The key index: a hash table for point lookups and a tree for ranges.
 
 use alloc::sync::Arc;
 use core::hash::BuildHasher;
@@ -15,15 +15,16 @@ use super::slab::{NONE, Slab, Slot};
 #[derive(Clone, Debug)]
 pub(super) struct Key {
     pub(super) bytes: Arc<[u8]>,
-    /// Kept, so that a table that grows need not look at the bytes of all.
+    /// Cached, so that growing the table does not rehash every key.
     hash: u64,
-    /// Its latest version.
+    /// The key's latest version.
     pub(super) latest: Slot,
-    /// Whether that is no deletion.
+    /// Whether the latest version is a put rather than a deletion.
     pub(super) exists: bool,
-    /// Where it stands in the [`Order`].
+    /// The leaf of the [`Order`] that holds the key.
     pub(super) leaf: Slot,
-    /// How many watches had come when it was found that none looks at it. More may have gone since, but none has come.
+    /// The value of `synced_ever` when the key was last found to have no watch. While the two are equal, no watch has
+    /// been added, so the key is still unwatched.
     pub(super) unwatched: u64,
 }
 
@@ -40,11 +41,11 @@ impl Default for Key {
     }
 }
 
-/// All keys that have a history, deleted ones too until that is forgotten.
+/// All keys that have a history, including deleted keys until they are compacted.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Keys {
     keys: Slab<Key>,
-    /// Never gone through, so its order is no matter.
+    /// Never iterated, so its order does not affect determinism.
     by_hash: HashTable<Slot>,
     hasher: FixedState,
     pub(super) in_order: Order,
@@ -97,7 +98,7 @@ impl Keys {
         }
     }
 
-    /// Forgets a key.
+    /// Removes a key from both indexes.
     pub(super) fn remove(&mut self, key: Slot) {
         let Key { leaf, hash, .. } = self.keys.remove(key);
         if let Ok(found) = self.by_hash.find_entry(hash, |&found| found == key) {
@@ -106,7 +107,7 @@ impl Keys {
         self.in_order.remove(key, leaf);
     }
 
-    /// The keys of a range, in order: all that were there at a revision, and some that were not.
+    /// Returns the keys of a range in order: all that existed at `revision`, and possibly some that did not.
     pub(super) fn range(&self, key: &[u8], end: End<'_>, revision: i64) -> impl Iterator<Item = Slot> {
         let (single, range) = match end {
             End::Single => (self.find(key), None),
@@ -116,7 +117,7 @@ impl Keys {
         single.into_iter().chain(range.into_iter().flatten())
     }
 
-    /// The same of all keys.
+    /// Like `range`, over all keys.
     pub(super) fn all(&self, revision: i64) -> impl Iterator<Item = Slot> {
         self.in_order.range(&[], None, revision)
     }

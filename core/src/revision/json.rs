@@ -1,5 +1,5 @@
-//! Requests and answers as etcd's JSON gateway has them: bytes in base64, numbers of 64 bits as text, and what is as it is by default
-//! left out. Formats that people do not read get everything, numbers and bytes as such.
+//! The JSON encoding of etcd's gateway: bytes are base64, 64-bit integers are strings, and default values are omitted.
+//! Binary formats get every field, with native integers and bytes.
 
 use alloc::borrow::Cow;
 use alloc::string::{String, ToString};
@@ -18,11 +18,11 @@ pub(super) trait Field: Sized {
 
     fn read<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error>;
 
-    /// Whether it is left out.
+    /// Returns whether the field has its default value, and so is omitted.
     fn is_default(&self) -> bool;
 }
 
-/// Where people write, a field may also be `null`: it is as it is by default then.
+/// Deserializes a field. In human-readable formats, `null` means the default value.
 pub(super) fn deserialize<'de, T: Field + Default, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
     if !deserializer.is_human_readable() {
         return T::read(deserializer);
@@ -35,7 +35,7 @@ pub(super) fn is_default<T: Field>(field: &T) -> bool {
     field.is_default()
 }
 
-/// Numbers of 64 bits, which are text where people read them.
+/// Implements `Field` for 64-bit integers, which are strings in human-readable formats.
 macro_rules! wide_fields {
     ($($type:ident: $serialize:ident),+) => { $(impl Field for $type {
         fn write<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -60,14 +60,14 @@ macro_rules! wide_fields {
 
 wide_fields!(i64: serialize_i64, u64: serialize_u64);
 
-/// A number, or one as text.
+/// A visitor for an integer, given as a number or a string.
 struct Number<T>(core::marker::PhantomData<T>);
 
 impl<T: TryFrom<i64> + TryFrom<u64> + core::str::FromStr> Visitor<'_> for Number<T> {
     type Value = T;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a whole number of 64 bits")
+        f.write_str("a 64-bit integer")
     }
 
     fn visit_i64<E: Error>(self, value: i64) -> Result<T, E> {
@@ -78,7 +78,7 @@ impl<T: TryFrom<i64> + TryFrom<u64> + core::str::FromStr> Visitor<'_> for Number
         T::try_from(value).map_err(|_| E::custom(WIDE))
     }
 
-    /// A whole number may be written with a point, as some languages do.
+    /// Accepts an integer with a decimal point, as some languages write it.
     fn visit_f64<E: Error>(self, value: f64) -> Result<T, E> {
         let whole = value as i64;
         let is_exact = whole.unsigned_abs() < 1 << 53 && whole as f64 == value;
@@ -91,15 +91,15 @@ impl<T: TryFrom<i64> + TryFrom<u64> + core::str::FromStr> Visitor<'_> for Number
     }
 }
 
-const WIDE: &str = "expected a whole number of 64 bits";
+const WIDE: &str = "expected a 64-bit integer";
 
-/// Fields that are written as serde does, and left out if they are as they are by default.
+/// Implements `Field` for types that use their serde encoding and are omitted if they are the default.
 macro_rules! plain_fields {
     ($($type:ty),+) => { json::fields!($($type, |field: &$type| *field == <$type>::default();)+); };
 }
 pub(super) use plain_fields;
 
-/// Fields that are never left out.
+/// Implements `Field` for types that are never omitted.
 macro_rules! present_fields {
     ($($type:ty),+) => { json::fields!($($type, |_: &$type| false;)+); };
 }
@@ -179,7 +179,7 @@ fn write_bytes<S: Serializer>(bytes: &[u8], serializer: S) -> Result<S::Ok, S::E
     }
 }
 
-/// What stands in a list or may be absent, with the field's own way to be written.
+/// An adapter that gives serde a value's [`Field`] encoding, for example inside a list or an option.
 pub(super) struct Wrapped<T>(pub(super) T);
 
 impl<T: Field> Serialize for Wrapped<&T> {
@@ -231,17 +231,17 @@ impl<T: Field> Field for Option<T> {
     }
 }
 
-/// The word for numbers that an enum has no word for. Protocol buffers let them through.
+/// The name for unknown enum numbers, which protobuf accepts.
 pub(super) const UNRECOGNIZED: &str = "UNRECOGNIZED";
 
-/// A word of an enum, or its number.
+/// Deserializes an enum from its name or its number.
 pub(super) fn word<'de, D: Deserializer<'de>, T: Copy>(deserializer: D, words: &[(&str, T)]) -> Result<T, D::Error> {
     struct Word;
     impl Visitor<'_> for Word {
         type Value = Result<String, usize>;
 
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("a word or its number")
+            f.write_str("an enum name or number")
         }
 
         fn visit_str<E: Error>(self, value: &str) -> Result<Self::Value, E> {
@@ -292,7 +292,7 @@ fn to_base64(bytes: &[u8]) -> String {
     text
 }
 
-/// Either alphabet, with or without what fills up the last group, and with ends of lines anywhere, as the gateway takes it.
+/// Decodes base64 as leniently as the gateway: either alphabet, optional padding, and line breaks anywhere.
 fn from_base64(text: &str) -> Option<Vec<u8>> {
     let text = match text.contains(['\r', '\n']) {
         true => Cow::Owned(text.replace(['\r', '\n'], "")),
@@ -330,7 +330,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn base64_is_that_of_rfc_4648() {
+    fn base64_matches_rfc_4648() {
         for (bytes, text) in [
             ("", ""),
             ("f", "Zg=="),

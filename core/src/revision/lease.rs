@@ -1,7 +1,7 @@
-//! Leases: what keys live by, and when they end (`lease/lessor.go`).
+//! Leases, their attached keys and their expiry (`lease/lessor.go`).
 //!
-//! That a lease ends is a command like others, so that all members of a group agree without agreeing on the time. Only one of them, the
-//! primary, looks at its clock, and proposes it. A store that stands alone is its own primary.
+//! An expired lease is revoked by an ordinary command, so the members of a group agree without synchronized clocks.
+//! Only the primary checks its clock and proposes the revocation. A standalone store is its own primary.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -9,27 +9,27 @@ use alloc::vec::Vec;
 use super::error::Error;
 use super::slab::Slot;
 
-/// What a lease lasts at the most, in seconds: it must be a number of nanoseconds too.
+/// The maximum TTL in seconds. In nanoseconds it must still fit 64 bits.
 const MAX_TTL: i64 = 9_000_000_000;
-/// How often leases are looked at, in milliseconds.
+/// The interval between expiry checks, in milliseconds.
 const CHECK_EVERY: u64 = 500;
-/// How many ends are proposed at a time at the most.
+/// The maximum number of expired leases reported per check.
 const MOST_ENDS: usize = 500;
-/// When an end is proposed again, in milliseconds: a proposal may be lost with a leader.
+/// The delay in milliseconds before an expiry is reported again: the proposal may be lost in a leader change.
 const AGAIN_AFTER: u64 = 3_000;
-/// How often what is left of long leases is written down (`defaultLeaseCheckpointInterval`).
+/// The interval between checkpoints of long leases, in milliseconds (`defaultLeaseCheckpointInterval`).
 const CHECKPOINT_EVERY: u64 = 300_000;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lease {
     pub(super) ttl: i64,
     pub(super) keys: BTreeSet<Slot>,
-    /// When it ends by the primary's clock, or when its end is proposed again.
+    /// The expiry time on the primary's clock or, once `proposed`, the time to report the expiry again.
     due: u64,
     proposed: bool,
-    /// The seconds that its last checkpoint left it; 0 if there is none.
+    /// The remaining TTL in seconds at the last checkpoint; 0 if there is none.
     pub(super) remaining: i64,
-    /// Whether a checkpoint may be on its way into the log.
+    /// Whether a checkpoint may have been proposed but not yet applied.
     checkpointed: bool,
 }
 
@@ -37,15 +37,15 @@ pub(super) struct Lease {
 pub(super) struct Leases {
     all: BTreeMap<i64, Lease>,
     due: BTreeSet<(u64, i64)>,
-    /// Whether this store looks at the clock.
+    /// Whether this store tracks expiry.
     primary: bool,
-    /// Whether that was said, and not found by itself.
+    /// Whether `primary` was set explicitly rather than inferred.
     pub(super) said: bool,
     now: u64,
     next_check: u64,
-    /// The last number that was chosen.
+    /// The last generated lease ID.
     pub(super) chosen: i64,
-    /// Checkpoints that are yet to be proposed, and when the next ones are made.
+    /// The checkpoints still to be proposed, by lease ID. The next batch is due at `checkpoints_at`.
     checkpoints: BTreeMap<i64, i64>,
     checkpoints_at: u64,
 }
@@ -67,7 +67,7 @@ impl Leases {
         self.all.iter().map(|(id, lease)| (*id, lease))
     }
 
-    /// Grants a lease, and says its number and how long it lasts.
+    /// Grants a lease. Returns its ID and its TTL in seconds.
     pub(super) fn grant(&mut self, id: i64, ttl: i64, min_ttl: i64) -> Result<(i64, i64), Error> {
         if ttl > MAX_TTL {
             return Err(Error::LeaseTtlTooLarge);
@@ -91,10 +91,10 @@ impl Leases {
         Ok((id, ttl))
     }
 
-    /// A number that no lease has: the same on all members, for it follows from what was chosen before.
+    /// Generates an unused lease ID. It depends only on earlier IDs, so it is the same on all members.
     fn choose(&mut self) -> i64 {
         loop {
-            // An odd step through all positive numbers, so that they look unlike those that people give.
+            // An odd stride visits all positive numbers, and yields IDs that look unlike hand-picked ones.
             self.chosen = self.chosen.wrapping_add(0x1e37_79b9_7f4a_7c15) & i64::MAX;
             if self.chosen != 0 && !self.all.contains_key(&self.chosen) {
                 return self.chosen;
@@ -109,7 +109,8 @@ impl Leases {
         Some(lease)
     }
 
-    /// Says how long it lasts from now on. One whose time is over is as good as ended, whether that is proposed yet or not (`lessor.Renew`).
+    /// Renews a lease and returns its TTL. An expired lease cannot be renewed, even if its revocation has not been
+    /// proposed yet (`lessor.Renew`).
     pub(super) fn keep_alive(&mut self, id: i64) -> Option<i64> {
         let is_over = |lease: &Lease| lease.proposed || self.primary && lease.due <= self.now;
         let ttl = self.all.get(&id).filter(|lease| !is_over(lease))?.ttl;
@@ -155,7 +156,7 @@ impl Leases {
         }
     }
 
-    /// How many seconds a lease has left, rounded down.
+    /// Returns a lease's remaining TTL in seconds, rounded down.
     pub(super) fn left(&self, lease: &Lease) -> i64 {
         match lease.proposed {
             true => 0,
@@ -163,8 +164,8 @@ impl Leases {
         }
     }
 
-    /// Starts or stops to look at the clock. A new primary does not know when leases were kept alive last, so each begins anew, and lasts
-    /// `extra` milliseconds longer.
+    /// Starts or stops tracking expiry. A new primary does not know the last keep-alives, so it restarts every lease
+    /// with `extra` more milliseconds.
     pub(super) fn set_primary(&mut self, primary: bool, extra: u64) {
         self.said = true;
         self.look_at_clock(primary, extra);
@@ -178,8 +179,8 @@ impl Leases {
         ids.into_iter().for_each(|id| self.renew(id, extra));
     }
 
-    /// Whether the store is one of a group or stands alone, as far as that shows: unless it was said who looks at the clock, one that stands alone
-    /// does.
+    /// Infers the role: a standalone store is the primary, and a group member is not. Does nothing if the role was set
+    /// explicitly.
     pub(super) fn set_alone(&mut self, alone: bool) {
         if !self.said && self.primary != alone {
             self.look_at_clock(alone, 0);
@@ -191,14 +192,15 @@ impl Leases {
         self.primary
     }
 
-    /// Looks at the clock if the leases before it did. When these were kept alive last nobody knows, so each begins anew.
+    /// Inherits the clock and role of the leases that these replace. The last keep-alives are unknown, so every lease
+    /// restarts.
     pub(super) fn take_over(&mut self, before: &Self) {
         self.set_clock(before.now);
         self.said = before.said;
         self.look_at_clock(before.primary, 0);
     }
 
-    /// The leases whose time is over, as far as they were not told of just now.
+    /// Returns the expired leases that have not been reported recently.
     pub(super) fn ended(&mut self) -> Vec<i64> {
         if !self.primary || self.now < self.next_check {
             return Vec::new();
@@ -211,7 +213,7 @@ impl Leases {
         ended
     }
 
-    /// When there is something to look at next.
+    /// Returns the time of the next useful expiry check.
     pub(super) fn next_check(&self) -> Option<u64> {
         let (due, _) = self.due.first().filter(|_| self.primary)?;
         Some((*due).max(self.next_check))

@@ -1,4 +1,4 @@
-//! Requests and answers, with the names and fields that etcd's own have (`rpc.proto`, `kv.proto`).
+//! Requests and responses, with etcd's names and fields (`rpc.proto`, `kv.proto`).
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use super::json;
 use crate::hash::pinned;
 
-/// A message: every field has its default, and may be left out as JSON. What is read has the names of protocol buffers or those that these give
-/// to JSON, which are said here behind `as`.
+/// Defines messages. Every field has a default, and may be omitted in JSON. Deserialization accepts both the protobuf
+/// field name and its JSON name, which is given after `as`.
 macro_rules! messages {
     ($($(#[$doc:meta])+ pub struct $name:ident {
         $($(#[$field_doc:meta])+ pub $field:ident: $type:ty $(= $rename:literal)? $(as $json_name:literal)?,)*
@@ -28,7 +28,7 @@ macro_rules! messages {
             )*
         }
 
-        /// What is as it is by default is left out where people read it.
+        /// Human-readable formats omit fields that have their default value.
         #[cfg(feature = "serde")]
         impl serde::Serialize for $name {
             #[allow(unused_mut, unused_variables, reason = "a message may have no fields")]
@@ -54,7 +54,7 @@ macro_rules! messages {
     )+};
 }
 
-/// An enum whose words are those of the protocol.
+/// Defines enums whose variants serialize to the protocol's names.
 macro_rules! words {
     ($($(#[$doc:meta])+ pub enum $name:ident {
         $($(#[$word_doc:meta])+ $word:ident = $text:literal,)+
@@ -68,7 +68,7 @@ macro_rules! words {
         }
 
         impl $name {
-            /// Its name in the protocol.
+            /// Returns the value's name in etcd's protocol.
             pub fn as_str(self) -> &'static str {
                 match self { $(Self::$word => $text,)+ }
             }
@@ -94,358 +94,361 @@ macro_rules! words {
 }
 
 messages! {
-    /// A key as it was at one revision.
+    /// A key with its value and metadata at one revision.
     pub struct KeyValue {
         /// The key.
         pub key: Arc<[u8]>,
-        /// The revision in which it was created last. 0 in the event of its deletion.
+        /// The revision in which the key was last created. 0 in a delete event.
         pub create_revision: i64 as "createRevision",
-        /// The revision in which it was changed last.
+        /// The revision in which the key was last modified.
         pub mod_revision: i64 as "modRevision",
-        /// How often it was put since it was created. 0 in the event of its deletion.
+        /// The number of puts since the key was created. 0 in a delete event.
         pub version: i64,
-        /// Its value.
+        /// The value.
         pub value: Arc<[u8]>,
-        /// The lease that it lives by; 0 for none.
+        /// The ID of the lease attached to the key; 0 for none.
         pub lease: i64,
     }
 
-    /// Which keys, and what of them.
+    /// A request to read a key or a range of keys.
     pub struct RangeRequest {
-        /// The key, or the first of a range.
+        /// The key, or the start of the range.
         pub key: Vec<u8>,
-        /// The key behind the last one. Empty for a single key; one zero byte for all keys from `key` on.
+        /// The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on.
         pub range_end: Vec<u8> as "rangeEnd",
-        /// The most keys that are wanted. 0 or less for all.
+        /// The maximum number of keys to return. 0 or less for no limit.
         pub limit: i64,
-        /// The revision that is asked about. 0 or less for the present one.
+        /// The revision to read at. 0 or less for the current revision.
         pub revision: i64,
-        /// How the answer is sorted.
+        /// The order of the returned keys.
         pub sort_order: SortOrder as "sortOrder",
-        /// By what it is sorted.
+        /// The field to sort by.
         pub sort_target: SortTarget as "sortTarget",
-        /// Whether any member may answer from what it has. It is no matter to a store.
+        /// Whether any member may respond from its local state, which may be stale. A store ignores this field.
         pub serializable: bool,
-        /// Leave values out.
+        /// Whether to omit the values.
         pub keys_only: bool as "keysOnly",
-        /// Only say how many there are.
+        /// Whether to return only the number of keys.
         pub count_only: bool as "countOnly",
-        /// Leave out what was changed before that revision. 0 for no bound, as in the next three.
+        /// The lowest `mod_revision` to return. 0 for no bound.
         pub min_mod_revision: i64 as "minModRevision",
-        /// Leave out what was changed after it.
+        /// The highest `mod_revision` to return. 0 for no bound.
         pub max_mod_revision: i64 as "maxModRevision",
-        /// Leave out what was created before it.
+        /// The lowest `create_revision` to return. 0 for no bound.
         pub min_create_revision: i64 as "minCreateRevision",
-        /// Leave out what was created after it.
+        /// The highest `create_revision` to return. 0 for no bound.
         pub max_create_revision: i64 as "maxCreateRevision",
     }
 
-    /// What there is.
+    /// The response to a range request.
     pub struct RangeResponse {
-        /// The store's revision, not the one that was asked about.
+        /// The header. It has the store's current revision, not the requested one.
         pub header: ResponseHeader,
-        /// The keys.
+        /// The matching keys with their values.
         pub kvs: Vec<KeyValue>,
-        /// Whether there are more than the limit.
+        /// Whether the limit cut off further keys.
         pub more: bool,
-        /// How many keys are in the range, whatever filters and limit leave out.
+        /// The number of keys in the range, regardless of filters and limit.
         pub count: i64,
     }
 
-    /// A key to be written.
+    /// A request to write a key.
     pub struct PutRequest {
         /// The key. It must not be empty.
         pub key: Vec<u8>,
-        /// Its new value.
+        /// The new value.
         pub value: Vec<u8>,
-        /// The lease that it lives by from now on; 0 for none.
+        /// The ID of the lease to attach to the key; 0 for none.
         pub lease: i64,
-        /// Answer with what it was before.
+        /// Whether to return the previous key-value pair.
         pub prev_kv: bool as "prevKv",
-        /// Keep the value that it has.
+        /// Whether to keep the key's current value.
         pub ignore_value: bool as "ignoreValue",
-        /// Keep the lease that it has.
+        /// Whether to keep the key's current lease.
         pub ignore_lease: bool as "ignoreLease",
     }
 
-    /// A key was written.
+    /// The response to a put request.
     pub struct PutResponse {
-        /// The revision in which it was.
+        /// The header, with the revision of the write.
         pub header: ResponseHeader,
-        /// What it was before, if that was asked for and it was there.
+        /// The previous key-value pair, if it was requested and the key existed.
         pub prev_kv: Option<KeyValue> as "prevKv",
     }
 
-    /// Keys to be deleted.
+    /// A request to delete a key or a range of keys.
     pub struct DeleteRangeRequest {
-        /// The key, or the first of a range.
+        /// The key, or the start of the range.
         pub key: Vec<u8>,
-        /// As in [`RangeRequest::range_end`].
+        /// The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on.
         pub range_end: Vec<u8> as "rangeEnd",
-        /// Answer with what they were before.
+        /// Whether to return the deleted key-value pairs.
         pub prev_kv: bool as "prevKv",
     }
 
-    /// Keys were deleted.
+    /// The response to a delete request.
     pub struct DeleteRangeResponse {
-        /// The revision in which they were; the present one if there were none.
+        /// The header, with the revision of the deletion, or the current revision if no key was deleted.
         pub header: ResponseHeader,
-        /// How many there were.
+        /// The number of keys deleted.
         pub deleted: i64,
-        /// What they were before, if that was asked for.
+        /// The deleted key-value pairs, if they were requested.
         pub prev_kvs: Vec<KeyValue> as "prevKvs",
     }
 
-    /// A condition of a transaction. Of the operands only that of the target counts.
+    /// A comparison in a transaction. Only the operand that matches `target` is used.
     pub struct Compare {
-        /// The key, or the first of a range.
+        /// The key, or the start of the range.
         pub key: Vec<u8>,
-        /// What is compared.
+        /// The field of the key to compare.
         pub target: CompareTarget,
-        /// How it is compared.
+        /// The comparison operator.
         pub result: CompareResult,
-        /// What the version is compared with.
+        /// The operand for comparing the key's version.
         pub version: i64,
-        /// What the revision of its creation is compared with.
+        /// The operand for comparing the key's create revision.
         pub create_revision: i64 as "createRevision",
-        /// What the revision of its last change is compared with.
+        /// The operand for comparing the key's mod revision.
         pub mod_revision: i64 as "modRevision",
-        /// What the value is compared with.
+        /// The operand for comparing the key's value.
         pub value: Vec<u8>,
-        /// What the lease is compared with.
+        /// The operand for comparing the key's lease ID.
         pub lease: i64,
-        /// As in [`RangeRequest::range_end`]. All keys of a range must fulfil it.
+        /// The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on. The
+        /// comparison must hold for every key in the range.
         pub range_end: Vec<u8> as "rangeEnd",
     }
 
-    /// Several requests as one: those of `success` if all conditions hold, else those of `failure`.
+    /// A transaction: atomically runs `success` if all comparisons hold, and `failure` otherwise.
     pub struct TxnRequest {
-        /// The conditions.
+        /// The comparisons that select the branch.
         pub compare: Vec<Compare>,
-        /// What is done if all of them hold.
+        /// The operations to run if all comparisons hold.
         pub success: Vec<RequestOp>,
-        /// What is done otherwise.
+        /// The operations to run if any comparison fails.
         pub failure: Vec<RequestOp>,
     }
 
-    /// What a transaction did.
+    /// The response to a transaction.
     pub struct TxnResponse {
-        /// The revision behind it.
+        /// The header, with the revision after the transaction.
         pub header: ResponseHeader,
-        /// Whether the conditions held.
+        /// Whether all comparisons held.
         pub succeeded: bool,
-        /// The answers to the requests that were carried out.
+        /// The responses to the operations that ran, in order.
         pub responses: Vec<ResponseOp>,
     }
 
-    /// History to be forgotten.
+    /// A request to compact the history.
     pub struct CompactionRequest {
-        /// What was superseded before that revision goes.
+        /// The revision to compact to. Earlier revisions can no longer be read.
         pub revision: i64,
-        /// Answer only when it has gone.
+        /// Whether to respond only after the compacted data has been removed.
         pub physical: bool,
     }
 
-    /// History is forgotten.
+    /// The response to a compaction request.
     pub struct CompactionResponse {
-        /// The present revision.
+        /// The header, with the current revision.
         pub header: ResponseHeader,
     }
 
-    /// A question for the hash of all that is stored.
+    /// A request for the hash of the stored keys and their history.
     pub struct HashKvRequest {
-        /// Up to which revision. 0 for the present one.
+        /// The last revision to include. 0 for the current revision.
         pub revision: i64,
     }
 
-    /// A hash by which members can be compared: those that have forgotten the same have the same.
+    /// The response to a hash request. Consistent members with the same compacted revision return the same hash.
     pub struct HashKvResponse {
-        /// The present revision.
+        /// The header, with the current revision.
         pub header: ResponseHeader,
         /// CRC-32C over the bytes that etcd stores.
         pub hash: u32,
-        /// Up to where history is forgotten.
+        /// The revision of the last compaction.
         pub compact_revision: i64 as "compactRevision",
     }
 
-    /// A lease to be granted.
+    /// A request to create a lease.
     pub struct LeaseGrantRequest {
-        /// How long it lasts without being kept alive, in seconds.
+        /// The time to live (TTL) in seconds: how long the lease lasts without a keep-alive.
         pub ttl: i64 = "TTL",
-        /// Its number. 0 to have one chosen.
+        /// The lease ID. 0 lets the server choose one.
         pub id: i64 = "ID",
     }
 
-    /// A lease was granted.
+    /// The response to a lease grant request.
     pub struct LeaseGrantResponse {
-        /// The present revision.
+        /// The header, with the current revision.
         pub header: ResponseHeader,
-        /// Its number.
+        /// The lease ID.
         pub id: i64 = "ID",
-        /// How long it really lasts, in seconds.
+        /// The granted TTL in seconds, which may be longer than requested.
         pub ttl: i64 = "TTL",
     }
 
-    /// A lease to be ended, with the keys that live by it.
+    /// A request to revoke a lease and delete its attached keys.
     pub struct LeaseRevokeRequest {
-        /// Which.
+        /// The lease ID.
         pub id: i64 = "ID",
     }
 
-    /// A lease was ended.
+    /// The response to a lease revoke request.
     pub struct LeaseRevokeResponse {
-        /// The revision in which its keys were deleted; the present one if it had none.
+        /// The header, with the revision in which the lease's keys were deleted, or the current revision if it had
+        /// none.
         pub header: ResponseHeader,
     }
 
-    /// A lease to be kept alive.
+    /// A request to renew a lease.
     pub struct LeaseKeepAliveRequest {
-        /// Which.
+        /// The lease ID.
         pub id: i64 = "ID",
     }
 
-    /// A lease that was kept alive.
+    /// The response to a lease keep-alive request.
     pub struct LeaseKeepAliveResponse {
-        /// The present revision.
+        /// The header, with the current revision.
         pub header: ResponseHeader,
-        /// Which.
+        /// The lease ID.
         pub id: i64 = "ID",
-        /// How long it lasts from now on, in seconds. 0 if there is no such lease any more.
+        /// The new TTL in seconds. 0 if the lease no longer exists.
         pub ttl: i64 = "TTL",
     }
 
-    /// A question about a lease.
+    /// A request for a lease's remaining TTL.
     pub struct LeaseTimeToLiveRequest {
-        /// Which.
+        /// The lease ID.
         pub id: i64 = "ID",
-        /// Whether its keys are wanted.
+        /// Whether to return the attached keys.
         pub keys: bool,
     }
 
-    /// How a lease stands.
+    /// The response to a lease time-to-live request.
     pub struct LeaseTimeToLiveResponse {
-        /// The present revision.
+        /// The header, with the current revision.
         pub header: ResponseHeader,
-        /// Which.
+        /// The lease ID.
         pub id: i64 = "ID",
-        /// How many seconds are left. -1 if there is no such lease.
+        /// The remaining TTL in seconds. -1 if the lease does not exist.
         pub ttl: i64 = "TTL",
-        /// How many it was granted.
+        /// The TTL in seconds that the lease was granted.
         pub granted_ttl: i64 = "grantedTTL",
-        /// The keys that live by it, in order, if they were asked for.
+        /// The attached keys in sorted order, if they were requested.
         pub keys: Vec<Vec<u8>>,
     }
 
-    /// A question for all leases.
+    /// A request to list all leases.
     pub struct LeaseLeasesRequest {}
 
-    /// A lease in a list.
+    /// An entry in the list of leases.
     pub struct LeaseStatus {
-        /// Which.
+        /// The lease ID.
         pub id: i64 = "ID",
     }
 
-    /// All leases.
+    /// The response to a request to list all leases.
     pub struct LeaseLeasesResponse {
-        /// The present revision.
+        /// The header, with the current revision.
         pub header: ResponseHeader,
-        /// In the order of their numbers.
+        /// The leases, sorted by ID.
         pub leases: Vec<LeaseStatus>,
     }
 
-    /// A watch to be made.
+    /// A request to create a watch.
     pub struct WatchCreateRequest {
-        /// The key, or the first of a range.
+        /// The key, or the start of the range.
         pub key: Vec<u8>,
-        /// As in [`RangeRequest::range_end`].
+        /// The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on.
         pub range_end: Vec<u8> as "rangeEnd",
-        /// The first revision whose changes are wanted. 0 for those to come.
+        /// The first revision to report events for. 0 for future events only.
         pub start_revision: i64 as "startRevision",
-        /// Whether to say now and then how far it is, though nothing changes.
+        /// Whether to send periodic progress notifications while there are no events.
         pub progress_notify: bool as "progressNotify",
-        /// What is left out.
+        /// The kinds of events to omit.
         pub filters: Vec<WatchFilter>,
-        /// Tell what the keys were before.
+        /// Whether events include the previous key-value pair.
         pub prev_kv: bool as "prevKv",
-        /// Its number on the stream. 0 to have one chosen.
+        /// The watch ID, unique within the stream. 0 lets the server choose one.
         pub watch_id: i64 as "watchId",
-        /// Whether an answer that is too long may be cut in parts.
+        /// Whether a large response may be split into fragments.
         pub fragment: bool,
     }
 
-    /// News of a watch.
+    /// A message on a watch stream: events, a progress notification, or the creation or cancellation of a watch.
     pub struct WatchResponse {
-        /// With events or none: all up to that revision were told, if it is not 0 and there are no events.
+        /// The header. In a progress notification, which has no events, a nonzero revision means that all events up to
+        /// it have been sent.
         pub header: ResponseHeader,
-        /// Which watch; -1 for all of the stream.
+        /// The watch ID; -1 for all watches of the stream.
         pub watch_id: i64 as "watchId",
-        /// The watch was made.
+        /// Whether this is the response to a request to create the watch.
         pub created: bool,
-        /// The watch has ended.
+        /// Whether the watch was canceled. No more events follow for it.
         pub canceled: bool,
-        /// Not 0 if the watch ended because what it wanted is forgotten: up to there.
+        /// The compacted revision, if the watch was canceled because its next revision has been compacted; otherwise 0.
         pub compact_revision: i64 as "compactRevision",
-        /// Why it ended, in words.
+        /// The reason for the cancellation, as text.
         pub cancel_reason: String as "cancelReason",
-        /// Whether the rest of these events comes with the next answer.
+        /// Whether this is a fragment whose events continue in the next response.
         pub fragment: bool,
-        /// What changed, in order.
+        /// The events, in order.
         pub events: Vec<Event>,
     }
 
-    /// The key by which somebody leads, as etcd's election service names it.
+    /// The key that identifies the leader of an election, as in etcd's election service.
     pub struct LeaderKey {
-        /// The election.
+        /// The name of the election.
         pub name: Vec<u8>,
-        /// The key.
+        /// The key that represents the leader in the store.
         pub key: Vec<u8>,
-        /// The revision in which it was made: the fencing token.
+        /// The key's create revision, which serves as the fencing token.
         pub rev: i64,
-        /// The lease that it lives by.
+        /// The ID of the lease attached to the key.
         pub lease: i64,
     }
 
-    /// A change.
+    /// A change to a key, as reported by a watch.
     pub struct Event {
-        /// Of which kind.
+        /// Whether the key was put or deleted.
         pub kind: EventType = "type",
-        /// The key as it is now; of a deleted one only its name and the revision.
+        /// The key-value pair after the change. For a deletion, only the key and `mod_revision` are set.
         pub kv: KeyValue,
-        /// What it was before, if that was asked for and is known.
+        /// The previous key-value pair, if it was requested and has not been compacted.
         pub prev_kv: Option<KeyValue> as "prevKv",
     }
 }
 
 words! {
-    /// How a range is sorted.
+    /// The sort order of a range request.
     pub enum SortOrder {
-        /// As the target says: ascending, if it is not the key.
+        /// No explicit order, which sorts ascending by the sort target.
         None = "NONE",
-        /// The least first.
+        /// Lowest first.
         Ascend = "ASCEND",
-        /// The greatest first.
+        /// Highest first.
         Descend = "DESCEND",
-        /// None of these. 3.4 takes it for `None`; later versions refuse it.
+        /// An unknown value. etcd 3.4 and 3.5 leave the keys unsorted; later versions reject it.
         Unrecognized = "UNRECOGNIZED",
     }
 
-    /// By what a range is sorted. Ties are in the order of keys.
+    /// The field that a range request sorts by. Ties are in key order.
     pub enum SortTarget {
         /// The key.
         Key = "KEY",
-        /// The version.
+        /// The key's version.
         Version = "VERSION",
-        /// The revision of its creation.
+        /// The revision in which the key was created.
         Create = "CREATE",
-        /// The revision of its last change.
+        /// The revision in which the key was last modified.
         Mod = "MOD",
         /// The value.
         Value = "VALUE",
-        /// None of these, which is refused.
+        /// An unknown value, which is rejected.
         Unrecognized = "UNRECOGNIZED",
     }
 
-    /// How a condition compares.
+    /// The operator of a comparison in a transaction.
     pub enum CompareResult {
         /// `=`
         Equal = "EQUAL",
@@ -457,38 +460,38 @@ words! {
         NotEqual = "NOT_EQUAL",
     }
 
-    /// What a condition compares.
+    /// The field that a comparison in a transaction tests.
     pub enum CompareTarget {
-        /// The version. 0 for a key that is not there, as of all that follow but the value.
+        /// The key's version; 0 if the key does not exist.
         Version = "VERSION",
-        /// The revision of its creation.
+        /// The revision in which the key was created; 0 if it does not exist.
         Create = "CREATE",
-        /// The revision of its last change.
+        /// The revision in which the key was last modified; 0 if it does not exist.
         Mod = "MOD",
-        /// The value. Of a key that is not there nothing holds.
+        /// The key's value. The comparison always fails if the key does not exist.
         Value = "VALUE",
-        /// The lease.
+        /// The key's lease ID; 0 if the key has no lease or does not exist.
         Lease = "LEASE",
     }
 
-    /// What a watch leaves out.
+    /// A kind of event that a watch omits.
     pub enum WatchFilter {
-        /// What was put.
+        /// Omit put events.
         NoPut = "NOPUT",
-        /// What was deleted.
+        /// Omit delete events.
         NoDelete = "NODELETE",
     }
 
-    /// The kind of a change.
+    /// The kind of a watch event.
     pub enum EventType {
-        /// The key was put.
+        /// The key was created or updated.
         Put = "PUT",
-        /// It was deleted, or its lease ended.
+        /// The key was deleted, by a request or because its lease expired or was revoked.
         Delete = "DELETE",
     }
 }
 
-/// What every answer says of the store that gave it.
+/// The header of every response. It identifies the responding member and its revision.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -497,90 +500,90 @@ words! {
     serde(from = "fields::ResponseHeader", into = "fields::ResponseHeader")
 )]
 pub struct ResponseHeader {
-    /// Which cluster it belongs to.
+    /// The cluster ID.
     pub cluster_id: u64,
-    /// Which member it is.
+    /// The ID of the responding member.
     pub member_id: u64,
-    /// Its revision.
+    /// The store's revision.
     pub revision: i64,
-    /// The term of the Raft group that it applies to.
+    /// The member's Raft term.
     pub raft_term: u64,
 }
 
-/// A request of a transaction.
+/// An operation in a transaction.
 #[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(try_from = "fields::RequestOp", into = "fields::RequestOp"))]
 pub enum RequestOp {
-    /// Read.
+    /// A read of a key or a range.
     Range(RangeRequest),
-    /// Write.
+    /// A write of a key.
     Put(PutRequest),
-    /// Delete.
+    /// A deletion of a key or a range.
     DeleteRange(DeleteRangeRequest),
-    /// A transaction within. Its conditions see what the outer one found, not what it does.
+    /// A nested transaction. Its comparisons see the state before the outer transaction's writes.
     Txn(TxnRequest),
-    /// Nothing at all, which is refused.
+    /// An empty operation, which is rejected.
     #[default]
     Nothing,
 }
 
-/// What a request of a transaction did.
+/// The response to an operation in a transaction.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(from = "fields::ResponseOp", into = "fields::ResponseOp"))]
 pub enum ResponseOp {
-    /// What was read.
+    /// The response to a read.
     Range(RangeResponse),
-    /// What was written.
+    /// The response to a put.
     Put(PutResponse),
-    /// What was deleted.
+    /// The response to a deletion.
     DeleteRange(DeleteRangeResponse),
-    /// What the transaction within did.
+    /// The response to a nested transaction.
     Txn(TxnResponse),
 }
 
-/// These as the protocol has them: messages, of which one field is there in the last two.
+/// The wire forms of the three types above. `RequestOp` and `ResponseOp` are protobuf `oneof`s: one field is set.
 #[cfg(feature = "serde")]
 mod fields {
     use super::*;
 
     messages! {
-        /// What [`super::ResponseHeader`] is.
+        /// The wire form of [`super::ResponseHeader`].
         pub struct ResponseHeader {
-            /// As there.
+            /// The cluster ID.
             pub cluster_id: u64 as "clusterId",
-            /// As there.
+            /// The member ID.
             pub member_id: u64 as "memberId",
-            /// As there.
+            /// The store's revision.
             pub revision: i64,
-            /// As there.
+            /// The Raft term.
             pub raft_term: u64 as "raftTerm",
         }
 
-        /// What [`super::RequestOp`] is.
+        /// The wire form of [`super::RequestOp`].
         pub struct RequestOp {
-            /// As there.
+            /// Set for `Range`.
             pub request_range: Option<RangeRequest> as "requestRange",
-            /// As there.
+            /// Set for `Put`.
             pub request_put: Option<PutRequest> as "requestPut",
-            /// As there.
+            /// Set for `DeleteRange`.
             pub request_delete_range: Option<DeleteRangeRequest> as "requestDeleteRange",
-            /// As there.
+            /// Set for `Txn`.
             pub request_txn: Option<TxnRequest> as "requestTxn",
         }
 
-        /// What [`super::ResponseOp`] is.
+        /// The wire form of [`super::ResponseOp`].
         pub struct ResponseOp {
-            /// As there.
+            /// Set for `Range`.
             pub response_range: Option<RangeResponse> as "responseRange",
-            /// As there.
+            /// Set for `Put`.
             pub response_put: Option<PutResponse> as "responsePut",
-            /// As there.
+            /// Set for `DeleteRange`.
             pub response_delete_range: Option<DeleteRangeResponse> as "responseDeleteRange",
-            /// As there.
+            /// Set for `Txn`.
             pub response_txn: Option<TxnResponse> as "responseTxn",
         }
     }
@@ -629,9 +632,9 @@ mod fields {
             let put = fields.request_put.map(Self::Put);
             let delete = fields.request_delete_range.map(Self::DeleteRange);
             let txn = fields.request_txn.map(Self::Txn);
-            let mut there = [range, put, delete, txn].into_iter().flatten();
-            match (there.next(), there.next()) {
-                (_, Some(_)) => Err("expected one request, found several in one"),
+            let mut present = [range, put, delete, txn].into_iter().flatten();
+            match (present.next(), present.next()) {
+                (_, Some(_)) => Err("expected one request per operation, found several"),
                 (one, None) => Ok(one.unwrap_or_default()),
             }
         }
@@ -661,6 +664,6 @@ mod fields {
     }
 }
 
-// A header is there even if it says nothing, as within transactions.
+// A header is written even if it is empty, as it is in nested transactions.
 #[cfg(feature = "serde")]
 json::present_fields!(ResponseHeader, RequestOp, ResponseOp);

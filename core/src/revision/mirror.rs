@@ -1,4 +1,4 @@
-//! A store that follows another one: what is below a client's cache.
+//! A store that mirrors another one. It backs the client's watch cache.
 
 use super::config::Config;
 use super::history::{History, Version, Way};
@@ -7,15 +7,15 @@ use super::message::{Event, EventType, WatchResponse};
 use super::store::Store;
 
 impl Store {
-    /// A store that takes its changes from another, by [`follow`](Self::follow).
+    /// Creates a store that receives its changes from another one through [`follow`](Self::follow).
     pub(super) fn mirror(config: Config) -> Self {
         let mut store = Self::new(config);
         (store.revision, store.told) = (0, 0);
         store
     }
 
-    /// Takes all that another store changed up to a revision, and forgets what is more than `window` revisions ago. If it is a difference
-    /// between then and now (`relisted`), what was between is not known, and counts as forgotten.
+    /// Applies the source's events up to `revision`, and compacts history older than `window` revisions. If `relisted`,
+    /// the events are a diff: the revisions in between are unknown, and count as compacted.
     pub(super) fn follow(&mut self, revision: i64, events: &[Event], relisted: bool, window: i64) {
         if revision <= self.revision {
             return;
@@ -56,14 +56,14 @@ impl Store {
         self.sweep(self.config.sweep_per_write + events.len() * 2);
     }
 
-    /// The other store has begun anew.
+    /// Clears the mirror and cancels its watches, after the source's history was reset.
     pub(super) fn restart_mirror(&mut self) {
         self.end_watches();
         (self.keys, self.history) = (Keys::default(), History::default());
         (self.revision, self.compacted, self.told) = (0, -1, 0);
     }
 
-    /// Tells all watches that they cannot go on, because history is another from here on.
+    /// Cancels all watches as compacted, because the history that they followed has been replaced.
     pub(super) fn end_watches(&mut self) {
         for watch in self.watches.all() {
             let watch = self.watches.remove(watch);

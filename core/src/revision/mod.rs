@@ -1,46 +1,51 @@
-//! etcd's history of every key: a store that remembers each version, tells what changes, and forgets when told to.
+//! etcd's multi-version key-value store (MVCC), with transactions, watches, leases and compaction.
 //!
-//! Every write makes a new revision, a number that only grows. A read may ask for any revision that is not forgotten, and a watch may begin
-//! at one, so that nobody misses a change. [`Store`] is the state machine behind etcd's API without the server: requests and answers have
-//! etcd's names, fields and texts, and with the feature `serde` the JSON of its gateway. With the feature `gateway` it also answers as that
-//! does: [`Store::serve`].
+//! Every write creates a new revision, a number that only increases. Reads and watches can start at any revision that
+//! has not been compacted, so a client need not miss a change. [`Store`] is the state machine behind etcd's API,
+//! without the server. Requests, responses and errors have etcd's names, fields and texts. With the feature `serde`
+//! they serialize to the JSON of etcd's gateway, and with the feature `gateway` [`Store::serve`] handles gateway
+//! requests.
 //!
 //! # Contract
 //!
-//! A [`Store`] is a plain value. Requests are methods, and answer at once. What watches are told, and which leases have ended, is drained
-//! with [`Store::poll`] until it returns `None`. Time comes in as milliseconds of any clock that does not go back, and matters to leases and
-//! progress alone: [`Store::tick`] it, and revoke the leases that have ended. The same requests in the same order give the same state, answers
-//! and [hash](Store::state_hash) everywhere, so that a Raft group can [apply](Store::apply) them on each of its members.
+//! A [`Store`] is a plain value. Each request is a method that returns its response immediately. Call [`Store::poll`]
+//! until it returns `None` to get watch responses and expired leases. Times are milliseconds of any monotonic clock,
+//! and affect only leases and progress notifications: call [`Store::tick`], and revoke the leases that it reports as
+//! expired. The same requests in the same order produce the same state, responses and [hash](Store::state_hash)
+//! everywhere, so a Raft group can [apply](Store::apply) them on each member.
 //!
 //! ```
 //! use quorate::revision::{Config, Output, PutRequest, RangeRequest, Store, WatchCreateRequest, prefix_end};
 //!
-//! let mut store = Store::new(Config::default());                                                  // 1. make it
+//! let mut store = Store::new(Config::default());
 //! let put = |value: &str| PutRequest { key: b"queue/1".into(), value: value.into(), ..PutRequest::default() };
-//! assert_eq!(store.put(&put("a"))?.header.revision, 2);                                           // 2. ask it for things
+//! assert_eq!(store.put(&put("a"))?.header.revision, 2);
 //! assert_eq!(store.put(&put("b"))?.header.revision, 3);
 //!
+//! // Read an old revision.
 //! let past = RangeRequest { key: b"queue/1".into(), revision: 2, ..RangeRequest::default() };
-//! assert_eq!(*store.range(&past)?.kvs[0].value, *b"a");                                            // as it was
+//! assert_eq!(*store.range(&past)?.kvs[0].value, *b"a");
 //!
-//! let all = WatchCreateRequest { key: b"queue/".into(), range_end: prefix_end(b"queue/"), start_revision: 2, ..Default::default() };
+//! // Watch a prefix, starting in the past.
+//! let (key, range_end) = (b"queue/".to_vec(), prefix_end(b"queue/"));
+//! let all = WatchCreateRequest { key, range_end, start_revision: 2, ..Default::default() };
 //! store.watch(1, &all);
 //! let mut seen = Vec::new();
-//! while let Some(output) = store.poll() {                                                          // 3. do what it says
+//! while let Some(output) = store.poll() {
 //!     if let Output::News { response, .. } = output {
 //!         seen.extend(response.events.into_iter().map(|event| event.kv.mod_revision));
 //!     }
 //! }
-//! assert_eq!(seen, [2, 3]);                                                                        // from the past on
+//! assert_eq!(seen, [2, 3]);
 //! # Ok::<(), quorate::revision::Error>(())
 //! ```
 //!
-//! What clients of etcd do with it, from locks to watches that miss nothing, is [`client`].
+//! [`client`] has the client-side recipes, such as locks, elections and watches that survive reconnects.
 //!
 //! # What it does not do
 //!
-//! It keeps no file and replicates nothing: [`Store::snapshot`] gives it out whole, and [`raft`](crate::raft) orders commands. It does not
-//! count its size against a quota.
+//! The store writes no files and replicates nothing: [`Store::snapshot`] serializes it, and [`raft`](crate::raft)
+//! orders commands. It enforces no storage quota.
 
 mod auth;
 pub mod client;

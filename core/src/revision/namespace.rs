@@ -1,4 +1,4 @@
-//! A part of the keys that looks like all of them (`client/v3/namespace`).
+//! Key namespaces: a key prefix that appears to be the whole keyspace (`client/v3/namespace`).
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -11,8 +11,8 @@ use super::range::{End, prefix_end};
 use super::request::{Request, Response};
 use crate::hash::serde_names;
 
-/// Puts a prefix in front of all keys that go to a store, and takes it off those that come back. Ranges end where the prefix does: one that is
-/// open has all of the namespace, and nothing behind it.
+/// A key prefix that is added to all keys in requests and removed from all keys in responses. An open-ended range stops
+/// at the end of the namespace.
 ///
 /// ```
 /// use quorate::revision::{Config, Namespace, PutRequest, RangeRequest, Request, Response, Store};
@@ -21,10 +21,11 @@ use crate::hash::serde_names;
 /// let team = Namespace::new(b"team/");
 /// let put = PutRequest { key: b"a".into(), ..PutRequest::default() };
 /// store.apply(&team.request(Request::Put(put.clone())), 0)?;
-/// store.put(&put)?;                                                            // outside
+/// store.put(&put)?; // outside the namespace
 ///
 /// let all = RangeRequest { key: vec![0], range_end: vec![0], ..RangeRequest::default() };
-/// let Response::Range(found) = team.response(store.apply(&team.request(Request::Range(all)), 0)?) else { unreachable!() };
+/// let response = team.response(store.apply(&team.request(Request::Range(all)), 0)?);
+/// let Response::Range(found) = response else { unreachable!() };
 /// assert_eq!((found.count, &*found.kvs[0].key), (1, &b"a"[..]));
 /// # Ok::<(), quorate::revision::Error>(())
 /// ```
@@ -36,12 +37,12 @@ pub struct Namespace {
 }
 
 impl Namespace {
-    /// The keys that begin with `prefix`.
+    /// Creates a namespace of the keys that start with `prefix`.
     pub fn new(prefix: &[u8]) -> Self {
         Self { prefix: prefix.into() }
     }
 
-    /// An empty key stays one, so that it is refused as anywhere.
+    /// Adds the prefix. An empty key stays empty, so that the store still rejects it.
     fn key(&self, key: &mut Vec<u8>) {
         if !key.is_empty() {
             key.splice(..0, self.prefix.iter().copied());
@@ -57,7 +58,7 @@ impl Namespace {
         }
     }
 
-    /// A request of within, for the store.
+    /// Adds the prefix to the keys of a request.
     pub fn request(&self, mut request: Request) -> Request {
         match &mut request {
             Request::Range(range) => self.range_request(range),
@@ -96,7 +97,7 @@ impl Namespace {
         }
     }
 
-    /// A watch of within, for the store.
+    /// Adds the prefix to the range of a watch request.
     pub fn watch(&self, mut request: WatchCreateRequest) -> WatchCreateRequest {
         if request.key.is_empty() {
             request.key.push(0);
@@ -115,7 +116,7 @@ impl Namespace {
         kvs.into_iter().for_each(|kv| self.strip(&mut kv.key));
     }
 
-    /// An answer of the store, for within.
+    /// Removes the prefix from the keys of a response.
     pub fn response(&self, mut response: Response) -> Response {
         match &mut response {
             Response::Range(range) => self.strip_all(&mut range.kvs),
@@ -139,7 +140,7 @@ impl Namespace {
         }
     }
 
-    /// News of a watch, for within.
+    /// Removes the prefix from the keys of a watch response.
     pub fn watched(&self, mut response: WatchResponse) -> WatchResponse {
         let kvs = |event: &mut Event| {
             self.strip(&mut event.kv.key);
@@ -149,7 +150,7 @@ impl Namespace {
         response
     }
 
-    /// Of a lease's keys those that are within.
+    /// Keeps only the lease's keys that are in the namespace, and removes their prefix.
     fn lease(&self, response: &mut LeaseTimeToLiveResponse) {
         let within = response.keys.iter().filter_map(|key| key.strip_prefix(&*self.prefix));
         response.keys = within.map(<[u8]>::to_vec).collect();

@@ -1,7 +1,7 @@
-//! The keys in order: a B+ tree in which each node has a [`Tally`] of the keys below it. So a range is counted, at any revision, by a walk from the
-//! root to each of its ends, and what was empty then is passed over.
+//! The ordered key index: a B+ tree in which each node has a [`Tally`] of the keys below it. Counting a range at any
+//! revision takes one descent to each of its ends, and scans skip subtrees that were empty at that revision.
 //!
-//! A node goes when it is empty; none is joined with another.
+//! Empty nodes are removed. Nodes are never merged.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -10,20 +10,20 @@ use super::index::Key;
 use super::slab::{NONE, Slab, Slot};
 use super::tally::Tally;
 
-/// The most entries of a node.
+/// The maximum number of entries in a node.
 const WIDTH: usize = 64;
 
 #[derive(Clone, Debug, Default)]
 struct Node {
     parent: Slot,
     is_leaf: bool,
-    /// Keys, or nodes with the least bytes that each is for. The first node is for all that is less, too.
+    /// Keys in a leaf; otherwise children, each with its lower bound. The first child also covers all smaller keys.
     entries: Vec<(Arc<[u8]>, Slot)>,
     tally: Tally,
 }
 
 impl Node {
-    /// In a leaf, how many keys are less than those bytes. Above, which node is for them.
+    /// Returns the number of keys less than `bytes` in a leaf, or the index of the child that covers `bytes`.
     fn place(&self, bytes: &[u8]) -> usize {
         match self.is_leaf {
             true => self.entries.partition_point(|(key, _)| **key < *bytes),
@@ -40,7 +40,7 @@ impl Node {
 pub(super) struct Order {
     nodes: Slab<Node>,
     root: Slot,
-    /// Up to where history is forgotten. What tallies have of that time may name keys that are gone.
+    /// The compacted revision. Tally steps up to it may refer to removed keys.
     forgotten: i64,
 }
 
@@ -70,7 +70,7 @@ impl Order {
         }
     }
 
-    /// Gives half of a node to a new one beside it. Says whose they are.
+    /// Moves the upper half of a node to a new sibling. Returns their parent.
     fn split(&mut self, left: Slot, keys: &mut Slab<Key>) -> Slot {
         self.nodes[left].tally.forget(self.forgotten);
         if left == self.root {
@@ -115,7 +115,7 @@ impl Order {
         core::iter::successors(some(node), move |node| some(self.nodes[*node].parent))
     }
 
-    /// Takes out a key whose deletion is forgotten.
+    /// Removes a key whose deletion has been compacted.
     pub(super) fn remove(&mut self, key: Slot, leaf: Slot) {
         let (mut gone, mut from) = (key, leaf);
         loop {
@@ -132,12 +132,12 @@ impl Order {
         }
     }
 
-    /// A key was created (1) or deleted (-1).
+    /// Records that a key was created (`change` is 1) or deleted (-1).
     pub(super) fn note(&mut self, key: Slot, leaf: Slot, revision: i64, change: i32) {
         self.each_tally(leaf, |tally| tally.note(revision, key, change));
     }
 
-    /// Drops what the tallies above a leaf have up to a revision.
+    /// Drops the steps up to `revision` from the tallies of a leaf and its ancestors.
     pub(super) fn forget(&mut self, leaf: Slot, revision: i64) {
         self.forgotten = self.forgotten.max(revision);
         self.each_tally(leaf, |tally| tally.forget(revision));
@@ -150,7 +150,7 @@ impl Order {
         }
     }
 
-    /// The leaf in which those bytes would stand, and where.
+    /// Returns the leaf and the index at which `bytes` is, or would be inserted.
     fn find(&self, bytes: &[u8]) -> (Slot, usize) {
         let mut at = self.root;
         loop {
@@ -162,7 +162,8 @@ impl Order {
         }
     }
 
-    /// How many keys there were at a revision before those bytes, or in all. `was_there` is asked for those of one leaf.
+    /// Returns the number of keys less than `bytes` at `revision`, or of all keys for `None`. Calls `was_there` only
+    /// for the keys of one leaf.
     pub(super) fn rank(&self, bytes: Option<&[u8]>, revision: i64, was_there: impl Fn(Slot) -> bool) -> i64 {
         let mut node = &self.nodes[self.root];
         let Some(bytes) = bytes else {
@@ -182,7 +183,7 @@ impl Order {
         }
     }
 
-    /// The keys from some bytes on and before others: all that were there at a revision, and some that were not.
+    /// Returns the keys in `from..end`: all that existed at `revision`, and possibly some that did not.
     pub(super) fn range(&self, from: &[u8], end: Option<&[u8]>, revision: i64) -> impl Iterator<Item = Slot> {
         let mut next = Some(self.find(from));
         let leaves = core::iter::from_fn(move || {
@@ -197,7 +198,7 @@ impl Order {
         leaves.flatten().map(|(_, key)| *key)
     }
 
-    /// The next leaf that had keys at a revision.
+    /// Returns the next leaf that had keys at `revision`.
     fn leaf_after(&self, leaf: Slot, revision: i64) -> Option<Slot> {
         let first = |node: Slot, from: usize| {
             let mut below = self.nodes[node].entries[from..].iter().map(|(_, below)| *below);

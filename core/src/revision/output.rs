@@ -1,23 +1,24 @@
-//! What a store wants done.
+//! The outputs of a store.
 
 use super::message::WatchResponse;
 use super::watch::StreamId;
 
-/// What a [`Store`](super::Store) wants done, in order.
+/// An action that a [`Store`](super::Store) asks its driver to perform. Handle outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
-    /// Send this over a stream of watches.
+    /// Send a response on a watch stream.
     News {
-        /// Which.
+        /// The ID of the watch stream.
         stream: StreamId,
-        /// What.
+        /// The watch response to send.
         response: WatchResponse,
     },
-    /// A lease's time is over. Have it revoked: by the group, if the store is one of several. Comes again if it is not.
+    /// A lease has expired. Revoke it, through the Raft log if the store is replicated. This output repeats until the
+    /// lease is revoked.
     LeaseEnded {
-        /// Which.
+        /// The lease ID.
         id: i64,
     },
 }

@@ -2,17 +2,17 @@
 
 use alloc::vec::Vec;
 
-/// The range end that means "all from the key on".
+/// The range end that means "all keys from the start key on".
 const FROM_KEY: &[u8] = &[0];
 
-/// Where a range ends.
+/// The decoded `range_end` of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum End<'a> {
-    /// Behind its only key.
+    /// The range is a single key.
     Single,
-    /// Nowhere.
+    /// The range has no upper bound.
     Open,
-    /// Before that key.
+    /// The exclusive upper bound.
     Before(&'a [u8]),
 }
 
@@ -26,7 +26,7 @@ impl<'a> End<'a> {
     }
 }
 
-/// Whether a key lies in a range, as requests say it.
+/// Returns whether `wanted` is in the range given by a request's `key` and `range_end`.
 pub(super) fn contains(key: &[u8], range_end: &[u8], wanted: &[u8]) -> bool {
     match End::new(range_end) {
         End::Single => wanted == key,
@@ -35,15 +35,15 @@ pub(super) fn contains(key: &[u8], range_end: &[u8], wanted: &[u8]) -> bool {
     }
 }
 
-/// The range end for all keys that begin with `prefix`, as etcd's clients work it out: for the empty prefix together with a key of one zero
-/// byte.
+/// Returns the range end that selects all keys starting with `prefix`, as etcd's clients compute it. For the empty
+/// prefix, use a single zero byte as the start key.
 ///
 /// ```
 /// use quorate::revision::prefix_end;
 ///
 /// assert_eq!(prefix_end(b"queue/"), b"queue0");
 /// assert_eq!(prefix_end(b"a\xff"), b"b");
-/// assert_eq!(prefix_end(b"\xff"), b"\0");                          // all from there on
+/// assert_eq!(prefix_end(b"\xff"), b"\0"); // no upper bound
 /// ```
 pub fn prefix_end(prefix: &[u8]) -> Vec<u8> {
     let kept = prefix.iter().rposition(|&byte| byte != 0xff).map_or(0, |last| last + 1);

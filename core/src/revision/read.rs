@@ -12,8 +12,8 @@ use super::store::Store;
 use super::txn;
 
 impl Store {
-    /// Reads a key, or a range of them, as they are or as they were. A page (a `limit`, in the order of keys, without filters) costs what it holds, however
-    /// many keys there are to be counted.
+    /// Reads a key or a range of keys, at the current or a past revision. The cost of a page (a `limit`, in key order,
+    /// without filters) depends on its size, not on the number of keys to count.
     ///
     /// # Errors
     /// [`Error::EmptyKey`], [`Error::FutureRevision`], [`Error::Compacted`].
@@ -27,7 +27,7 @@ impl Store {
         Ok(self.execute_range(request, revision))
     }
 
-    /// Reads at a revision that was checked, or at `view` if the request names none.
+    /// Reads at the request's revision, which must have been checked, or at `view` if it has none.
     pub(super) fn execute_range(&self, request: &RangeRequest, view: i64) -> RangeResponse {
         let revision = match request.revision {
             ..=0 => view,
@@ -35,7 +35,7 @@ impl Store {
         };
         let end = End::new(&request.range_end);
         let limit = usize::try_from(request.limit).ok().filter(|limit| *limit > 0);
-        // As etcd does it: a limit takes the first keys before they are sorted, unless an order or a filter is asked for.
+        // As in etcd, the limit applies before sorting, unless the request has a sort order or a filter.
         let by_key = matches!(
             (request.sort_order, request.sort_target),
             (SortOrder::None | SortOrder::Unrecognized, _) | (SortOrder::Ascend, SortTarget::Key)
@@ -74,7 +74,7 @@ impl Store {
         response
     }
 
-    /// The first so many keys of a range, as they were at a revision.
+    /// Returns the versions at `revision` of the first `wanted` keys in a range.
     fn first(&self, key: &[u8], end: End<'_>, revision: i64, wanted: usize) -> Vec<Slot> {
         let mut keys = self.keys.range(key, end, revision).peekable();
         let mut versions = self.history.all_at(&self.keys, keys.by_ref().take(wanted), revision);
@@ -86,7 +86,7 @@ impl Store {
         versions
     }
 
-    /// How many keys a range had at a revision.
+    /// Returns the number of keys in a range at `revision`.
     pub(super) fn count(&self, key: &[u8], end: End<'_>, revision: i64) -> i64 {
         let was_there = |key| self.history.at(&self.keys, key, revision).is_some();
         let before = |bytes| self.keys.in_order.rank(bytes, revision, was_there);
@@ -97,7 +97,8 @@ impl Store {
         }
     }
 
-    /// Looks at keys and values that will be shared. Counting who shares them waits for the memory of each alone; this does not.
+    /// Prefetches keys and values before their `Arc`s are cloned. Atomic increments would wait for each cache miss in
+    /// turn, whereas these plain loads overlap.
     fn fetch(&self, versions: &[Slot]) {
         if versions.len() > 1 {
             let first = |version: &Slot| {
@@ -116,7 +117,8 @@ impl Store {
             create_revision: version.create,
             mod_revision: version.main,
             version: version.version,
-            // The latest versions answer from their index, which knows no leases, unless values are wanted to sort by (`FastKeysOnly`).
+            // Since 3.7, etcd serves these from its index, which has no leases, unless it sorts by value
+            // (`FastKeysOnly`).
             lease: match self.config.profile.minor() {
                 7.. if sorted_by != SortTarget::Value => 0,
                 _ => version.lease,
@@ -125,7 +127,7 @@ impl Store {
         }
     }
 
-    /// Ties stay in the order of keys, which etcd does not promise.
+    /// Sorts as requested. Ties stay in key order, which etcd does not guarantee.
     fn sort(&self, request: &RangeRequest, versions: &mut [Slot]) {
         let order = match (request.sort_order, request.sort_target) {
             (SortOrder::Descend, _) => SortOrder::Descend,

@@ -1,4 +1,4 @@
-//! All requests as one type: what a Raft group agrees on, and what clients ask.
+//! One enum for all requests, used for Raft log entries and by clients.
 
 use super::error::Error;
 #[cfg(feature = "gateway")]
@@ -14,7 +14,7 @@ use crate::hash::pinned;
 
 macro_rules! requests {
     ($($(#[$doc:meta])+ $name:ident($request:ty) -> $response:ty = $path:literal $(| $also:literal)*, |$store:ident, $of:ident, $now:ident| $apply:expr;)+) => {
-        /// A request, whichever it is.
+        /// Any key-value, lease or hash request of etcd's API.
         #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -22,7 +22,7 @@ macro_rules! requests {
         #[non_exhaustive]
         pub enum Request { $($(#[$doc])+ $name($request),)+ }
 
-        /// The answer to a [`Request`], of the same name.
+        /// The response to a [`Request`]. Its variant has the same name as the request's.
         #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -31,15 +31,15 @@ macro_rules! requests {
         pub enum Response { $($(#[$doc])+ $name($response),)+ }
 
         impl Request {
-            /// Where etcd's JSON gateway takes it, by `POST`.
+            /// Returns the path of etcd's JSON gateway to `POST` this request to.
             pub fn path(&self) -> &'static str {
                 match self { $(Self::$name(_) => $path,)+ }
             }
 
-            /// The request that the gateway takes at a path, of its JSON.
+            /// Parses the JSON body of a gateway request to `path`. Returns `None` if the path has no such request.
             ///
             /// # Errors
-            /// [`InvalidMessage`]; `None` is a path at which nothing is taken.
+            /// [`InvalidMessage`] if the body is not a valid request for the path.
             #[cfg(feature = "gateway")]
             pub fn from_json(path: &str, body: &[u8]) -> Option<Result<Self, InvalidMessage>> {
                 match path {
@@ -48,13 +48,13 @@ macro_rules! requests {
                 }
             }
 
-            /// Its JSON: what is sent to [`path`](Self::path).
+            /// Returns the JSON body to send to [`path`](Self::path).
             #[cfg(feature = "gateway")]
             pub fn to_json(&self) -> alloc::string::String {
                 match self { $(Self::$name(request) => gateway::write(request),)+ }
             }
 
-            /// What the gateway answered to it, of its JSON.
+            /// Decodes the gateway's JSON response to this request.
             #[cfg(feature = "gateway")]
             pub(super) fn answer(&self, body: serde_json::Value) -> Result<Response, InvalidMessage> {
                 match self { $(Self::$name(_) => gateway::value(body).map(Response::$name),)+ }
@@ -69,11 +69,12 @@ macro_rules! requests {
         }
 
         impl Store {
-            /// Carries out any request: what a member of a Raft group does with an entry of its log. `now` matters to leases alone, which only
-            /// the group's primary ends ([`set_primary`](Store::set_primary)).
+            /// Applies any request, as a member of a Raft group does with a committed log entry. `now`, in
+            /// milliseconds, affects only leases, and only the primary expires them
+            /// ([`set_primary`](Store::set_primary)).
             ///
             /// # Errors
-            /// What the request's own method has.
+            /// The errors of the method for that kind of request.
             pub fn apply(&mut self, request: &Request, now: u64) -> Result<Response, Error> {
                 match request { $(Request::$name($of) => {
                     let ($store, $now) = (&mut *self, now);
@@ -86,29 +87,29 @@ macro_rules! requests {
 }
 
 requests! {
-    /// Read.
+    /// Reads a key or a range of keys.
     Range(RangeRequest) -> RangeResponse = "/v3/kv/range", |store, request, now| store.range(request);
-    /// Write.
+    /// Writes a key.
     Put(PutRequest) -> PutResponse = "/v3/kv/put", |store, request, now| store.put(request);
-    /// Delete.
+    /// Deletes a key or a range of keys.
     DeleteRange(DeleteRangeRequest) -> DeleteRangeResponse = "/v3/kv/deleterange", |store, request, now| store.delete_range(request);
-    /// Several as one.
+    /// Runs a transaction.
     Txn(TxnRequest) -> TxnResponse = "/v3/kv/txn", |store, request, now| store.txn(request);
-    /// Forget.
+    /// Compacts the history.
     Compact(CompactionRequest) -> CompactionResponse = "/v3/kv/compaction", |store, request, now| store.compact(request);
-    /// Grant a lease.
+    /// Grants a lease.
     LeaseGrant(LeaseGrantRequest) -> LeaseGrantResponse = "/v3/lease/grant", |store, request, now| store.grant(request, now);
-    /// End a lease.
+    /// Revokes a lease.
     LeaseRevoke(LeaseRevokeRequest) -> LeaseRevokeResponse = "/v3/lease/revoke" | "/v3/kv/lease/revoke", |store, request, now| store.lease_revoke(request);
-    /// Ask how a lease stands. The primary answers it by itself, as the next one.
+    /// Gets a lease's remaining TTL. The primary serves it locally, without the Raft log.
     LeaseTimeToLive(LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse = "/v3/lease/timetolive" | "/v3/kv/lease/timetolive",
         |store, request, now| Ok(store.lease_time_to_live(request, now));
-    /// List the leases.
+    /// Lists all leases. The primary serves it locally, without the Raft log.
     LeaseLeases(LeaseLeasesRequest) -> LeaseLeasesResponse = "/v3/lease/leases" | "/v3/kv/lease/leases",
         |store, _request, now| Ok(store.lease_leases());
-    /// Ask for the hash of all that is stored.
+    /// Gets the hash of the stored keys and their history.
     HashKv(HashKvRequest) -> HashKvResponse = "/v3/maintenance/hashkv", |store, request, now| store.hash_kv(request);
-    /// Keep a lease alive. The primary answers it by itself.
+    /// Renews a lease. The primary serves it locally, without the Raft log.
     LeaseKeepAlive(LeaseKeepAliveRequest) -> LeaseKeepAliveResponse = "/v3/lease/keepalive",
         |store, request, now| Ok(store.lease_keep_alive(request.id, now));
 }

@@ -1,19 +1,19 @@
-//! Places that are filled, freed and filled again. Growing moves nothing, so that no single write takes long.
+//! A slab allocator with reusable slots. It grows by pages and never moves entries, so no single write is slow.
 
 use alloc::vec::Vec;
 
-/// How many places are made at a time.
+/// The number of slots allocated at a time.
 const PAGE: usize = 1024;
 
-/// A place in a [`Slab`].
+/// An index into a [`Slab`].
 pub(super) type Slot = u32;
-/// No place.
+/// The null slot.
 pub(super) const NONE: Slot = Slot::MAX;
 
 #[derive(Clone, Debug)]
 pub(super) struct Slab<T> {
     pages: Vec<Vec<T>>,
-    /// In pages too: for one long list, allocators stop to put together all that was freed.
+    /// The free list. It is paged too: growing one long list makes allocators pause to coalesce freed memory.
     free: Vec<Vec<Slot>>,
     len: usize,
 }
@@ -43,14 +43,14 @@ impl<T: Default> Slab<T> {
         (made - 1) as Slot
     }
 
-    /// Frees a place. Its value is given back.
+    /// Frees a slot and returns its value.
     pub(super) fn remove(&mut self, slot: Slot) -> T {
         self.len -= 1;
         push(&mut self.free, slot);
         core::mem::take(&mut self[slot])
     }
 
-    /// How many are filled.
+    /// Returns the number of occupied slots.
     pub(super) fn len(&self) -> usize {
         self.len
     }

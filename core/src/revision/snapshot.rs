@@ -1,4 +1,4 @@
-//! The store as bytes: what a Raft group's snapshot carries, and what a program keeps.
+//! The store's snapshot format, for Raft snapshots and for saving to disk.
 
 use alloc::vec::Vec;
 
@@ -11,33 +11,35 @@ use super::slab::NONE;
 use super::store::Store;
 use crate::hash::StateHasher;
 
-/// What a snapshot begins with: its kind and version.
+/// The header of a snapshot: its kind and format version.
 const HEAD: &[u8] = b"quorate revision 1\n";
-/// Version 2 has each lease's checkpoint behind its time. It is written only where there is one, so that other stores keep their bytes and hashes.
+/// Format version 2 adds each lease's checkpoint after its TTL. It is used only if some lease has a checkpoint, so that
+/// other stores keep their bytes and hashes.
 const HEAD_2: &[u8] = b"quorate revision 2\n";
-/// How many bytes of hash are at its end.
+/// The length in bytes of the checksum at the end.
 const HASH: usize = 8;
 
-/// Bytes are no snapshot of a store.
+/// The error for bytes that are not a valid snapshot of a store.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("byte {offset}: expected {expected}")]
 pub struct InvalidSnapshot {
-    /// Where it shows.
+    /// The byte offset at which the problem was detected.
     pub offset: usize,
-    /// What should be there.
+    /// A description of the data expected at that offset.
     pub expected: &'static str,
 }
 
 impl InvalidSnapshot {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "invalid_snapshot"
     }
 }
 
 impl Store {
-    /// Everything that members of a group have in common: keys with their history, revisions, leases. Not what is this store's own: its
-    /// clock, watches and outputs. Stores that applied the same commands give the same bytes, and the last eight are their hash.
+    /// Serializes the replicated state: keys with their history, revisions and leases. The clock, watches and outputs
+    /// are local, and are left out. Stores that applied the same commands return the same bytes. The last eight bytes
+    /// are a hash of the rest.
     pub fn snapshot(&self) -> Vec<u8> {
         let checkpoints = self.leases.iter().any(|(_, lease)| lease.remaining != 0);
         let mut bytes = Vec::from(if checkpoints { HEAD_2 } else { HEAD });
@@ -73,34 +75,35 @@ impl Store {
         bytes
     }
 
-    /// A hash of all that [`snapshot`](Self::snapshot) has, the same on every platform and in every language.
+    /// Returns a hash of the state in a [`snapshot`](Self::snapshot), which is the same on every platform and in every
+    /// language.
     pub fn state_hash(&self) -> u64 {
         let snapshot = self.snapshot();
         hash(&snapshot[..snapshot.len() - HASH])
     }
 
-    /// A store as a snapshot has it. It is taken for one of a group: if it stands alone, [`set_primary`](Self::set_primary) has it end the
-    /// leases that it brings.
+    /// Creates a store from a snapshot. It is assumed to belong to a Raft group. For a standalone store, call
+    /// [`set_primary`](Self::set_primary) so that the restored leases expire.
     ///
     /// # Errors
-    /// [`InvalidSnapshot`], also for bytes that were changed.
+    /// [`InvalidSnapshot`], also for corrupted bytes.
     pub fn from_snapshot(config: Config, snapshot: &[u8]) -> Result<Self, InvalidSnapshot> {
         let mut store = Self::new(config);
         store.restore(snapshot)?;
         Ok(store)
     }
 
-    /// Takes over what a snapshot has, in place of what is here. Watches stay, and are told what they did not hear of yet, or that it is
-    /// forgotten; if it is older than what is here, they end.
+    /// Replaces the store's contents with a snapshot. Watches continue with the events that they missed, or are
+    /// canceled if those have been compacted. If the snapshot is older than the store, all watches are canceled.
     ///
     /// # Errors
-    /// [`InvalidSnapshot`]. The state is as it was before.
+    /// [`InvalidSnapshot`]. The store is unchanged.
     pub fn restore(&mut self, snapshot: &[u8]) -> Result<(), InvalidSnapshot> {
         let mut store = Self::new(self.config.clone());
         let mut reader = Reader::new(snapshot)?;
         (store.revision, store.compacted) = (reader.number()?, reader.number()?);
         if !(0..i64::MAX / 2).contains(&store.revision) || !(-1..=store.revision).contains(&store.compacted) {
-            return Err(reader.expected("revisions that there can be"));
+            return Err(reader.expected("a valid revision and compacted revision"));
         }
         let chosen = reader.number()?;
         for _ in 0..reader.number()? {
@@ -109,7 +112,7 @@ impl Store {
             let granted = id != 0 && store.grant(&request, self.now).is_ok();
             granted
                 .then_some(())
-                .ok_or_else(|| reader.expected("a lease of its own number"))?;
+                .ok_or_else(|| reader.expected("a valid lease with a unique ID"))?;
             if snapshot.starts_with(HEAD_2) {
                 store.checkpoint_lease(id, reader.number()?);
             }
@@ -143,18 +146,18 @@ impl Store {
         Ok(())
     }
 
-    /// Takes a version of a key, which must be behind the last one. Says where it stands.
+    /// Loads one version of a key, which must come after `last`. Returns its revision and sub-revision.
     fn take_row(&mut self, reader: &mut Reader<'_>, last: (i64, i64)) -> Result<(i64, i64), InvalidSnapshot> {
         let place = (reader.number()?, reader.number()?);
-        // What is not forgotten is there without a gap.
+        // After the compacted revision, sub-revisions have no gaps.
         let next = if place.0 == last.0 { last.1 + 1 } else { 0 };
         if place <= last || place.0 > self.revision || place.0 > self.compacted && place.1 != next {
-            return Err(reader.expected("the version behind the one before"));
+            return Err(reader.expected("the next revision in order"));
         }
-        let sub = u32::try_from(place.1).map_err(|_| reader.expected("a place within a revision"))?;
+        let sub = u32::try_from(place.1).map_err(|_| reader.expected("a 32-bit sub-revision"))?;
         let (version, create, lease) = (reader.number()?, reader.number()?, reader.number()?);
         if [version, create].iter().any(|number| !(0..=place.0).contains(number)) {
-            return Err(reader.expected("a version's own numbers"));
+            return Err(reader.expected("a valid version and create revision"));
         }
         let key = reader.bytes()?;
         if key.is_empty() {
@@ -162,7 +165,7 @@ impl Store {
         }
         let key = self.keys.find_or_insert(key);
         if place.0 <= self.compacted && self.keys.get(key).latest != NONE {
-            return Err(reader.expected("one version of a key up to where history is forgotten"));
+            return Err(reader.expected("one version per key up to the compacted revision"));
         }
         let version = Version {
             main: place.0,
@@ -182,8 +185,8 @@ impl Store {
     }
 }
 
-/// A store with its settings, its [`snapshot`](Store::snapshot), its clock and what it is to others. Its watches are left out: they belong to
-/// connections.
+/// Serializes the settings, the [`snapshot`](Store::snapshot), the clock, the term and whether the store is the
+/// primary. Watches are left out, because they belong to connections.
 #[cfg(feature = "serde")]
 impl serde::Serialize for Store {
     fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
@@ -206,7 +209,7 @@ impl<'de> serde::Deserialize<'de> for Store {
         let (config, Wrapped(snapshot), now, term, primary) = Fields::deserialize(deserializer)?;
         let mut store = Self::from_snapshot(config, &snapshot).map_err(serde::de::Error::custom)?;
         store.set_primary(primary, 0, now);
-        // That it does not look at the clock may never have been said.
+        // A store that is not the primary may never have had its role set explicitly.
         store.leases.said = primary;
         store.set_term(term);
         Ok(store)
@@ -219,7 +222,7 @@ fn hash(bytes: &[u8]) -> u64 {
     hasher.finish()
 }
 
-/// LEB128, signed numbers in zigzag.
+/// Appends a signed number in zigzag LEB128.
 fn write(number: i64, bytes: &mut Vec<u8>) {
     let mut value = ((number << 1) ^ (number >> 63)) as u64;
     while value >= 0x80 {
@@ -231,7 +234,7 @@ fn write(number: i64, bytes: &mut Vec<u8>) {
 
 struct Reader<'a> {
     rest: &'a [u8],
-    /// How long all of it is, so that an error can say where it is.
+    /// The length without the checksum, for computing error offsets.
     len: usize,
 }
 
@@ -242,11 +245,11 @@ impl<'a> Reader<'a> {
         let rest = snapshot
             .strip_prefix(HEAD)
             .or(snapshot.strip_prefix(HEAD_2))
-            .ok_or(expected("a snapshot of this version"))?;
-        let (rest, _) = rest.split_last_chunk::<HASH>().ok_or(expected("a whole snapshot"))?;
+            .ok_or(expected("a snapshot in a supported format"))?;
+        let (rest, _) = rest.split_last_chunk::<HASH>().ok_or(expected("a complete snapshot"))?;
         let (body, written) = snapshot.split_at(len - HASH);
         if hash(body).to_be_bytes() != written {
-            return Err(expected("a snapshot with the hash that it says"));
+            return Err(expected("a snapshot with a matching checksum"));
         }
         Ok(Self { rest, len: len - HASH })
     }
@@ -276,7 +279,7 @@ impl<'a> Reader<'a> {
     fn bytes(&mut self) -> Result<&'a [u8], InvalidSnapshot> {
         let len = usize::try_from(self.number()?).ok();
         let parts = len.and_then(|len| self.rest.split_at_checked(len));
-        let (bytes, rest) = parts.ok_or_else(|| self.expected("as many bytes as it says"))?;
+        let (bytes, rest) = parts.ok_or_else(|| self.expected("bytes of the declared length"))?;
         self.rest = rest;
         Ok(bytes)
     }
@@ -287,9 +290,9 @@ mod tests {
     use super::*;
     use crate::revision::{CompactionRequest, DeleteRangeRequest, PutRequest};
 
-    /// Whatever a snapshot says, with a hash that fits: it is refused, or the store goes on.
+    /// A corrupted snapshot with a matching checksum is either rejected or yields a working store.
     #[test]
-    fn a_snapshot_that_lies_harms_nobody() {
+    fn a_corrupted_snapshot_is_rejected_or_usable() {
         let mut store = Store::new(Config::default());
         let put = |store: &mut Store, key: &[u8], lease| {
             let request = PutRequest {

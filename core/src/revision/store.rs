@@ -1,4 +1,4 @@
-//! The store, as one value: requests are methods, what watches are told is drained with [`Store::poll`].
+//! The store. Requests are methods, and [`Store::poll`] returns watch responses.
 
 use alloc::collections::{BTreeSet, VecDeque};
 use alloc::sync::Arc;
@@ -21,37 +21,37 @@ use super::slab::Slot;
 use super::txn::{self, Check};
 use super::watch::{StreamId, Watches};
 
-/// How many superseded changes are dropped with each tick: well below a millisecond's work.
+/// The number of compacted changes removed per tick: well below a millisecond of work.
 const SWEEP_PER_TICK: usize = 1_000;
 
-/// etcd's history of every key. See the [module](super) for the contract.
+/// etcd's multi-version key-value store, with watches and leases. See the [module](super) for the contract.
 #[derive(Clone, Debug)]
 pub struct Store {
     pub(super) config: Config,
     pub(super) keys: Keys,
     pub(super) history: History,
     pub(super) revision: i64,
-    /// Up to where history is forgotten; -1 if it never was.
+    /// The revision of the last compaction; -1 if there was none.
     pub(super) compacted: i64,
-    /// How many changes the write has that is being carried out.
+    /// The number of changes made so far by the write in progress.
     changes: u32,
-    /// Whether somebody may look at what it changed.
+    /// Whether a watch may cover a key that the write in progress changed.
     watched: bool,
     pub(super) term: u64,
     pub(super) leases: Leases,
     pub(super) watches: Watches,
-    /// The last revision that watches were told of.
+    /// The last revision whose events were sent to the synced watches.
     pub(super) told: i64,
-    /// Streams that asked how far their watches are.
+    /// The streams with a pending progress request.
     pub(super) progress: BTreeSet<StreamId>,
     pub(super) outputs: VecDeque<Output>,
     pub(super) now: u64,
-    /// The hashes that forgetting has stored, by their revisions. As in etcd, a restart loses them.
+    /// The hashes computed during compaction, by revision. As in etcd, a restart loses them.
     pub(super) hashes: VecDeque<(i64, HashKvResponse)>,
 }
 
 impl Store {
-    /// An empty store, at revision 1.
+    /// Creates an empty store at revision 1.
     pub fn new(config: Config) -> Self {
         Self {
             config,
@@ -72,27 +72,27 @@ impl Store {
         }
     }
 
-    /// The settings.
+    /// Returns the store's settings.
     pub fn config(&self) -> &Config {
         &self.config
     }
 
-    /// The present revision.
+    /// Returns the current revision.
     pub fn revision(&self) -> i64 {
         self.revision
     }
 
-    /// Up to which revision history is forgotten; -1 if it never was.
+    /// Returns the revision of the last compaction, or -1 if there was none.
     pub fn compact_revision(&self) -> i64 {
         self.compacted
     }
 
-    /// How many versions are kept, and how many keys have any.
+    /// Returns the number of stored versions, and the number of keys that have at least one.
     pub fn size(&self) -> (usize, usize) {
         (self.history.len(), self.keys.len())
     }
 
-    /// The term of the Raft group that the store applies to, which answers carry beside the revision.
+    /// Sets the Raft term that response headers report.
     pub fn set_term(&mut self, term: u64) {
         self.term = term;
         if term != 0 {
@@ -114,7 +114,8 @@ impl Store {
     /// Writes a key.
     ///
     /// # Errors
-    /// [`Error::EmptyKey`], [`Error::ValueProvided`], [`Error::LeaseProvided`], [`Error::LeaseNotFound`], [`Error::KeyNotFound`].
+    /// [`Error::EmptyKey`], [`Error::ValueProvided`], [`Error::LeaseProvided`], [`Error::LeaseNotFound`],
+    /// [`Error::KeyNotFound`].
     pub fn put(&mut self, request: &PutRequest) -> Result<PutResponse, Error> {
         txn::check_put(request)?;
         self.check_put(request, false)?;
@@ -134,10 +135,10 @@ impl Store {
         Ok(response)
     }
 
-    /// Carries out several requests as one, in one revision.
+    /// Runs a transaction atomically. All its writes share one revision.
     ///
     /// # Errors
-    /// Any that its requests can have, [`Error::TooManyOps`], [`Error::DuplicateKey`]. Nothing of it is done then.
+    /// Any error of its operations, [`Error::TooManyOps`], [`Error::DuplicateKey`]. Nothing is applied on error.
     pub fn txn(&mut self, request: &TxnRequest) -> Result<TxnResponse, Error> {
         txn::check_request(request, &self.config)?;
         let mut path = Vec::new();
@@ -155,7 +156,7 @@ impl Store {
         Ok(response)
     }
 
-    /// Checks what a put needs of the store.
+    /// Checks that a put's lease exists, and that its key does if the put keeps the value or the lease.
     pub(super) fn check_put(&self, request: &PutRequest, key_first: bool) -> Result<(), Error> {
         let lease = match request.lease != 0 && self.leases.get(request.lease).is_none() {
             true => Err(Error::LeaseNotFound),
@@ -244,7 +245,7 @@ impl Store {
             RequestOp::Put(request) => ResponseOp::Put(self.execute_put(request)),
             RequestOp::DeleteRange(request) => ResponseOp::DeleteRange(self.execute_delete(request)),
             RequestOp::Txn(request) => ResponseOp::Txn(self.execute_txn(request, path)),
-            // It was refused before.
+            // Validation has already rejected this.
             RequestOp::Nothing => ResponseOp::Txn(TxnResponse::default()),
         };
         TxnResponse {
@@ -260,7 +261,7 @@ impl Store {
         self.changes += 1;
     }
 
-    /// What changed becomes a revision, if anything did.
+    /// Commits the pending changes as a new revision, if there are any.
     fn end_write(&mut self) {
         if core::mem::take(&mut self.changes) == 0 {
             return;
@@ -273,10 +274,10 @@ impl Store {
         self.sweep(self.config.sweep_per_write);
     }
 
-    // ---- forgetting
+    // ---- compaction
 
-    /// Forgets what was superseded before a revision. It is so at once for all who ask; what is dropped goes bit by bit, with writes and
-    /// ticks, unless it is asked for as a whole.
+    /// Compacts the history, so that revisions before the given one can no longer be read or watched. This takes effect
+    /// immediately. The memory is freed incrementally by later writes and ticks, or at once if `physical` is set.
     ///
     /// # Errors
     /// [`Error::Compacted`], [`Error::FutureRevision`].
@@ -295,9 +296,9 @@ impl Store {
         Ok(CompactionResponse { header: self.header() })
     }
 
-    /// Drops some of what is forgotten. Says whether all is.
+    /// Removes compacted changes, in a batch bounded by `limit`. Returns whether none are left.
     pub(super) fn sweep(&mut self, limit: usize) -> bool {
-        // Watches that are told as changes come have yet to be told of these.
+        // Keep the changes that have not been sent to synced watches yet.
         let until = self.compacted.min(self.told);
         let at = match until == self.compacted {
             true => self.at_compaction(),
@@ -313,18 +314,18 @@ impl Store {
         }
     }
 
-    /// All that is stored, in order.
+    /// Returns all versions that survive compaction, in revision order.
     pub(super) fn rows(&self) -> Vec<Slot> {
         self.history.rows(&self.keys, self.compacted, self.at_compaction())
     }
 
     // ---- leases
 
-    /// Grants a lease. `now` is in milliseconds of any clock that does not go back, as everywhere.
+    /// Grants a lease. `now` is in milliseconds of any monotonic clock.
     ///
-    /// A store that is asked for leases itself stands alone, and from then on says when one has ended ([`Output::LeaseEnded`]); unless
-    /// [`set_primary`](Self::set_primary) said otherwise, or [`set_term`](Self::set_term) that there is a group. Members of one
-    /// [`apply`](Self::apply) what their log says.
+    /// Calling this marks the store as standalone, so that it reports expired leases ([`Output::LeaseEnded`]) from then
+    /// on, unless [`set_primary`](Self::set_primary) has chosen its role or [`set_term`](Self::set_term) has set a
+    /// nonzero term. Members of a Raft group use [`apply`](Self::apply) instead.
     ///
     /// # Errors
     /// [`Error::LeaseExists`], [`Error::LeaseTtlTooLarge`].
@@ -334,14 +335,14 @@ impl Store {
         Ok(granted)
     }
 
-    /// A lease was granted here, and not by a group's log.
+    /// Marks the store as standalone, after a lease was granted directly rather than through a Raft log.
     pub(super) fn stand_alone(&mut self) {
         if self.term == 0 {
             self.leases.set_alone(true);
         }
     }
 
-    /// Grants a lease as one of a group.
+    /// Grants a lease without marking the store as standalone.
     pub(super) fn grant(&mut self, request: &LeaseGrantRequest, now: u64) -> Result<LeaseGrantResponse, Error> {
         self.set_clock(now);
         let (id, ttl) = self
@@ -351,7 +352,7 @@ impl Store {
         Ok(LeaseGrantResponse { header, id, ttl })
     }
 
-    /// Ends a lease, and deletes its keys in one revision.
+    /// Revokes a lease, and deletes its keys in one revision.
     ///
     /// # Errors
     /// [`Error::LeaseNotFound`].
@@ -364,14 +365,15 @@ impl Store {
         Ok(LeaseRevokeResponse { header: self.header() })
     }
 
-    /// The keys of a lease in order.
+    /// Sorts the keys of a lease.
     fn in_order<'a>(&self, keys: impl IntoIterator<Item = &'a Slot>) -> Vec<Slot> {
         let mut keys: Vec<Slot> = keys.into_iter().copied().collect();
         keys.sort_unstable_by(|a, b| self.keys.get(*a).bytes.cmp(&self.keys.get(*b).bytes));
         keys
     }
 
-    /// Keeps a lease alive, unless its time is over. It is the primary that is to be asked; no other looks at the clock.
+    /// Renews a lease, unless it has expired: then the response has a TTL of 0. Call this on the primary, the only
+    /// store that tracks expiry.
     pub fn lease_keep_alive(&mut self, id: i64, now: u64) -> LeaseKeepAliveResponse {
         self.set_clock(now);
         LeaseKeepAliveResponse {
@@ -381,7 +383,7 @@ impl Store {
         }
     }
 
-    /// Says how a lease stands.
+    /// Returns a lease's remaining and granted TTL, and its keys if requested. The TTL is -1 for an unknown lease.
     pub fn lease_time_to_live(&mut self, request: &LeaseTimeToLiveRequest, now: u64) -> LeaseTimeToLiveResponse {
         self.set_clock(now);
         let (header, id) = (self.header(), request.id);
@@ -406,18 +408,18 @@ impl Store {
         }
     }
 
-    /// The numbers of all leases.
+    /// Returns the IDs of all leases.
     pub(super) fn leases(&self) -> impl Iterator<Item = i64> + '_ {
         self.leases.iter().map(|(id, _)| id)
     }
 
-    /// The keys that live by a lease.
+    /// Returns the keys attached to a lease.
     pub(super) fn keys_of_lease(&self, id: i64) -> Vec<Arc<[u8]>> {
         let keys = self.leases.get(id).into_iter().flat_map(|lease| &lease.keys);
         keys.map(|key| self.keys.get(*key).bytes.clone()).collect()
     }
 
-    /// All leases.
+    /// Lists all leases, sorted by ID.
     pub fn lease_leases(&self) -> LeaseLeasesResponse {
         LeaseLeasesResponse {
             header: self.header(),
@@ -425,24 +427,26 @@ impl Store {
         }
     }
 
-    /// Makes this store the one that looks at the clock for leases, or has it stop: the leader's does, and one that stands alone and was made
-    /// of a snapshot. `extra_ms` is what leases last longer at first, because nobody knows when they were kept alive last: an election's time.
+    /// Sets whether this store is the primary, which tracks lease expiry. Make the Raft leader's store the primary, and
+    /// also a standalone store that was restored from a snapshot. The last keep-alives are unknown, so every lease
+    /// restarts with `extra_ms` more milliseconds; pass the election timeout.
     pub fn set_primary(&mut self, primary: bool, extra_ms: u64, now: u64) {
         self.set_clock(now);
         self.leases.set_primary(primary, extra_ms);
     }
 
-    /// The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left. Without checkpoints each new leader gives
-    /// a lease its whole time again, so a long one may never end.
+    /// Returns the next lease checkpoint for the primary to propose: a lease ID and its remaining TTL in seconds.
+    /// Without checkpoints, each new leader resets leases to their full TTL, so a long lease may never expire.
     ///
-    /// Ask after each tick: every five minutes there is one for each lease that has more than that left. Ask after each keep-alive too, and have the
-    /// checkpoint applied before you answer: it has 0 seconds, and takes the last one back (`lessor.Renew`).
+    /// Call this after each tick: every five minutes, there is a checkpoint for each lease with more than five minutes
+    /// left. Also call it after each keep-alive, and apply the checkpoint before you respond. That checkpoint has 0
+    /// seconds, which clears the previous one (`lessor.Renew`).
     pub fn next_lease_checkpoint(&mut self, now: u64) -> Option<(i64, i64)> {
         self.set_clock(now);
         self.leases.next_checkpoint()
     }
 
-    /// Applies a checkpoint of the group's log. One of a lease that has ended is passed over.
+    /// Applies a lease checkpoint from the Raft log. `remaining_s` is in seconds. Unknown leases are ignored.
     pub fn checkpoint_lease(&mut self, id: i64, remaining_s: i64) {
         if let Some(lease) = self.leases.get_mut(id) {
             lease.remaining = remaining_s.min(lease.ttl).max(0);
@@ -454,7 +458,8 @@ impl Store {
         self.leases.set_clock(now);
     }
 
-    /// The clock reads `now`: leases end, watches hear how far they are, and what is forgotten is dropped. Takes less than a millisecond.
+    /// Advances the clock to `now`, in milliseconds. Reports expired leases, sends progress notifications and frees
+    /// compacted history. Takes less than a millisecond.
     pub fn tick(&mut self, now: u64) {
         self.set_clock(now);
         self.sweep(SWEEP_PER_TICK);
@@ -464,7 +469,7 @@ impl Store {
         self.notify();
     }
 
-    /// When [`tick`](Self::tick) has something to do, if nothing else comes before.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let sweeps = (!self.is_swept()).then_some(self.now);
         let times = [sweeps, self.leases.next_check(), self.watches.next_notice()];
@@ -476,9 +481,9 @@ impl Store {
         first.is_none_or(|version| self.history.get(version).main >= self.compacted)
     }
 
-    // ---- looking up
+    // ---- lookups
 
-    /// The revision that reads see: within a write that changed something, the one that it will be.
+    /// Returns the revision that reads see. During a write that has made changes, this is the upcoming revision.
     pub(super) fn view(&self) -> i64 {
         self.revision + i64::from(self.changes > 0)
     }
@@ -487,12 +492,12 @@ impl Store {
         self.history.get(version)
     }
 
-    /// A key as it is now.
+    /// Returns the current version of a key, if the key exists.
     pub(super) fn latest(&self, key: &[u8]) -> Option<Slot> {
         self.history.at(&self.keys, self.keys.find(key)?, i64::MAX)
     }
 
-    /// The keys of a range that are there now, in order.
+    /// Returns the current versions of the existing keys in a range, in key order.
     pub(super) fn live(&self, key: &[u8], range_end: &[u8]) -> impl Iterator<Item = Slot> {
         let keys = self.keys.range(key, End::new(range_end), i64::MAX);
         keys.filter_map(|key| self.history.at(&self.keys, key, i64::MAX))
@@ -510,7 +515,7 @@ impl Store {
         }
     }
 
-    /// Checks a revision that is read.
+    /// Checks that a revision is readable: neither compacted nor in the future.
     pub(super) fn check_revision(&self, revision: i64) -> Result<(), Error> {
         match revision {
             _ if revision > self.revision => Err(Error::FutureRevision),

@@ -1,4 +1,4 @@
-//! What goes between a client and whoever serves it, be that a store, a member or a proxy. Each request has a stream, as in gRPC.
+//! The messages between a client and a store, member or proxy. As in gRPC, each request has its own stream.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,54 +8,55 @@ use super::message::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use super::request::{Request, Response};
 use crate::hash::pinned;
 
-/// What a client says on a stream. The first one opens it.
+/// A message from a client on a stream. The first message opens the stream.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Ask {
-    /// A request. Its answer ends the stream, but for keep-alives, of which more may follow.
+    /// A key-value or lease request. Its response ends the stream, except that more keep-alives may follow a
+    /// keep-alive.
     Call(Request),
-    /// A request of the gateway that is about neither keys nor leases.
+    /// Any other gateway request, such as one for auth or maintenance.
     Other {
-        /// Where it was sent.
+        /// The HTTP path.
         path: String,
-        /// Its JSON.
+        /// The JSON request body.
         body: Vec<u8>,
     },
-    /// One more watch.
+    /// A request to create a watch on this stream.
     Watch(WatchCreateRequest),
-    /// The watch of that number is not wanted any more.
+    /// A request to cancel the watch with this ID.
     Cancel(i64),
-    /// How far are the watches?
+    /// A request for the progress of the stream's watches.
     Progress,
     /// The client has closed the stream.
     Close,
 }
 
-/// What comes back on a stream.
+/// A message to a client on a stream.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Reply {
-    /// To [`Ask::Call`].
+    /// The result of an [`Ask::Call`].
     Answer(Result<Response, Error>),
-    /// To [`Ask::Other`].
+    /// The response to an [`Ask::Other`].
     Other {
-        /// Its status in HTTP.
+        /// The HTTP status code.
         status: u16,
-        /// Its JSON.
+        /// The JSON response body.
         body: String,
     },
-    /// Of a watch.
+    /// A watch response.
     News(WatchResponse),
-    /// The stream is lost. What was asked may have been done.
+    /// The stream broke. The request may have been applied.
     Lost,
-    /// The stream did not come about. Nothing was done.
+    /// The stream could not be opened. The request was not applied.
     Unreachable,
 }
 
 impl Response {
-    /// Who answered, and at which revision.
+    /// Returns the response header, which has the responding member and its revision.
     pub fn header(&self) -> ResponseHeader {
         match self {
             Self::Range(response) => response.header,

@@ -1,4 +1,4 @@
-//! How many keys of a set there were at each revision that is not forgotten.
+//! The number of keys in a set, at each revision that has not been compacted.
 
 use alloc::collections::VecDeque;
 
@@ -6,18 +6,18 @@ use super::slab::Slot;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Tally {
-    /// How many there are now.
+    /// The current number of keys.
     pub(super) now: u32,
-    /// In the order of their revisions.
+    /// The changes to the count, in revision order.
     steps: VecDeque<Step>,
 }
 
-/// A key was created or deleted.
+/// The creation or deletion of a key.
 #[derive(Clone, Copy, Debug)]
 struct Step {
     revision: i64,
     key: Slot,
-    /// How many there were before.
+    /// The number of keys before this step.
     before: u32,
 }
 
@@ -28,7 +28,7 @@ impl Tally {
             .map_or(self.now, |step| step.before)
     }
 
-    /// How many steps are not later than a revision.
+    /// Returns the number of steps at or before `revision`.
     fn up_to(&self, revision: i64) -> usize {
         match self.steps.back() {
             Some(last) if last.revision > revision => self.steps.partition_point(|step| step.revision <= revision),
@@ -42,7 +42,7 @@ impl Tally {
         self.now = before.wrapping_add_signed(change);
     }
 
-    /// Nobody will ask for what was before that revision.
+    /// Drops the steps up to `revision`. Counts at earlier revisions are no longer available.
     pub(super) fn forget(&mut self, revision: i64) {
         if self.steps.front().is_some_and(|first| first.revision <= revision) {
             self.steps.drain(..self.up_to(revision));
@@ -52,7 +52,8 @@ impl Tally {
         }
     }
 
-    /// The tallies of the keys that stay and of those that `leave`, of which there are `leaving` now.
+    /// Splits into the tallies of the keys that stay and of those for which `leaves` is true. `leaving` is the current
+    /// number of the latter.
     pub(super) fn split(&self, leaving: u32, leaves: impl Fn(Slot) -> bool) -> [Self; 2] {
         let mut parts = [self.now - leaving, leaving].map(|now| Self { now, ..Self::default() });
         let mut after = self.now;

@@ -1,4 +1,4 @@
-//! What is checked of a transaction before any of it is done (`api/v3rpc/key.go`, `etcdserver/txn/txn.go`).
+//! Validation of a transaction before any of it is applied (`api/v3rpc/key.go`, `etcdserver/txn/txn.go`).
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -11,9 +11,9 @@ use super::message::{
 use super::slab::Slot;
 use super::store::Store;
 
-/// What can be told without looking at the store: keys, the number of requests, and keys that would be written twice.
+/// Runs the checks that need no store: empty keys, the number of operations, and keys that are written twice.
 ///
-/// Recursion is bounded: each level has a request less to spend.
+/// Recursion is bounded, because each level uses up at least one of the allowed operations.
 pub(super) fn check_request(txn: &TxnRequest, config: &Config) -> Result<(), Error> {
     check_ops(txn, config.max_txn_ops, config.profile)?;
     check_overlaps(&txn.success)?;
@@ -63,18 +63,18 @@ pub(super) fn check_put(request: &PutRequest) -> Result<(), Error> {
     Ok(())
 }
 
-/// The keys that requests put, and those that they delete.
+/// The keys that a list of operations puts and deletes.
 #[derive(Default)]
 struct Writes<'a> {
     puts: BTreeSet<&'a [u8]>,
     deleted: BTreeSet<&'a [u8]>,
-    /// Where each range that is deleted begins and ends. No two of them touch.
+    /// The deleted ranges, from start to end. They neither overlap nor touch.
     ranges: BTreeMap<&'a [u8], &'a [u8]>,
 }
 
 impl<'a> Writes<'a> {
-    /// Bytes are compared as they are, so that a delete of all from a key on, which ends in a zero byte, overlaps with nothing. That is
-    /// etcd's way (etcd-io/etcd#22445): one transaction may delete a key and put it.
+    /// Records a deletion. Bounds are compared literally, so an open-ended delete, whose end is a zero byte, overlaps
+    /// nothing. etcd does the same (etcd-io/etcd#22445): such a transaction may delete a key and put it.
     fn delete(&mut self, mut from: &'a [u8], mut end: &'a [u8]) {
         if end.is_empty() {
             self.deleted.insert(from);
@@ -98,7 +98,7 @@ impl<'a> Writes<'a> {
     }
 }
 
-/// No key may be put twice, or deleted and put, by requests that are carried out together (`checkIntervals`).
+/// Checks that operations that run together neither put a key twice nor delete and put it (`checkIntervals`).
 fn check_overlaps(ops: &[RequestOp]) -> Result<Writes<'_>, Error> {
     let mut writes = Writes::default();
     for op in ops {
@@ -109,7 +109,7 @@ fn check_overlaps(ops: &[RequestOp]) -> Result<Writes<'_>, Error> {
     for op in ops {
         let RequestOp::Txn(request) = op else { continue };
         let (success, failure) = (check_overlaps(&request.success)?, check_overlaps(&request.failure)?);
-        // Only one of both branches is carried out, so that they may have keys in common.
+        // Only one branch runs, so the two may write the same keys.
         let others = failure.puts.difference(&success.puts);
         success.puts.iter().chain(others).try_for_each(|key| writes.put(key))?;
         for branch in [&success, &failure] {
@@ -125,8 +125,8 @@ fn check_overlaps(ops: &[RequestOp]) -> Result<Writes<'_>, Error> {
     Ok(writes)
 }
 
-/// Which branches are taken, in the order in which transactions are met: all conditions are looked at before anything is done, those within
-/// too (`compareToPath`).
+/// Appends the branch that each transaction takes, in depth-first order. All comparisons, including nested ones, are
+/// evaluated before anything is applied (`compareToPath`).
 pub(super) fn path(store: &Store, txn: &TxnRequest, path: &mut Vec<bool>) {
     let succeeds = txn.compare.iter().all(|compare| holds(store, compare));
     path.push(succeeds);
@@ -144,7 +144,7 @@ pub(super) fn branch(txn: &TxnRequest, succeeds: bool) -> &[RequestOp] {
     }
 }
 
-/// Whether a condition holds for all keys of its range; of an empty one, as for a key that is not there.
+/// Returns whether a comparison holds for every key in its range. An empty range compares like a missing key.
 fn holds(store: &Store, compare: &Compare) -> bool {
     let mut found = false;
     let all = store.live(&compare.key, &compare.range_end).all(|version| {
@@ -176,7 +176,7 @@ fn holds_for(store: &Store, compare: &Compare, version: Option<Slot>) -> bool {
     }
 }
 
-/// What can only be told by looking at the store, of the requests that will be carried out.
+/// Runs the checks that need the store, on the operations of the chosen branches.
 pub(super) fn check_path(
     store: &Store,
     txn: &TxnRequest,
@@ -198,13 +198,13 @@ pub(super) fn check_path(
     Ok(())
 }
 
-/// What is checked. Of several errors the first one is told.
+/// The operations that one pass checks. The first error found is returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Check {
-    /// All requests in their order (`checkTxn`).
+    /// All operations, in order (`checkTxn`).
     All,
-    /// What is put. Before 3.6 etcd begins with it.
+    /// Only puts. Before 3.6, etcd checks these first.
     Puts,
-    /// Revisions that are read.
+    /// Only the revisions of reads.
     Ranges,
 }

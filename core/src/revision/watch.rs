@@ -1,7 +1,7 @@
-//! Watches: who is told what, and up to where they are (`mvcc/watchable_store.go`, `mvcc/watcher_group.go`).
+//! The set of watches and their positions in the log (`mvcc/watchable_store.go`, `mvcc/watcher_group.go`).
 //!
-//! A watch is a cursor into the log. One that is up to date is found by the keys that change, so that those for which nothing happens cost
-//! nothing. One that is behind, or whose stream does not keep up, is caught up from the log.
+//! A watch is a cursor into the log. Synced watches are looked up by the keys that change, so idle ones cost nothing.
+//! An unsynced watch, which started in the past or whose stream was paused, catches up from the log.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -13,7 +13,7 @@ use super::message::{WatchCreateRequest, WatchFilter};
 use super::range::{End, prefix_end};
 use super::slab::{Slab, Slot};
 
-/// Names a stream of watches: a client's connection, as a rule. The caller chooses.
+/// The ID of a watch stream, usually one per client connection. The caller chooses it.
 pub type StreamId = u64;
 
 #[derive(Clone, Debug, Default)]
@@ -27,35 +27,36 @@ pub(super) struct Watch {
     pub(super) prev_kv: bool,
     pub(super) fragment: bool,
     pub(super) progress_notify: bool,
-    /// From which revision on it wants to be told; 0 for the next one.
+    /// The requested start revision; 0 for future events only.
     pub(super) start: i64,
-    /// The first revision that it was not told of.
+    /// The first revision that has not been sent to the watch.
     pub(super) next: i64,
-    /// Whether it is told as changes come; else it is caught up.
+    /// Whether the watch gets events as they happen. Otherwise it must catch up from the log.
     pub(super) synced: bool,
-    /// When it was told something last, or when it was made.
+    /// The time of the last response to the watch, or of its creation.
     pub(super) told: u64,
 }
 
 impl Watch {
-    /// Whether it has begun and was told of all up to a revision: then it may hear so (`progressIfSync`).
+    /// Returns whether the watch is synced and has started by `revision`, so that it may get a progress notification
+    /// (`progressIfSync`).
     pub(super) fn is_at(&self, revision: i64) -> bool {
         self.synced && self.start <= revision
     }
 }
 
-/// Watches by what they look at.
+/// An index of watches by the keys that they cover.
 #[derive(Clone, Debug, Default)]
 struct Lookouts {
     keys: HashMap<Vec<u8>, Vec<Slot>, FixedState>,
     prefixes: HashMap<Vec<u8>, Vec<Slot>, FixedState>,
-    /// How many prefixes of each length are looked at.
+    /// The number of watched prefixes of each length.
     lengths: BTreeMap<usize, usize>,
-    /// Ranges that are none of both, by where they begin.
+    /// The ranges that are neither a key nor a prefix, by start key.
     ranges: BTreeMap<(Vec<u8>, Slot), Vec<u8>>,
 }
 
-/// What a watch looks at.
+/// The kind of range that a watch covers.
 enum Scope<'a> {
     Key,
     Prefix(&'a [u8]),
@@ -65,7 +66,7 @@ enum Scope<'a> {
 fn scope<'a>(key: &'a [u8], range_end: &[u8]) -> Scope<'a> {
     match End::new(range_end) {
         End::Single => Scope::Key,
-        // All keys: none is empty.
+        // This covers all keys, because no key is empty.
         End::Open if key <= &[0][..] => Scope::Prefix(&[]),
         _ if prefix_end(key) == range_end => Scope::Prefix(key),
         _ => Scope::Range,
@@ -113,7 +114,7 @@ impl Lookouts {
         }
     }
 
-    /// Whoever looks at a key.
+    /// Appends the watches that cover `key` to `found`.
     fn at(&self, key: &[u8], found: &mut Vec<Slot>) {
         found.extend(self.keys.get(key).into_iter().flatten());
         for &length in self.lengths.keys().take_while(|length| **length <= key.len()) {
@@ -136,17 +137,17 @@ impl Lookouts {
 pub(super) struct Watches {
     all: Slab<Watch>,
     by_id: BTreeMap<(StreamId, i64), Slot>,
-    /// The next number that is chosen on each stream.
+    /// The next automatic watch ID of each stream.
     next_ids: BTreeMap<StreamId, i64>,
     synced: Lookouts,
-    /// How many of them there are.
+    /// The number of synced watches.
     synced_count: usize,
-    /// How many there ever were.
+    /// The number of times that any watch has become synced.
     pub(super) synced_ever: u64,
     behind: BTreeSet<Slot>,
-    /// Streams that take nothing at present.
+    /// The streams that currently accept no events.
     pub(super) paused: BTreeSet<StreamId>,
-    /// Those that want to be told how far they are, by when they are looked at next.
+    /// The watches with `progress_notify`, by the time of their next check.
     notified: BTreeSet<(u64, Slot)>,
 }
 
@@ -159,7 +160,7 @@ impl Watches {
         &mut self.all[watch]
     }
 
-    /// Whether somebody is told as changes come.
+    /// Returns whether any watch is synced.
     pub(super) fn any_synced(&self) -> bool {
         self.synced_count > 0
     }
@@ -168,19 +169,19 @@ impl Watches {
         self.by_id.get(&(stream, id)).copied()
     }
 
-    /// The watches of a stream.
+    /// Returns the watches of a stream.
     pub(super) fn of_stream(&self, stream: StreamId) -> Vec<Slot> {
         let watches = self.by_id.range((stream, i64::MIN)..=(stream, i64::MAX));
         watches.map(|(_, watch)| *watch).collect()
     }
 
-    /// The watches of all streams.
+    /// Returns the watches of all streams.
     pub(super) fn all(&self) -> Vec<Slot> {
         self.by_id.values().copied().collect()
     }
 
-    /// A number that no watch of the stream has, and none had that was chosen before: news of one that has ended may still be on its way
-    /// (`nextID` in `mvcc/watcher.go`).
+    /// Returns an unused watch ID for the stream. Automatic IDs are never reused, because responses for a canceled
+    /// watch may still be in flight (`nextID` in `mvcc/watcher.go`).
     pub(super) fn choose_id(&mut self, stream: StreamId) -> i64 {
         let next = self.next_ids.entry(stream).or_default();
         while self.by_id.contains_key(&(stream, *next)) {
@@ -190,7 +191,7 @@ impl Watches {
         *next - 1
     }
 
-    /// The stream has ended, and whoever has its name next begins anew.
+    /// Clears the state of a closed stream, so that its ID can be reused.
     pub(super) fn forget_stream(&mut self, stream: StreamId) {
         self.paused.remove(&stream);
         self.next_ids.remove(&stream);
@@ -239,7 +240,8 @@ impl Watches {
         removed
     }
 
-    /// The next one that has heard nothing for so long. It is looked at again when it has heard nothing for that long again.
+    /// Returns the next watch with `progress_notify` that has been idle for `every` milliseconds, and reschedules its
+    /// check.
     pub(super) fn next_notified(&mut self, now: u64, every: u64) -> Option<Slot> {
         while let Some(&(at, watch)) = self.notified.first().filter(|(at, _)| *at <= now) {
             self.notified.remove(&(at, watch));
@@ -252,12 +254,12 @@ impl Watches {
         None
     }
 
-    /// When the next of them is looked at.
+    /// Returns the time of the next progress check.
     pub(super) fn next_notice(&self) -> Option<u64> {
         self.notified.first().map(|(at, _)| *at)
     }
 
-    /// From now on it is told as changes come.
+    /// Marks a watch as synced, so that it gets events as they happen.
     pub(super) fn set_synced(&mut self, watch: Slot) {
         let found = &mut self.all[watch];
         if !core::mem::replace(&mut found.synced, true) {
@@ -268,7 +270,7 @@ impl Watches {
         }
     }
 
-    /// From now on it has to be caught up, from a revision on at the earliest: it was told of all before that.
+    /// Marks a synced watch as unsynced. It already has all events before `next`, and catches up from there or later.
     pub(super) fn set_behind(&mut self, watch: Slot, next: i64) {
         let found = &mut self.all[watch];
         if core::mem::take(&mut found.synced) {
@@ -279,13 +281,13 @@ impl Watches {
         }
     }
 
-    /// One that is behind and whose stream takes something.
+    /// Returns an unsynced watch whose stream is not paused.
     pub(super) fn next_behind(&self) -> Option<Slot> {
         let mut behind = self.behind.iter().copied();
         behind.find(|watch| !self.paused.contains(&self.all[*watch].stream))
     }
 
-    /// The watches that are told as changes come, and that look at a key.
+    /// Appends the synced watches that cover `key` to `found`.
     pub(super) fn at(&self, key: &[u8], found: &mut Vec<Slot>) {
         self.synced.at(key, found);
     }

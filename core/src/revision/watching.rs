@@ -1,4 +1,4 @@
-//! What watches are told, and when.
+//! The store's watch API, and the delivery of events and progress notifications.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -13,12 +13,12 @@ use super::store::Store;
 use super::watch::StreamId;
 
 impl Store {
-    /// Makes a watch on a stream: from now on, [`poll`](Self::poll) gives what changes. The first answer says that it was made, and its
-    /// number; or that it could not be, and why.
+    /// Creates a watch on a stream. Its responses come from [`poll`](Self::poll). The first response either confirms
+    /// the watch and has its ID, or has `canceled` set and gives the reason.
     pub fn watch(&mut self, stream: StreamId, request: &WatchCreateRequest) {
         let mut request = request.clone();
         if request.key.is_empty() {
-            // Not all keys: the first that there can be.
+            // An empty key means the smallest possible key, not all keys.
             request.key.push(0);
         }
         let refused = match End::new(&request.range_end) {
@@ -53,7 +53,7 @@ impl Store {
         };
         let watch = self.watches.insert(stream, id, &request, next, self.now);
         if next > self.revision && !self.watches.paused.contains(&stream) {
-            // What others were not told of yet is before its time.
+            // Events that are still pending for other watches precede this watch's start.
             self.watches.set_synced(watch);
         }
         self.answer(
@@ -65,7 +65,7 @@ impl Store {
         );
     }
 
-    /// Ends a watch. Says whether there was one; then an answer comes.
+    /// Cancels a watch. Returns whether it existed; if so, a response with `canceled` set follows.
     pub fn cancel_watch(&mut self, stream: StreamId, id: i64) -> bool {
         let Some(watch) = self.watches.find(stream, id) else {
             return false;
@@ -81,7 +81,7 @@ impl Store {
         true
     }
 
-    /// A stream has ended, and its watches with it. Nothing more comes for it.
+    /// Closes a stream: removes its watches and drops its pending outputs.
     pub fn close_stream(&mut self, stream: StreamId) {
         for watch in self.watches.of_stream(stream) {
             self.watches.remove(watch);
@@ -92,7 +92,8 @@ impl Store {
         self.outputs.retain(of_others);
     }
 
-    /// A stream takes nothing for a while. Its watches keep their places, and cost nothing until [`resume_stream`](Self::resume_stream).
+    /// Pauses a stream, for backpressure. Its watches keep their positions, and cost nothing until
+    /// [`resume_stream`](Self::resume_stream).
     pub fn pause_stream(&mut self, stream: StreamId) {
         self.watches.paused.insert(stream);
         for watch in self.watches.of_stream(stream) {
@@ -100,18 +101,20 @@ impl Store {
         }
     }
 
-    /// A stream takes news again: what it missed comes first, or word that it is forgotten.
+    /// Resumes a paused stream. Each watch first gets the events that it missed, or is canceled if they have been
+    /// compacted.
     pub fn resume_stream(&mut self, stream: StreamId) {
         self.watches.paused.remove(&stream);
     }
 
-    /// Asks how far the watches of a stream are. One answer for all of them, numbered -1, says that they were told of everything up to its
-    /// revision. If one of them is behind, there is none: ask again.
+    /// Requests a progress notification for a stream. One response with watch ID -1 confirms that all its watches have
+    /// received every event up to the response's revision. If a watch is still behind, there is no response: request
+    /// again.
     pub fn request_progress(&mut self, stream: StreamId) {
         self.progress.insert(stream);
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         loop {
             if let Some(output) = self.outputs.pop_front() {
@@ -136,7 +139,7 @@ impl Store {
         }
     }
 
-    /// Appends all outputs to `into`: one call for a loop of them.
+    /// Appends all outputs to `into`, like calling [`poll`](Self::poll) in a loop.
     pub fn drain(&mut self, into: &mut Vec<Output>) {
         while let Some(output) = self.poll() {
             into.push(output);
@@ -155,9 +158,9 @@ impl Store {
         self.outputs.push_back(Output::News { stream, response });
     }
 
-    /// Tells those who are up to date of the next revision in which there is something for one of them.
+    /// Sends the synced watches the next revision that has events for any of them.
     fn tell(&mut self) {
-        // Whom it concerns, and what; in the order of changes for each.
+        // Pairs of watch and version, in log order for each watch.
         let mut news: Vec<(Slot, Slot)> = Vec::new();
         let mut found = Vec::new();
         let (from, mut until) = (self.history.position(self.told + 1), self.revision);
@@ -198,14 +201,14 @@ impl Store {
         }
     }
 
-    /// What a change is to a watch, unless it leaves it out.
+    /// Converts a change to an event for a watch. Returns `None` if the watch filters it out.
     fn event(&self, watch: Slot, version: Slot) -> Option<Event> {
         let (watch, change) = (self.watches.get(watch), self.history.get(version));
         let deletion = change.is_deletion();
         if deletion && watch.no_delete || !deletion && watch.no_put {
             return None;
         }
-        // It is looked up in the revision before, if that is not forgotten.
+        // The previous value is read at the preceding revision, unless that has been compacted.
         let known = watch.prev_kv && change.main > self.compacted && change.create != change.main;
         let before = || self.history.at(&self.keys, change.key, change.main - 1);
         Some(Event {
@@ -250,7 +253,7 @@ impl Store {
         }
     }
 
-    /// Tells one that is behind what it missed, as much as goes into an answer.
+    /// Sends an unsynced watch the events that it missed, up to one batch.
     fn catch_up(&mut self, watch: Slot) {
         let wanted = self.watches.get(watch);
         let (next, stream, watch_id) = (wanted.next, wanted.stream, wanted.id);
@@ -262,7 +265,7 @@ impl Store {
                     watch_id,
                     canceled: true,
                     compact_revision: self.compacted,
-                    // It has no header: what it says is no progress.
+                    // The header stays empty, so that this is not mistaken for progress.
                     ..WatchResponse::default()
                 },
             );
@@ -293,7 +296,7 @@ impl Store {
         }
     }
 
-    /// Tells those who wait for it that nothing happened.
+    /// Sends the periodic progress notifications that are due.
     pub(super) fn notify(&mut self) {
         let every = self.config.progress_notify_ms;
         while let Some(watch) = self.watches.next_notified(self.now, every) {
@@ -307,7 +310,7 @@ impl Store {
     }
 }
 
-/// An answer, cut between its events where it is too long; never within one.
+/// Splits a response into fragments of at most `most` bytes. A single event is never split.
 fn in_parts(mut whole: WatchResponse, most: usize) -> Vec<WatchResponse> {
     let size = |kv: &KeyValue| kv.key.len() + kv.value.len() + 32;
     let mut parts: Vec<WatchResponse> = Vec::new();

@@ -1,4 +1,4 @@
-//! Any client, for those who drive several kinds alike.
+//! One enum for all client recipes, so that one driver can run any of them.
 
 use super::cache::WatchCache;
 use super::call::CallFailure;
@@ -13,10 +13,10 @@ use crate::hash::{Unicode, of_text_in};
 use crate::revision::message::WatchResponse;
 use crate::revision::request::{Request, Response};
 
-/// A client, whichever it is: all are driven alike.
+/// Any client recipe, behind the driver methods that all recipes share.
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[allow(missing_docs, reason = "each is what it is called")]
+#[allow(missing_docs, reason = "each variant is named after its type")]
 #[non_exhaustive]
 pub enum Client {
     Session(Session),
@@ -45,17 +45,17 @@ macro_rules! each {
 }
 
 impl Client {
-    /// The answer to an [`Output::Call`]. One that came too late is passed over.
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         each!(self, client => client.answer(id, answer, now));
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         each!(self, client => client.asked(id))
     }
 
-    /// News of the watch that was asked for last. It is nothing to a client that has none.
+    /// Handles a response on the stream of the latest [`Output::Watch`]. Recipes that do not watch ignore it.
     pub fn watched(&mut self, response: &WatchResponse, now: u64) {
         match self {
             Self::Session(_) | Self::Stm(_) | Self::Worker(_) => {}
@@ -73,7 +73,7 @@ impl Client {
         }
     }
 
-    /// The stream of the watch is lost, or could not be made.
+    /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self, now: u64) {
         match self {
             Self::Session(_) | Self::Stm(_) | Self::Worker(_) => {}
@@ -91,7 +91,7 @@ impl Client {
         }
     }
 
-    /// The session that a lock or a candidate rests on has ended, or must be thought to have.
+    /// Call this when the session of a lock or a candidate has ended, or may have. Other recipes ignore it.
     pub fn session_ended(&mut self) {
         match self {
             Self::Mutex(client) => client.session_ended(),
@@ -100,29 +100,30 @@ impl Client {
         }
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         each!(self, client => client.tick(now));
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         each!(self, client => client.next_tick_ms())
     }
 
-    /// Makes a lock over `name` of a session, as [`Mutex::with_session`]: for who drives it already.
+    /// Converts a session into a lock on `name`, like [`Mutex::with_session`], for a driver that already runs the
+    /// session.
     ///
     /// # Errors
-    /// [`Failure::NoSession`] if it is something else.
+    /// [`Failure::NoSession`] if the client is not a session.
     pub fn become_mutex(&mut self, name: &[u8]) -> Result<(), Failure> {
         *self = Mutex::with_session(name, self.take_session()?).into();
         Ok(())
     }
 
-    /// Makes a candidate of a session, likewise.
+    /// Converts a session into a candidate in the election `name`, like [`Election::with_session`].
     ///
     /// # Errors
-    /// [`Failure::NoSession`] if it is something else.
+    /// [`Failure::NoSession`] if the client is not a session.
     pub fn become_election(&mut self, name: &[u8]) -> Result<(), Failure> {
         *self = Election::with_session(name, self.take_session()?).into();
         Ok(())
@@ -135,7 +136,8 @@ impl Client {
         }
     }
 
-    /// As [`Mutex::set_patience_ms`], of locks, candidates and observers. Trackers have it in their settings.
+    /// Sets the watch idle timeout of a lock, candidate or observer, in milliseconds; see [`Mutex::set_patience_ms`].
+    /// Other recipes ignore it. Trackers have their own setting.
     pub fn set_patience_ms(&mut self, milliseconds: u64) {
         match self {
             Self::Mutex(client) => client.set_patience_ms(milliseconds),
@@ -145,7 +147,7 @@ impl Client {
         }
     }
 
-    /// The session that it is, or that a lock or a candidate has of its own.
+    /// Returns the client itself if it is a session, or the session that a lock or a candidate owns.
     pub fn session(&self) -> Option<&Session> {
         match self {
             Self::Session(session) => Some(session),
@@ -155,7 +157,7 @@ impl Client {
         }
     }
 
-    /// As [`session`](Self::session), to be begun or closed.
+    /// Returns the [`session`](Self::session) mutably, so that it can be started or closed.
     pub fn session_mut(&mut self) -> Option<&mut Session> {
         match self {
             Self::Session(session) => Some(session),
@@ -165,18 +167,18 @@ impl Client {
         }
     }
 
-    /// Whether requests wait for a new token: the last one was refused because its own is not valid any more. Get one with
-    /// `/v3/auth/authenticate`; they are sent again by themselves.
+    /// Returns whether the last request was rejected for a missing or invalid auth token. Get a new token from
+    /// `/v3/auth/authenticate`; the request is retried automatically.
     pub fn needs_token(&self) -> bool {
         each!(self, client => client.needs_token())
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         each!(self, client => client.poll())
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         self.state_hash_in(Unicode::V17)
     }

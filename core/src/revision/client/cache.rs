@@ -1,4 +1,4 @@
-//! A copy of a range of keys that follows etcd: reads and watches of one's own, without asking.
+//! A local copy of a key range, kept current by a watch. It serves reads and watches without a round trip to etcd.
 
 use super::call::{CallFailure, Caller};
 use super::output::Output;
@@ -16,9 +16,9 @@ use crate::revision::watch::StreamId;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct CacheConfig {
-    /// What is followed.
+    /// The key range to cache, and the settings of its watch.
     pub tracker: TrackerConfig,
-    /// How many revisions are kept, for reads of the past and for watches that are behind. Default 2,048.
+    /// The number of revisions kept, for historical reads and lagging watches. Default 2,048.
     pub window: i64,
 }
 
@@ -31,14 +31,16 @@ impl Default for CacheConfig {
     }
 }
 
-/// How old what is read may be before it is asked whether there is more.
+/// The maximum idle time in milliseconds before the cache sends a progress request.
 const FRESH_MS: u64 = 1_000;
 
-/// A store that follows etcd's for a range of keys. It reads as [`Store`] does, at each revision of its window, and has watches of its own:
-/// one that does not keep up is told that what it wants is forgotten, and holds nobody up.
+/// A local copy of a range of etcd's keys, kept current by a watch. It serves reads like a [`Store`], at any revision
+/// in its window, and serves local watches. A local watch that falls behind the window is canceled as compacted, and
+/// does not delay others.
 ///
-/// Drive it as a [`WatchTracker`]. What it says changed is in the store already. Each second without news it asks how far etcd is, or more often
-/// if [`TrackerConfig::progress_ms`] says so: so what is read is hardly older, also while nothing happens to its keys.
+/// Drive it like a [`WatchTracker`]. Reported changes are already in the copy. It sends a progress request after each
+/// idle second, or sooner if [`TrackerConfig::progress_ms`] is lower, so reads are only about that stale even while its
+/// keys do not change.
 #[serde_names("WatchCache window tracker store refresh")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -50,22 +52,22 @@ pub struct WatchCache {
     refresh: Added<Option<Refresh>, 3>,
 }
 
-/// How often the watch is asked how far it is while somebody waits: etcd does not answer while it is catching up.
+/// The interval in milliseconds between progress requests during a refresh. etcd ignores them while a watch catches up.
 const HURRY_MS: u64 = 100;
 
-/// The wish to be as far as etcd is.
+/// The state of a request to catch up with etcd's current revision.
 #[pinned("Refresh caller wanted output")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 struct Refresh {
     caller: Caller,
-    /// The revision that is waited for, and when the watch is asked next.
+    /// The revision to reach, and the time of the next progress request.
     wanted: Option<(i64, u64)>,
     output: Option<Output>,
 }
 
 impl WatchCache {
-    /// Begins to follow. Until [`as_of`](Self::as_of) gives a revision of more than 0 there is nothing.
+    /// Creates a cache and starts loading it. It is empty until [`as_of`](Self::as_of) returns a revision above 0.
     pub fn new(config: CacheConfig) -> Self {
         let tracker = TrackerConfig {
             progress_ms: config.tracker.progress_ms.map(|every| every.min(FRESH_MS)),
@@ -79,8 +81,9 @@ impl WatchCache {
         }
     }
 
-    /// Has it catch up with etcd, also if nothing happens to its keys. After [`Output::Answered`], a read sees every write that was done before
-    /// the last call of this. The driver has to carry out [`Output::RequestProgress`].
+    /// Catches up with etcd's current revision, even if the cached keys have not changed. After [`Output::Answered`],
+    /// reads see every write that completed before the last call to this method. The driver must handle
+    /// [`Output::RequestProgress`].
     pub fn refresh(&mut self) {
         let refresh = self.refresh.get_or_insert_with(|| Refresh {
             caller: Caller::with_odd_ids(),
@@ -103,7 +106,7 @@ impl WatchCache {
         }
     }
 
-    /// As [`WatchTracker::answer`].
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         let Some(refresh) = self.refresh.as_mut().filter(|_| Caller::is_odd(id)) else {
             return self.tracker.answer(id, answer, now);
@@ -116,17 +119,17 @@ impl WatchCache {
         self.hurry(now);
     }
 
-    /// As [`WatchTracker::watched`].
+    /// Handles a response on the stream of the latest [`Output::Watch`].
     pub fn watched(&mut self, response: &WatchResponse, now: u64) {
         self.tracker.watched(response, now);
     }
 
-    /// As [`WatchTracker::watch_lost`].
+    /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self, now: u64) {
         self.tracker.watch_lost(now);
     }
 
-    /// As [`WatchTracker::tick`].
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         self.tracker.tick(now);
         self.store.tick(now);
@@ -138,7 +141,7 @@ impl WatchCache {
         self.hurry(now);
     }
 
-    /// As [`WatchTracker::next_tick_ms`].
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         self.tracker
             .next_tick_ms()
@@ -152,7 +155,7 @@ impl WatchCache {
             .min()
     }
 
-    /// As [`Mutex::needs_token`](super::Mutex::needs_token).
+    /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
         self.tracker.needs_token()
             || self
@@ -161,14 +164,14 @@ impl WatchCache {
                 .is_some_and(|refresh| refresh.caller.needs_token())
     }
 
-    /// As [`WatchTracker::asked`].
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.tracker
             .asked(id)
             .or_else(|| self.refresh.as_ref()?.caller.asked(id))
     }
 
-    /// The next thing to do, or `None` when there is nothing. What changed is in the copy when it is given out.
+    /// Returns the next output, or `None` if there is none. Changes are applied to the copy before they are returned.
     pub fn poll(&mut self) -> Option<Output> {
         let Some(output) = self.tracker.poll() else {
             let refresh = self.refresh.as_mut()?;
@@ -180,7 +183,7 @@ impl WatchCache {
         match &output {
             Output::Restarted { .. } => {
                 self.store.restart_mirror();
-                // What is waited for is of another history.
+                // The awaited revision belongs to the old history.
                 if self.refresh.as_ref().is_some_and(|refresh| refresh.wanted.is_some()) {
                     self.refresh();
                 }
@@ -196,47 +199,49 @@ impl WatchCache {
         Some(output)
     }
 
-    /// The copy, to be read.
+    /// Returns the local copy, for reading.
     pub fn store(&self) -> &Store {
         &self.store
     }
 
-    /// Up to which revision of etcd's it goes, and when that was heard: how old what is read can be.
+    /// Returns the copy's revision, and the time in milliseconds at which it was last known to be current.
     pub fn as_of(&self) -> (i64, u64) {
         (self.store.revision(), self.tracker.heard_ms())
     }
 
-    /// Whether a read sees everything up to a revision. To read what is true now, [`refresh`](Self::refresh) first.
+    /// Returns whether reads see all changes up to `revision`. For a linearizable read, [`refresh`](Self::refresh)
+    /// first.
     pub fn has(&self, revision: i64) -> bool {
         self.store.revision() >= revision
     }
 
-    /// Makes a watch on the copy, as [`Store::watch`].
+    /// Creates a local watch on the copy, like [`Store::watch`]. Its responses come from
+    /// [`poll_watches`](Self::poll_watches).
     pub fn watch(&mut self, stream: StreamId, request: &WatchCreateRequest) {
         self.store.watch(stream, request);
     }
 
-    /// As [`Store::close_stream`].
+    /// Closes a local watch stream, like [`Store::close_stream`].
     pub fn close_stream(&mut self, stream: StreamId) {
         self.store.close_stream(stream);
     }
 
-    /// As [`Store::pause_stream`].
+    /// Pauses a local watch stream, like [`Store::pause_stream`].
     pub fn pause_stream(&mut self, stream: StreamId) {
         self.store.pause_stream(stream);
     }
 
-    /// As [`Store::resume_stream`].
+    /// Resumes a paused local watch stream, like [`Store::resume_stream`].
     pub fn resume_stream(&mut self, stream: StreamId) {
         self.store.resume_stream(stream);
     }
 
-    /// What the watches on the copy are told.
+    /// Returns the next response for the local watches, or `None` if there is none.
     pub fn poll_watches(&mut self) -> Option<News> {
         self.store.poll()
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         self.state_hash_in(Unicode::V17)
     }

@@ -1,48 +1,49 @@
-//! One request at a time, tried again until it is answered.
+//! One request at a time, retried with backoff until it gets a response.
 
 use crate::added::Added;
 use crate::hash::pinned;
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::request::{Request, Response};
 
-/// A request to be sent.
+/// A request for the driver to send to etcd.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Call {
-    /// What to answer with.
+    /// The call ID, to pass to `answer` with the result.
     pub id: u64,
-    /// What to send.
+    /// The request to send.
     pub request: Request,
 }
 
-/// Why a request has no answer.
+/// The reason that a call has no successful response.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum CallFailure {
-    /// The connection failed, or time ran out: it may have been carried out, and may not. It is sent again after a while.
-    #[error("the request has no answer")]
+    /// The connection failed or timed out, so the request may or may not have been applied. It is retried after a
+    /// delay.
+    #[error("the request got no response")]
     Lost,
-    /// The server refused it.
+    /// The server rejected the request.
     #[error(transparent)]
     Refused(#[from] Error),
 }
 
-/// The first wait, in milliseconds. Each is twice as long as the one before, up to [`LONGEST`].
+/// The first backoff in milliseconds. It doubles with each retry, up to [`LONGEST`].
 const FIRST: u64 = 50;
 const LONGEST: u64 = 2_000;
 
-/// What a machine has asked, and when it asks again.
+/// A machine's pending request and its retry timer.
 #[pinned("Caller last pending again_at wait needs_token")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Caller {
-    /// The number of the last call. One machine may have two callers: then one has the odd ones, the other the even ones.
+    /// The ID of the last call. IDs advance by 2, so that two callers in one machine can use the odd and the even IDs.
     last: u64,
     pending: Option<Request>,
     again_at: Option<u64>,
     wait: u64,
-    /// Whether the last answer was that the token is not valid any more.
+    /// Whether the last response rejected the auth token.
     #[cfg_attr(feature = "serde", serde(default))]
     needs_token: Added<bool>,
 }
@@ -63,14 +64,15 @@ impl Caller {
         id % 2 == 1
     }
 
-    /// Sends a request. Whatever was asked before is of no account any more.
+    /// Starts a call, superseding any pending one.
     pub(super) fn call(&mut self, request: Request) -> Call {
         (self.pending, self.again_at, self.wait) = (Some(request.clone()), None, 0);
         self.last += 2;
         Call { id: self.last, request }
     }
 
-    /// The answer, unless it is to a question that is over, or there is none yet: what passes by itself is asked again.
+    /// Returns the result of the pending call. Returns `None` for a stale `id`, and after a retryable error, for which
+    /// it schedules a retry.
     pub(super) fn answered(
         &mut self,
         id: u64,
@@ -80,7 +82,7 @@ impl Caller {
         self.answered_unless(id, answer, now, |error| error.class() == ErrorClass::Final)
     }
 
-    /// The same, where only some refusals end it.
+    /// Like `answered`, but `is_final` decides which errors end the call.
     pub(super) fn answered_unless(
         &mut self,
         id: u64,
@@ -109,12 +111,12 @@ impl Caller {
         None
     }
 
-    /// Whether a request has no answer yet.
+    /// Returns whether a request is pending.
     pub(super) fn is_asking(&self) -> bool {
         self.pending.is_some()
     }
 
-    /// Whether some try of the last request has no answer that says what became of it.
+    /// Returns whether an attempt of the last request had an unknown outcome.
     pub(super) fn is_in_doubt(&self) -> bool {
         self.wait != 0
     }
@@ -123,7 +125,7 @@ impl Caller {
         *self.needs_token
     }
 
-    /// The request again, if its time has come.
+    /// Returns the retry of the pending request, if it is due.
     pub(super) fn due(&mut self, now: u64) -> Option<Call> {
         self.again_at.take_if(|at| *at <= now)?;
         self.last += 2;
@@ -131,7 +133,7 @@ impl Caller {
         Some(Call { id: self.last, request })
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub(super) fn asked(&self, id: u64) -> Option<&Request> {
         self.pending.as_ref().filter(|_| id == self.last)
     }

@@ -1,4 +1,4 @@
-//! An election: candidates queue, and whoever is first leads. Its value is there for all to see.
+//! Leader election: candidates form a queue, and the first is the leader. Any client can read the leader's value.
 
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
@@ -18,25 +18,27 @@ use crate::revision::message::{
 use crate::revision::range::prefix_end;
 use crate::revision::request::{Request, Response};
 
-/// A candidate for a name. See [`Mutex`](super::Mutex): it works alike.
+/// A candidate in a named leader election. It is driven like a [`Mutex`](super::Mutex).
 #[pinned("Election name place caller outputs")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Election {
     name: Vec<u8>,
     pub(super) place: Place,
-    /// For what a leader says.
+    /// The caller for proclamations.
     caller: Caller,
     outputs: VecDeque<Output>,
 }
 
 impl Election {
-    /// A candidate by a lease that somebody else keeps alive. Nothing is asked yet. Without a lease, which is 0, it cannot become one.
+    /// Creates a candidate that uses a lease kept alive elsewhere. It sends nothing yet. With lease ID 0, a campaign
+    /// fails.
     pub fn new(name: &[u8], lease: i64) -> Self {
         Self::of(name, Place::new(name, lease, Confirm::No))
     }
 
-    /// A candidate with a session of its own, which lasts as long as it is one. A lease that the session has already is taken along.
+    /// Creates a candidate that owns a session, which runs from campaigning until resigning. If the session already has
+    /// a lease, the candidate uses it.
     pub fn with_session(name: &[u8], session: Session) -> Self {
         Self::of(name, Place::with_session(name, session, Confirm::No))
     }
@@ -50,24 +52,26 @@ impl Election {
         }
     }
 
-    /// As [`Mutex::set_patience_ms`](super::Mutex::set_patience_ms).
+    /// Sets the watch idle timeout in milliseconds. After waiting this long, the candidate reads the queue again, in
+    /// case its watch is dead. Default 30,000.
     pub fn set_patience_ms(&mut self, milliseconds: u64) {
         self.place.set_patience(milliseconds);
     }
 
-    /// Goes on as the leader that [`leader_key`](Self::leader_key) named: for a program that was started anew. Without a lease it leads nobody.
+    /// Resumes leadership after a restart, from a saved [`leader_key`](Self::leader_key). If its lease ID is 0, the
+    /// result is not a leader.
     pub fn resume(leader: LeaderKey) -> Self {
         let mut election = Self::new(&leader.name, leader.lease);
         election.place.resume(leader.key, leader.rev);
         election
     }
 
-    /// Becomes a candidate with a value, and waits until it is elected.
+    /// Joins the election with a value. [`Output::Elected`] follows when this candidate wins.
     pub fn campaign(&mut self, value: &[u8]) {
         self.place.join(value, false);
     }
 
-    /// Puts another value in place of the leader's.
+    /// Updates the leader's value without a new election. Emits [`Output::Proclaimed`], or [`Output::NotLeader`].
     pub fn proclaim(&mut self, value: &[u8]) {
         if !self.is_leader() {
             return self.outputs.push_back(Output::NotLeader);
@@ -86,12 +90,12 @@ impl Election {
         self.outputs.push_back(Output::NotLeader);
     }
 
-    /// Stops to lead, or to be a candidate.
+    /// Gives up leadership, or withdraws the candidacy.
     pub fn resign(&mut self) {
         self.place.leave();
     }
 
-    /// The answer to an [`Output::Call`]. One that came too late is passed over.
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         if !Caller::is_odd(id) {
             return self.place.answer(id, answer, now);
@@ -110,22 +114,22 @@ impl Election {
         }
     }
 
-    /// News of the watch that was asked for last.
+    /// Handles a response on the stream of the latest [`Output::Watch`].
     pub fn watched(&mut self, response: &WatchResponse) {
         self.place.watched(response);
     }
 
-    /// The connection of the watch is lost.
+    /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self) {
         self.place.watch_lost();
     }
 
-    /// The session has ended, or must be thought to have: it leads no more.
+    /// Call this when the lease's session has ended, or may have. Leadership or candidacy is lost.
     pub fn session_ended(&mut self) {
         self.place.session_ended();
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         self.place.tick(now);
         if let Some(call) = self.caller.due(now) {
@@ -133,7 +137,7 @@ impl Election {
         }
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         self.place
             .next_tick_ms()
@@ -142,7 +146,7 @@ impl Election {
             .min()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         if let Some(output) = self.outputs.pop_front() {
             return Some(output);
@@ -160,22 +164,22 @@ impl Election {
         })
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.place.asked(id).or_else(|| self.caller.asked(id))
     }
 
-    /// As [`Mutex::needs_token`](super::Mutex::needs_token).
+    /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
         self.place.needs_token() || self.caller.needs_token()
     }
 
-    /// Whether it leads, as far as is known.
+    /// Returns whether this candidate is the leader, as far as it knows.
     pub fn is_leader(&self) -> bool {
         self.place.is_first()
     }
 
-    /// The key by which it leads, or will.
+    /// Returns the key that identifies this candidate as the leader, now or once it is elected.
     pub fn leader_key(&self) -> LeaderKey {
         LeaderKey {
             name: self.name.clone(),
@@ -185,37 +189,37 @@ impl Election {
         }
     }
 
-    /// A condition for transactions: they do nothing if it does not lead any more.
+    /// Returns a transaction comparison that holds only while this candidate is the leader.
     pub fn guard(&self) -> Compare {
         self.place.guard()
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
 }
 
-/// Somebody who wants to know who leads, without being a candidate.
+/// A client that follows the leader of an election without being a candidate.
 #[pinned("Observer prefix leader known caller outputs silence failed")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Observer {
     prefix: Vec<u8>,
     leader: Option<KeyValue>,
-    /// Whether anything was said yet.
+    /// Whether a leader, or the absence of one, has been reported yet.
     known: bool,
     caller: Caller,
     outputs: VecDeque<Output>,
     #[cfg_attr(feature = "serde", serde(default))]
     silence: Added<Silence>,
-    /// Whether it gave up.
+    /// Whether the observer stopped after a permanent error.
     #[cfg_attr(feature = "serde", serde(default))]
     failed: Added<bool>,
 }
 
 impl Observer {
-    /// Observes an election from now on.
+    /// Creates an observer of the election `name`. It starts immediately.
     pub fn new(name: &[u8]) -> Self {
         let mut observer = Self {
             prefix: [name, b"/"].concat(),
@@ -230,7 +234,8 @@ impl Observer {
         observer
     }
 
-    /// As [`Mutex::set_patience_ms`](super::Mutex::set_patience_ms).
+    /// Sets the watch idle timeout in milliseconds. After watching this long, the observer reads the leader again, in
+    /// case its watch is dead. Default 30,000.
     pub fn set_patience_ms(&mut self, milliseconds: u64) {
         self.silence.set_patience(milliseconds);
     }
@@ -255,7 +260,7 @@ impl Observer {
         }
     }
 
-    /// The answer to an [`Output::Call`]. One that came too late is passed over.
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         let response = match self.caller.answered(id, answer, now) {
             Some(Ok(Response::Range(response))) => response,
@@ -266,7 +271,7 @@ impl Observer {
             _ => return,
         };
         let leader = response.kvs.into_iter().next();
-        // Whoever leads may say something else, or go; if nobody does, anybody may come.
+        // Watch the leader's key for a new value or its deletion. Without a leader, watch for any candidate.
         let (key, range_end) = match &leader {
             Some(leader) => (leader.key.to_vec(), Vec::new()),
             None => (self.prefix.clone(), prefix_end(&self.prefix)),
@@ -281,7 +286,7 @@ impl Observer {
         }));
     }
 
-    /// News of the watch that was asked for last.
+    /// Handles a response on the stream of the latest [`Output::Watch`].
     pub fn watched(&mut self, response: &WatchResponse) {
         if response.canceled {
             return self.watch_lost();
@@ -298,14 +303,14 @@ impl Observer {
         }
     }
 
-    /// The connection of the watch is lost.
+    /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self) {
         if self.is_watching() && self.silence.is_lost() {
             self.look();
         }
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         if let Some(call) = self.caller.due(now) {
             self.outputs.push_back(Output::Call(call));
@@ -315,7 +320,7 @@ impl Observer {
         }
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         match self.is_watching() {
             true => Some(self.silence.next_tick_ms()),
@@ -327,27 +332,27 @@ impl Observer {
         !self.caller.is_asking() && !*self.failed
     }
 
-    /// As [`Mutex::needs_token`](super::Mutex::needs_token).
+    /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
         self.caller.needs_token()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.caller.asked(id)
     }
 
-    /// Who leads, as far as is known.
+    /// Returns the last known leader's key and value, or `None` if no leader is known.
     pub fn leader(&self) -> Option<&KeyValue> {
         self.leader.as_ref()
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }

@@ -1,14 +1,15 @@
-//! What clients of etcd do, without the connections: leases that are kept alive, locks, elections, transactions that are tried again, and
-//! watches that miss nothing.
+//! etcd's client-side recipes, without IO: sessions that keep a lease alive, locks, elections, retried transactions
+//! (STM) and watches that survive reconnects.
 //!
-//! Each is a machine that says which requests to send, and is told their answers. Keys and requests are those of etcd's Go client
-//! (`client/v3/concurrency`), so that a lock of ours and one of `etcdctl lock` stand in one queue.
+//! Each recipe is a machine that emits requests and is given their responses. Keys and requests match those of etcd's
+//! Go client (`client/v3/concurrency`), so a [`Mutex`] and `etcdctl lock` wait in the same queue.
 //!
 //! # Contract
 //!
-//! Drain `poll` until it returns `None`, and do what the [`Output`]s say. Send each [`Call`] to etcd, by its gateway
-//! ([`Request::path`](super::Request::path)) or otherwise, and hand what came of it to `answer`. Time is milliseconds of any clock that does
-//! not go back; call `tick` at `next_tick_ms`, and first of all after a long sleep. [`Client`] is any of them, for one loop that drives them all.
+//! Call `poll` until it returns `None`, and handle each [`Output`]. Send each [`Call`] to etcd, through its gateway
+//! ([`Request::path`](super::Request::path)) or otherwise, and pass the result to `answer`. Times are milliseconds of
+//! any monotonic clock. Call `tick` at `next_tick_ms`, and before anything else after a long pause. [`Client`] wraps
+//! any recipe, so that one loop can drive them all.
 
 mod any;
 mod cache;

@@ -1,4 +1,4 @@
-//! A lock that queues behind those of etcd's other clients, and the token that keeps a late holder out.
+//! A distributed lock that shares its queue with etcd's other clients, and fencing tokens that keep stale holders out.
 
 use super::call::CallFailure;
 use super::output::Output;
@@ -8,16 +8,17 @@ use crate::hash::{self, pinned, serde_names};
 use crate::revision::message::{Compare, WatchResponse};
 use crate::revision::request::{Request, Response};
 
-/// A lock over a name. It is held by a lease, which has to be kept alive.
+/// A named distributed lock. It is held through a lease, which must be kept alive.
 ///
-/// Give it a [`Session`], and it does that itself: it waits for the lease, says [`Failure::SessionExpired`](super::Failure::SessionExpired) when
-/// that can have ended, and gives it back with the lock.
+/// A lock that owns a [`Session`] manages the lease itself. It waits for the lease, fails with
+/// [`Failure::SessionExpired`](super::Failure::SessionExpired) when the lease may have expired, and revokes it on
+/// unlock.
 ///
 /// ```
 /// use quorate::revision::client::{Mutex, Output, Session, SessionConfig};
 /// use quorate::revision::{Config, Store};
 ///
-/// let mut store = Store::new(Config::default());                                    // here in place of etcd
+/// let mut store = Store::new(Config::default()); // a stand-in for etcd
 /// let session = Session::new(SessionConfig { ttl_s: 10, ..SessionConfig::default() });
 /// let mut mutex = Mutex::with_session(b"queue", session);
 /// mutex.lock();
@@ -25,14 +26,14 @@ use crate::revision::request::{Request, Response};
 ///     match output {
 ///         Output::Call(call) => mutex.answer(call.id, store.apply(&call.request, 0).map_err(Into::into), 0),
 ///         Output::Held { token, .. } => assert_eq!(token, 2),
-///         other => panic!("nobody else is there: {other:?}"),
+///         other => panic!("unexpected without contention: {other:?}"),
 ///     }
 /// }
 /// assert!(mutex.is_held());
 /// ```
 ///
-/// Several locks can share a lease: make each by its number, as soon as the session has said [`Output::Started`], and tell them when it ends
-/// ([`session_ended`](Self::session_ended)).
+/// Several locks can share a lease. Create each with the lease ID once the session has emitted [`Output::Started`], and
+/// call [`session_ended`](Self::session_ended) on each when the session ends.
 #[pinned("Mutex place")]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -41,9 +42,9 @@ pub struct Mutex {
 }
 
 impl Mutex {
-    /// A lock over `name` for a lease that somebody else keeps alive. Nothing is asked yet.
+    /// Creates a lock on `name` that uses a lease kept alive elsewhere. It sends nothing yet.
     ///
-    /// Lease 0 is none, which a session has that has not started. Such a lock cannot be taken: it says
+    /// Lease ID 0, which a session has before it starts, is invalid: locking fails with
     /// [`Failure::NoLease`](super::Failure::NoLease).
     pub fn new(name: &[u8], lease: i64) -> Self {
         Self {
@@ -51,66 +52,68 @@ impl Mutex {
         }
     }
 
-    /// A lock over `name` with a session of its own, which lasts as long as the lock is wanted. A lease that the session has already is taken
-    /// along.
+    /// Creates a lock on `name` that owns a session, which runs from locking until unlocking. If the session already
+    /// has a lease, the lock uses it.
     pub fn with_session(name: &[u8], session: Session) -> Self {
         Self {
             place: Place::with_session(name, session, Confirm::Yes),
         }
     }
 
-    /// Sets after how many milliseconds without news it looks whether it is its turn: the watch by which it would hear of that may be dead.
-    /// 30,000 if nobody does.
+    /// Sets the watch idle timeout in milliseconds. After waiting this long, the lock reads the queue again, in case
+    /// its watch is dead. Default 30,000.
     pub fn set_patience_ms(&mut self, milliseconds: u64) {
         self.place.set_patience(milliseconds);
     }
 
-    /// Takes the lock, and waits for it if somebody has it. Who has it already by the same lease has it again.
+    /// Acquires the lock, waiting if another session holds it. Succeeds without waiting if the same lease already holds
+    /// it.
     pub fn lock(&mut self) {
         self.place.join(b"", false);
     }
 
-    /// Takes the lock if nobody has it; else fails with [`Failure::Locked`](super::Failure::Locked).
+    /// Acquires the lock if it is free, and otherwise fails with [`Failure::Locked`](super::Failure::Locked).
     pub fn try_lock(&mut self) {
         self.place.join(b"", true);
     }
 
-    /// Gives the lock back, or stops to wait for it. It is not held from now on, and [`Output::Released`] says that others can have it.
+    /// Releases the lock, or stops waiting for it. The lock counts as not held immediately; [`Output::Released`]
+    /// follows once others can acquire it.
     pub fn unlock(&mut self) {
         self.place.leave();
     }
 
-    /// The answer to an [`Output::Call`]. One that came too late is passed over.
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         self.place.answer(id, answer, now);
     }
 
-    /// News of the watch that was asked for last.
+    /// Handles a response on the stream of the latest [`Output::Watch`].
     pub fn watched(&mut self, response: &WatchResponse) {
         self.place.watched(response);
     }
 
-    /// The connection of the watch is lost.
+    /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self) {
         self.place.watch_lost();
     }
 
-    /// The session has ended, or must be thought to have: the lock is lost.
+    /// Call this when the lease's session has ended, or may have. The lock is lost.
     pub fn session_ended(&mut self) {
         self.place.session_ended();
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         self.place.tick(now);
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         self.place.next_tick_ms()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         Some(match self.place.poll()? {
             Step::Call(call) => Output::Call(call),
@@ -122,38 +125,39 @@ impl Mutex {
         })
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.place.asked(id)
     }
 
-    /// Whether requests wait for a new token: the last one was refused because its own is not valid any more.
+    /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
         self.place.needs_token()
     }
 
-    /// Whether the lock is held, as far as is known.
+    /// Returns whether the lock is held, as far as this client knows.
     pub fn is_held(&self) -> bool {
         self.place.is_first()
     }
 
-    /// The key that stands for this holder. Empty as long as there is no lease.
+    /// Returns this client's key in the lock's queue. It is empty until there is a lease.
     pub fn key(&self) -> &[u8] {
         &self.place.key
     }
 
-    /// A condition for transactions: they do nothing if the lock is not held any more.
+    /// Returns a transaction comparison that holds only while this client holds the lock.
     pub fn guard(&self) -> Compare {
         self.place.guard()
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }
 }
 
-/// What a resource that a lock protects has to do, if it is not etcd itself: remember the greatest token, and refuse lesser ones.
+/// The fencing check for a lock-protected resource outside etcd. It remembers the highest token, and rejects lower
+/// ones.
 #[serde_names("Fence greatest")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -161,38 +165,39 @@ pub struct Fence {
     greatest: i64,
 }
 
-/// Somebody who held the lock later was here already.
+/// The error for a fencing token that is lower than one already admitted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("token {token} is stale: {greatest} was here")]
+#[error("stale fencing token {token}; the highest seen is {greatest}")]
 pub struct StaleToken {
-    /// The one that came.
+    /// The rejected token.
     pub token: i64,
-    /// The greatest so far.
+    /// The highest token admitted so far.
     pub greatest: i64,
 }
 
 impl StaleToken {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "stale_token"
     }
 }
 
 impl Fence {
-    /// One that has seen no token.
+    /// Creates a fence that has seen no token.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// The greatest token so far. Keep it with what is protected; after a restart, [`admit`](Self::admit) it to a new fence.
+    /// Returns the highest token admitted so far. Persist it with the protected data, and [`admit`](Self::admit) it to
+    /// a new fence after a restart.
     pub fn greatest(&self) -> i64 {
         self.greatest
     }
 
-    /// Lets a holder in, and keeps out all who held the lock before it.
+    /// Admits a lock holder's token. From then on, the tokens of earlier holders are rejected.
     ///
     /// # Errors
-    /// [`StaleToken`].
+    /// [`StaleToken`] if a higher token was already admitted.
     pub fn admit(&mut self, token: i64) -> Result<(), StaleToken> {
         let greatest = self.greatest;
         if token < greatest {

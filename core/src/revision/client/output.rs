@@ -1,4 +1,4 @@
-//! What clients want done, and what they say.
+//! The outputs and failures of the client recipes.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,170 +8,179 @@ use crate::hash::pinned;
 use crate::revision::error::Error;
 use crate::revision::message::{Event, KeyValue, LeaderKey, WatchCreateRequest};
 
-/// What a client wants done, or says. The first four are for the driver, and alike for all; of the others each client says its own.
+/// An action or an event from a client recipe. The first four variants are IO for the driver, and are common to all
+/// recipes. The others are events of specific recipes.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
-    /// Send a request, and hand over its answer with `answer`.
+    /// Send a request to etcd, and pass its result to `answer`.
     Call(Call),
-    /// Make a watch on a new stream, in place of the last one, and hand over all that comes with `watched`; or say `watch_lost`. The stream is
-    /// opened with the metadata [`HAS_LEADER`]: else a member that is cut off keeps it open and says nothing.
+    /// Create a watch on a new stream, replacing the previous stream. Pass each response to `watched`, and call
+    /// `watch_lost` if the stream breaks. Open the stream with the metadata [`HAS_LEADER`]; otherwise a partitioned
+    /// member keeps it open and sends nothing.
     Watch(WatchCreateRequest),
-    /// Ask on that stream how far the watch is.
+    /// Send a progress request on the watch stream.
     RequestProgress,
-    /// Close that stream.
+    /// Close the watch stream.
     EndWatch,
-    /// The lease of a [`Session`](super::Session) is there.
+    /// A [`Session`](super::Session) has obtained its lease.
     Started {
-        /// Its number.
+        /// The lease ID.
         lease: i64,
     },
-    /// A [`Session`](super::Session) is over. Nothing that rests on the lease holds any more: stop at once.
+    /// A [`Session`](super::Session) has ended. Immediately stop all work that depends on its lease.
     Ended {
-        /// Why.
+        /// The reason that the session ended.
         reason: EndReason,
     },
-    /// A [`Mutex`](super::Mutex) is held, or the number of a [`Worker`](super::Worker).
+    /// A [`Mutex`](super::Mutex) has acquired its lock, or a [`Worker`](super::Worker) its worker number.
     Held {
-        /// Greater than that of everybody who held it before: what the lock protects must refuse a lesser one ([`Fence`](super::Fence),
-        /// [`Mutex::guard`](super::Mutex::guard)). Without that a lock excludes nobody, for who held it may not know yet that it lost it.
+        /// The fencing token, which is greater than that of every earlier holder. The protected resource must reject
+        /// lower tokens ([`Fence`](super::Fence), [`Mutex::guard`](super::Mutex::guard)). Without that check there is
+        /// no mutual exclusion, because an earlier holder may not know yet that it lost the lock.
         token: i64,
-        /// The store's revision when that was found.
+        /// The store's revision when the acquisition was confirmed.
         revision: i64,
     },
-    /// A [`Mutex`](super::Mutex) is given back.
+    /// A [`Mutex`](super::Mutex) has released its lock, or a [`Worker`](super::Worker) its worker number.
     Released,
-    /// An [`Election`](super::Election) is won.
+    /// The candidate has won its [`Election`](super::Election).
     Elected {
-        /// By which key.
+        /// The key that identifies the new leader.
         leader: LeaderKey,
-        /// The store's revision when it became a candidate.
+        /// The store's revision when the candidate joined the election.
         revision: i64,
     },
-    /// The new value of a leader is there.
+    /// The leader's new value has been stored.
     Proclaimed {
-        /// Since which revision.
+        /// The revision of the write.
         revision: i64,
     },
-    /// It is no leader and no candidate any more, because it wanted so.
+    /// The candidate has resigned, and is now neither the leader nor a candidate.
     Resigned,
-    /// It does not lead: it wanted to say something, and somebody else does. The text of etcd's clients is `election: not leader`.
+    /// A proclamation failed, because the candidate is not the leader. etcd's clients report this as
+    /// `election: not leader`.
     NotLeader,
-    /// An [`Observer`](super::Observer) sees that somebody leads, or says something else; nobody, if there is no key.
+    /// An [`Observer`](super::Observer) has seen a change of the leader or of its value.
     Leader {
-        /// The leader's key.
+        /// The leader's key and value; absent if there is no leader.
         kv: Option<KeyValue>,
     },
-    /// What an [`Stm`](super::Stm) read last is known now: read it again. Or a [`WatchCache`](super::WatchCache) is as fresh as it was asked to be.
+    /// The pending read of an [`Stm`](super::Stm) has completed, so repeat the read to get its result. From a
+    /// [`WatchCache`](super::WatchCache), the refresh has completed.
     Answered,
-    /// An [`Stm`](super::Stm) is done.
+    /// An [`Stm`](super::Stm) transaction has committed.
     Committed {
-        /// In which revision, if it wrote something.
+        /// The revision of the commit, or the current revision if it wrote nothing.
         revision: i64,
     },
-    /// What an [`Stm`](super::Stm) read has changed: run it again from its first read. Its writes are forgotten.
+    /// An [`Stm`](super::Stm) transaction conflicted with another write. Its writes were discarded; run it again from
+    /// its first read.
     Conflict,
-    /// The commit of an [`Stm`](super::Stm) has no answer: it may be done, and may not. Look before it is run again.
+    /// The outcome of an [`Stm`](super::Stm) commit is unknown. Check whether it was applied before running it again.
     Unknown,
-    /// A [`WatchTracker`](super::WatchTracker) asks what there is, instead of going on.
+    /// A [`WatchTracker`](super::WatchTracker) is listing all its keys, because it has no revision to resume from.
     Relisting {
-        /// Why.
+        /// The reason for the listing.
         reason: RelistReason,
     },
-    /// All that changed in one revision. If `relisted`, all that changed since the last one: then several changes of a key are one, and
-    /// what was created and deleted meanwhile is not there.
+    /// All events of one revision. If `relisted` is set, the net changes since the last reported revision instead:
+    /// several changes to a key are merged, and keys that were created and deleted in between are missing.
     Changed {
-        /// Up to which revision everything is told now.
+        /// The revision up to which all changes have now been reported.
         revision: i64,
-        /// The changes, in order.
+        /// The events, in order.
         events: Vec<Event>,
-        /// Whether they are a difference between then and now.
+        /// Whether the events are a diff computed from a listing.
         relisted: bool,
     },
-    /// Nothing else happened up to that revision.
+    /// The watched keys had no further changes up to a revision.
     Progress {
-        /// Which.
+        /// The revision up to which all changes have now been reported.
         revision: i64,
     },
-    /// Revisions begin anew below the last one: the store was restored, or is another. The next changes are the difference.
+    /// The history was reset: the store was restored from a backup, or is a different cluster. The next changes are the
+    /// diff to the new state.
     Restarted {
-        /// Up to where everything was told.
+        /// The last revision reported from the old history.
         from: i64,
-        /// Where it is now.
+        /// The current revision of the new history.
         to: i64,
     },
-    /// The client gave up. It holds nothing, waits for nothing, and may be begun again.
+    /// The client has failed. It holds nothing, waits for nothing, and may be started again.
     Failed(Failure),
 }
 
-/// Why a session ended.
+/// The reason that a session ended.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum EndReason {
-    /// It was closed.
+    /// The application closed the session.
     Closed,
-    /// The server has no such lease any more.
+    /// The server reported that the lease no longer exists.
     Expired,
-    /// It was not heard in time that the lease lives on: it may have ended.
+    /// No keep-alive was acknowledged in time, so the lease may have expired.
     Unsure,
 }
 
-/// Why a tracker asks what there is.
+/// The reason that a watch tracker lists all its keys.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum RelistReason {
-    /// It begins.
+    /// The tracker is starting.
     Start,
-    /// What it wants next is forgotten.
+    /// The next revision that the tracker needs has been compacted.
     Compacted,
-    /// The server is behind what was told already: it was restored from a backup, or lost what it had. Or the member that watches is behind the
-    /// others, which are asked instead.
+    /// The cluster's revision is lower than one already reported, after a restore from backup or data loss. Or the
+    /// member that serves the watch lags behind the rest of the cluster.
     Behind,
-    /// It is another cluster.
+    /// The cluster ID has changed.
     OtherCluster,
 }
 
-/// Why a client gave up.
+/// The reason that a client recipe failed.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[non_exhaustive]
 pub enum Failure {
-    /// The lease ended, and its place in the queue with it. The text is that of etcd's clients.
+    /// The session's lease has expired, and the client lost its lock or its position in the queue. The text is that of
+    /// etcd's clients.
     #[error("mutex: session is expired")]
     SessionExpired,
-    /// Somebody else is first, and waiting was not asked for.
+    /// Another session holds the lock, and the client was asked not to wait.
     #[error("mutex: Locked by another session")]
     Locked,
-    /// The server ended the watch for good, and said why.
-    #[error("the watch was ended: {0}")]
+    /// The server canceled the watch permanently, with this reason.
+    #[error("the watch was canceled: {0}")]
     WatchEnded(String),
-    /// The server refused a request.
+    /// The server rejected a request.
     #[error(transparent)]
     Refused(#[from] Error),
-    /// There is no lease by which it could be held: a session has one as soon as it has said [`Output::Started`].
-    #[error("lease 0 is none: wait until the session has started, or give the session itself")]
+    /// The lock or candidate was created with lease ID 0. A session has a lease only after [`Output::Started`].
+    #[error("invalid lease ID 0: wait until the session has started, or pass the session itself")]
     NoLease,
-    /// What was to be a part of a lock or a candidate is no session, or is a part of one already.
-    #[error("expected a session that belongs to no lock and no candidate")]
+    /// The client to convert to a lock or a candidate is not a session, or already belongs to one.
+    #[error("expected a session that no lock or candidate owns")]
     NoSession,
-    /// A [`Worker`](super::Worker) cannot get a number.
-    #[error("every worker's number is taken, or what stands under NAME/until/ is no time")]
+    /// A [`Worker`](super::Worker) cannot get a worker number: all are taken, or the stored timestamp is invalid.
+    #[error("all worker numbers are taken, or NAME/until/ holds an invalid timestamp")]
     NoNumber,
 }
 
-/// What a stream of watches is opened with, as gRPC metadata: its name and its value. The server then ends the stream when it has lost its leader
-/// (`WithRequireLeader` of etcd's client). By the JSON gateway it is the header `Grpc-Metadata-hasleader`.
+/// The name and value of the gRPC metadata to open a watch stream with. It makes a member close the stream when it
+/// loses its leader (`WithRequireLeader` in etcd's client). On the JSON gateway, use the header
+/// `Grpc-Metadata-hasleader`.
 pub const HAS_LEADER: (&str, &str) = ("hasleader", "true");
 
 impl Failure {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::SessionExpired => "session_expired",

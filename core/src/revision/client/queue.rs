@@ -1,7 +1,8 @@
-//! A place in a queue of keys, as locks and elections have it: whoever's key was created first is first (`concurrency/key.go`).
+//! The queue of keys behind locks and elections. The key with the lowest create revision is first
+//! (`concurrency/key.go`).
 //!
-//! Each waits for the one before it alone, so that nobody is woken for nothing. A key is deleted only while it is the one that was made, so that a
-//! request that comes late takes nothing from whoever made it anew (`Election.Resign`).
+//! Each client watches only its predecessor, which avoids a thundering herd. A key is deleted only if its create
+//! revision still matches, so that a delayed request cannot delete a key that was created again (`Election.Resign`).
 
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;
@@ -22,10 +23,10 @@ use crate::revision::message::{
 use crate::revision::range::prefix_end;
 use crate::revision::request::{Request, Response};
 
-/// The calls of a place that has a session have greater numbers than those of the session.
+/// The lowest call ID of an entry that owns a session. The session's calls have lower IDs.
 const OWN_CALLS: u64 = 1 << 48;
 
-/// What a place in a queue wants done.
+/// An output of a queue entry.
 #[pinned("Call, Watch, EndWatch, First token revision, Left, Failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -33,7 +34,7 @@ pub(super) enum Step {
     Call(Call),
     Watch(WatchCreateRequest),
     EndWatch,
-    /// It is first: since the revision of its key, as it was found at the other.
+    /// The entry is first. `token` is its key's create revision, and `revision` the revision to report with it.
     First {
         token: i64,
         revision: i64,
@@ -42,7 +43,7 @@ pub(super) enum Step {
     Failed(Failure),
 }
 
-/// Whether who is first is asked with the request that makes the key: locks do, elections do not.
+/// Whether the request that creates the key also reads the head of the queue. Locks do this; elections do not.
 #[pinned("Yes, No")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -55,26 +56,27 @@ pub(super) enum Confirm {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
-    /// Out of the queue.
+    /// Not in the queue.
     Out,
-    /// The key is being made.
+    /// Creating the key.
     Joining,
-    /// It was there, and gets another value.
+    /// Updating the value of a key that already existed.
     Saying,
-    /// It is asked who stands before it.
+    /// Reading the predecessor.
     Looking,
-    /// It waits for the one before it to go.
+    /// Waiting for the predecessor to be deleted.
     Waiting,
-    /// It is asked whether the key is still there.
+    /// Checking that the entry's own key still exists.
     Confirming,
     First,
-    /// The key is being deleted.
+    /// Deleting the key.
     Leaving,
-    /// It is asked which key there is to be deleted: one that was made in an earlier life, or in doubt.
+    /// Reading the create revision of the key to delete, which an earlier run or a request of unknown outcome may have
+    /// created.
     Finding,
 }
 
-/// What is wanted as soon as what is under way has its answer.
+/// The action to take once the request in flight completes.
 #[pinned("Nothing, Leave, Join")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -85,13 +87,13 @@ enum Next {
     Join,
 }
 
-/// What came of a value that was to be put to the key.
+/// The result of updating the key's value.
 pub(super) enum Said {
-    /// It is there, since that revision.
+    /// The value was stored at this revision.
     Yes(i64),
-    /// The key has changed: it is to be tried again.
+    /// The key was modified in the meantime, so the update must be retried.
     Again,
-    /// The key is gone, or is another's.
+    /// The key was deleted, or created again by another client.
     Gone,
 }
 
@@ -108,31 +110,31 @@ pub(super) struct Place {
     value: Vec<u8>,
     confirm: Confirm,
     phase: Phase,
-    /// The revision in which the key was made: its place, and the fencing token.
+    /// The key's create revision: its position in the queue, and the fencing token.
     pub(super) token: i64,
-    /// That of the last answer.
+    /// The revision to report when the entry becomes first.
     revision: i64,
-    /// Whether it goes rather than wait.
+    /// Whether to leave the queue instead of waiting, as `try_lock` does.
     impatient: bool,
     caller: Caller,
     steps: VecDeque<Step>,
     #[cfg_attr(feature = "serde", serde(default))]
     next: Added<Next>,
-    /// Why it leaves, if nobody wanted it to.
+    /// The failure to report after leaving, if an error caused the entry to leave.
     #[cfg_attr(feature = "serde", serde(default))]
     failure: Added<Option<Failure>>,
-    /// The revision of the key's last change, as far as is known; 0 while it is as it was made.
+    /// The key's last known mod revision; 0 if it is unmodified since creation.
     #[cfg_attr(feature = "serde", serde(default))]
     changed: Added<i64>,
     #[cfg_attr(feature = "serde", serde(default))]
     silence: Added<Silence>,
-    /// That of its own, if it has one.
+    /// The session that the entry owns, if any.
     #[cfg_attr(feature = "serde", serde(default))]
     session: Added<Option<Box<Session>>>,
 }
 
 impl Place {
-    /// Out of the queue. Its key is `name/LEASE`, the lease in small hex digits.
+    /// Creates an entry that is not in the queue yet. Its key is `name/LEASE`, with the lease ID in lowercase hex.
     pub(super) fn new(name: &[u8], lease: i64, confirm: Confirm) -> Self {
         let mut place = Self {
             key: Vec::new(),
@@ -156,7 +158,7 @@ impl Place {
         place
     }
 
-    /// One whose lease is that of a session of its own, which lasts as long as the place is wanted.
+    /// Creates an entry that owns a session, which runs from joining until leaving.
     pub(super) fn with_session(name: &[u8], session: Session, confirm: Confirm) -> Self {
         let lease = if session.is_alive() { session.lease() } else { 0 };
         Self {
@@ -166,9 +168,9 @@ impl Place {
         }
     }
 
-    /// As if it were first, by a key that was made before.
+    /// Restores the entry as first in the queue, with an existing key.
     pub(super) fn resume(&mut self, key: Vec<u8>, token: i64) {
-        // A key without a lease would never go.
+        // A key without a lease would never expire.
         if self.lease != 0 {
             (self.key, self.token, self.phase) = (key, token, Phase::First);
         }
@@ -196,23 +198,24 @@ impl Place {
         self.phase == Phase::First
     }
 
-    // ---- in
+    // ---- joining
 
-    /// Joins the queue with a value; with an unchanged one, and if its key is there already, it is in its old place.
+    /// Joins the queue with a value. If the key already exists, it keeps its position. `impatient` fails instead of
+    /// waiting.
     pub(super) fn join(&mut self, value: &[u8], impatient: bool) {
         if self.lease == 0 && self.session.is_none() {
             return self.steps.push_back(Step::Failed(Failure::NoLease));
         }
         (self.value, self.impatient) = (value.into(), impatient);
         if self.phase == Phase::Joining && self.next.0 == Next::Leave {
-            // It was given up, and is wanted again before it was had.
+            // The caller left and rejoined while the key was being created. Report the leave.
             self.steps.push_back(Step::Left);
         }
         self.next.0 = Next::Join;
         self.go_in();
     }
 
-    /// Joins, if that is wanted and nothing is in the way.
+    /// Continues a requested join, once any leave has finished and there is a lease.
     fn go_in(&mut self) {
         if self.next.0 != Next::Join || matches!(self.phase, Phase::Leaving | Phase::Finding) {
             return;
@@ -238,7 +241,7 @@ impl Place {
             failure: Vec::from([RequestOp::Range(self.own())]),
         };
         if self.confirm == Confirm::Yes {
-            // Who is first, in the same answer.
+            // Read the head of the queue in the same transaction.
             let first = RequestOp::Range(self.in_queue(SortOrder::Ascend, 0));
             txn.success.push(first.clone());
             txn.failure.push(first);
@@ -253,7 +256,7 @@ impl Place {
         }
     }
 
-    /// The condition that the key was made in that revision: in 0, that it is not there.
+    /// Returns a comparison that the key was created at `revision`; for 0, that it does not exist.
     pub(super) fn created_at(&self, revision: i64) -> Compare {
         Compare {
             key: self.key.clone(),
@@ -263,12 +266,12 @@ impl Place {
         }
     }
 
-    /// The condition that it is first. It never holds if it is not, as far as is known.
+    /// Returns a comparison that the entry is still first. It always fails if the entry is not known to be first.
     pub(super) fn guard(&self) -> Compare {
         self.created_at(if self.is_first() { self.token } else { -1 })
     }
 
-    /// The first or the last key of the queue that was made up to a revision.
+    /// Returns a read of the first or last key in the queue that was created at or before `max_create_revision`.
     fn in_queue(&self, sort_order: SortOrder, max_create_revision: i64) -> RangeRequest {
         RangeRequest {
             key: self.prefix.clone(),
@@ -281,13 +284,13 @@ impl Place {
         }
     }
 
-    // ---- out
+    // ---- leaving
 
-    /// Goes, wherever it is in the queue.
+    /// Leaves the queue, from any position.
     pub(super) fn leave(&mut self) {
         self.next.0 = Next::Nothing;
         match self.phase {
-            // Its key is known when the answer is there. Until then it might come after it was deleted.
+            // Wait for the response: otherwise the delete could overtake the request that creates the key.
             Phase::Joining if self.session.is_none() => self.next.0 = Next::Leave,
             Phase::Leaving | Phase::Finding => {}
             _ => self.go_out(),
@@ -300,7 +303,7 @@ impl Place {
         }
         self.silence.end();
         if self.session.is_some() {
-            // The key goes with the lease, and comes no more, however late a request may be.
+            // Revoking the lease deletes the key, and no delayed request can create it again.
             self.phase = Phase::Leaving;
             self.caller.forget();
             self.close_session();
@@ -333,32 +336,32 @@ impl Place {
         self.go_in();
     }
 
-    /// It cannot stay, and does not leave its key to those behind it.
+    /// Deletes the key, so that it does not block successors, and then reports `failure`.
     fn go_out_for(&mut self, failure: Failure) {
         self.failure.0 = Some(failure);
         self.go_out();
     }
 
-    /// The key is gone, or goes by itself.
+    /// Reports `failure` without deleting the key, which is already gone or will expire with its lease.
     fn fail(&mut self, failure: Failure) {
         if self.phase == Phase::Waiting {
             self.steps.push_back(Step::EndWatch);
         }
         (self.next.0, self.failure.0) = (Next::Nothing, None);
-        // What was not heard yet is not so any more.
+        // An acquisition that has not been polled yet is no longer true.
         self.steps.retain(|step| !matches!(step, Step::First { .. }));
         self.steps.push_back(Step::Failed(failure));
         self.is_gone();
     }
 
-    /// The lease has ended, or may have: the place is nobody's any more.
+    /// Fails the entry, because its lease has expired or may have.
     pub(super) fn session_ended(&mut self) {
         if self.phase != Phase::Out {
             self.fail(Failure::SessionExpired);
         }
     }
 
-    /// Its key is not there any more.
+    /// Resets the entry after its key has disappeared.
     pub(super) fn is_gone(&mut self) {
         self.phase = Phase::Out;
         self.silence.end();
@@ -366,17 +369,17 @@ impl Place {
         self.close_session();
     }
 
-    // ---- its own session
+    // ---- the owned session
 
     fn close_session(&mut self) {
         if let Some(session) = self.session.as_deref_mut() {
-            // The time only matters for what keeps the lease alive.
+            // The time matters only for keep-alives.
             session.close(0);
             self.hear_session();
         }
     }
 
-    /// Does what its own session says.
+    /// Processes the outputs of the owned session.
     fn hear_session(&mut self) {
         while let Some(output) = self.session.as_deref_mut().and_then(Session::poll) {
             match output {
@@ -389,7 +392,7 @@ impl Place {
                 Output::Ended {
                     reason: EndReason::Expired,
                 } => self.has_no_session(Failure::SessionExpired),
-                // It was to end, if nothing rests on it.
+                // Outside the queue, the session was closed on purpose.
                 Output::Ended { .. } if self.phase == Phase::Out => self.go_in(),
                 Output::Ended { .. } => self.has_no_session(Failure::SessionExpired),
                 _ => {}
@@ -405,9 +408,9 @@ impl Place {
         }
     }
 
-    // ---- what comes
+    // ---- inputs
 
-    /// The clock reads `now`. That the lease can have ended comes before all else.
+    /// Ends the owned session if its lease may have expired by `now`. Call this before handling any input.
     pub(super) fn expire(&mut self, now: u64) {
         if let Some(session) = self.session.as_deref_mut() {
             session.expire(now);
@@ -431,12 +434,12 @@ impl Place {
     fn is_refused(&mut self, error: Error) {
         let left = core::mem::take(&mut self.next.0) == Next::Leave;
         match self.phase {
-            // The lease is gone, and with it the key, if there was one.
+            // The lease is gone, and so is any key attached to it.
             Phase::Joining if left && error == Error::LeaseNotFound => self.is_out(),
             _ if error == Error::LeaseNotFound => self.fail(Failure::SessionExpired),
-            // It cannot be deleted, and that is all there is to say.
+            // The key cannot be deleted, so only report the error.
             Phase::Leaving | Phase::Finding => self.fail(error.into()),
-            // An earlier try may have made it.
+            // Skip the cleanup only if no earlier attempt can have created the key.
             Phase::Joining if !self.caller.is_in_doubt() => self.fail(error.into()),
             _ => self.go_out_for(error.into()),
         }
@@ -467,7 +470,7 @@ impl Place {
                 if self.confirm == Confirm::Yes {
                     self.revision = response.header.revision;
                 }
-                // Its lease may have ended while it waited.
+                // The lease may have expired during the wait.
                 match response.kvs.iter().any(|kv| kv.create_revision == self.token) {
                     true => self.is_now_first(),
                     false => self.fail(Failure::SessionExpired),
@@ -481,13 +484,13 @@ impl Place {
                 None => self.is_out(),
             },
             (Phase::Leaving, Response::Txn(_)) => self.is_out(),
-            // So the first release asked, also when it did not want to wait.
+            // States saved by the first release may have a plain delete in flight, also after a failed `try_lock`.
             (Phase::Leaving, Response::DeleteRange(_)) => {
                 let locked = core::mem::take(&mut self.impatient);
                 self.failure.0 = locked.then_some(Failure::Locked);
                 self.is_out();
             }
-            // An answer of another kind than the question: as if there were none.
+            // Ignore a response that does not match the request.
             _ => {}
         }
     }
@@ -522,7 +525,7 @@ impl Place {
         self.steps.push_back(Step::First { token, revision });
     }
 
-    /// The revision of the key's last change, as it is kept.
+    /// Converts a mod revision to the form stored in `changed`.
     fn since(&self, revision: i64) -> i64 {
         if revision == self.token { 0 } else { revision }
     }
@@ -536,7 +539,8 @@ impl Place {
         self.value = value.into();
     }
 
-    /// Puts the value to its key, if that is the one that was made, and as it was changed last: so no value comes back that was sent earlier.
+    /// Returns a transaction that puts the value if the key's create and mod revisions still match, so that a delayed
+    /// request cannot restore an older value.
     pub(super) fn put_if_own(&self) -> TxnRequest {
         let unchanged = Compare {
             key: self.key.clone(),
@@ -551,7 +555,7 @@ impl Place {
         }
     }
 
-    /// What came of [`put_if_own`](Self::put_if_own).
+    /// Handles the response to [`put_if_own`](Self::put_if_own).
     pub(super) fn has_said(&mut self, response: &TxnResponse) -> Said {
         if response.succeeded {
             self.changed.0 = response.header.revision;
@@ -587,7 +591,7 @@ impl Place {
         self.call(Phase::Looking, Request::Range(before));
     }
 
-    /// News of the watch that was asked for last.
+    /// Handles a response from the watch on the predecessor.
     pub(super) fn watched(&mut self, response: &WatchResponse) {
         if self.phase != Phase::Waiting {
             return;
@@ -600,12 +604,12 @@ impl Place {
         }
         if response.events.iter().any(|event| event.kind == EventType::Delete) {
             self.steps.push_back(Step::EndWatch);
-            // The one before it may have been waiting too, so there may be another.
+            // The predecessor may have been a waiter too, so there may be another one.
             self.look();
         }
     }
 
-    /// The watch's connection is lost: what it would have told is looked up.
+    /// Handles a broken watch stream by reading the predecessor again, now or after a backoff.
     pub(super) fn watch_lost(&mut self) {
         if self.phase == Phase::Waiting && self.silence.is_lost() {
             self.look();

@@ -1,4 +1,4 @@
-//! A lease that is kept alive, and the time up to which its holder may rely on it.
+//! A lease that is kept alive, and the deadline until which its holder may rely on it.
 
 use alloc::collections::VecDeque;
 
@@ -15,12 +15,13 @@ use crate::revision::request::{Request, Response};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct SessionConfig {
-    /// How long the lease lasts when it is not kept alive, in seconds. Default 60.
+    /// The lease TTL in seconds. Default 60.
     pub ttl_s: i64,
-    /// The lease's number. Default 0: the server chooses.
+    /// The lease ID. Default 0, which lets the server choose.
     pub lease: i64,
-    /// How many milliseconds before the lease can end its holder must think it lost: more than clocks drift in that time, and than it takes to
-    /// stop what the holder does. Default 1,000.
+    /// The safety margin in milliseconds: the holder treats the lease as lost this long before it can expire. It should
+    /// exceed the clock drift over one TTL plus the time needed to stop work. At most half the TTL is used. Default
+    /// 1,000.
     pub margin_ms: u64,
 }
 
@@ -45,8 +46,8 @@ enum Phase {
     Over,
 }
 
-/// A lease of one's own. It is kept alive three times in its life. It says [`Output::Started`], and is over with [`Output::Ended`], or
-/// [`Output::Failed`] if the server refused it.
+/// A lease that is kept alive, with three keep-alives per TTL. It emits [`Output::Started`] when it has the lease, and
+/// finishes with [`Output::Ended`], or with [`Output::Failed`] if the server rejects it.
 #[pinned("Session config phase lease ttl_ms asked heard caller outputs untimed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -55,19 +56,19 @@ pub struct Session {
     phase: Phase,
     lease: i64,
     ttl_ms: u64,
-    /// When the request left that is under way.
+    /// The time at which the latest request was sent.
     asked: u64,
-    /// When the last one left that was answered: the lease lives at least its time from there.
+    /// The send time of the last acknowledged request. The lease lasts at least one TTL from then.
     heard: u64,
     caller: Caller,
     outputs: VecDeque<Output>,
-    /// Whether the request under way left at a time that is not known.
+    /// Whether the send time of the request in flight is unknown.
     #[cfg_attr(feature = "serde", serde(default))]
     untimed: Added<bool>,
 }
 
 impl Session {
-    /// A session that has not begun.
+    /// Creates a session. It sends nothing until [`start`](Self::start).
     pub fn new(config: SessionConfig) -> Self {
         Self {
             lease: config.lease,
@@ -82,13 +83,13 @@ impl Session {
         }
     }
 
-    /// Asks for the lease, at a time that is not known.
+    /// Requests the lease when the current time is unknown.
     pub(super) fn begin(&mut self) {
         self.start(0);
         self.untimed.0 = true;
     }
 
-    /// Whether there is a lease, or may be one soon.
+    /// Returns whether the session has a lease or is requesting one.
     pub(super) fn has_begun(&self) -> bool {
         !matches!(self.phase, Phase::New | Phase::Over)
     }
@@ -97,7 +98,7 @@ impl Session {
         self.phase == Phase::Alive
     }
 
-    /// Asks for the lease, if there is none yet; for a new one, if the last has ended.
+    /// Requests a lease, unless the session has one or is requesting one. An ended session gets a new lease.
     pub fn start(&mut self, now: u64) {
         if self.has_begun() {
             return;
@@ -109,7 +110,7 @@ impl Session {
         self.call(Phase::Granting, Request::LeaseGrant(request), now);
     }
 
-    /// Ends the lease, and with it all keys that live by it.
+    /// Revokes the lease, which deletes all keys attached to it.
     pub fn close(&mut self, now: u64) {
         match self.phase {
             Phase::Alive => {
@@ -137,9 +138,10 @@ impl Session {
         self.outputs.push_back(output);
     }
 
-    /// The answer to an [`Output::Call`]. One that came too late is passed over.
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
-        // Go's client goes on whatever a keep-alive is refused with, as long as the lease can live (`lease.go`, `recvKeepAliveLoop`).
+        // The Go client retries keep-alives after any error, until the lease can have expired (`lease.go`,
+        // `recvKeepAliveLoop`).
         let answer = match self.phase {
             Phase::Alive => self
                 .caller
@@ -149,7 +151,7 @@ impl Session {
         if let Some(answer) = answer {
             self.take(answer, now);
         }
-        // Who slept may read its sockets before it looks at its clock.
+        // After a pause, the driver may read its sockets before it calls `tick`.
         self.expire(now);
     }
 
@@ -157,7 +159,7 @@ impl Session {
         match (self.phase, answer) {
             (Phase::Granting, Ok(Response::LeaseGrant(granted))) if self.untimed.0 => {
                 self.lease = granted.id;
-                // Since when it lives is not known, so it is kept alive first.
+                // The start of the TTL is unknown, so renew the lease before relying on it.
                 self.keep_alive(Phase::Granting, now);
             }
             (Phase::Granting, Ok(Response::LeaseGrant(granted))) => {
@@ -166,7 +168,8 @@ impl Session {
                 self.ttl_ms = granted.ttl.unsigned_abs().saturating_mul(1_000);
                 self.outputs.push_back(Output::Started { lease: self.lease });
             }
-            // It was granted, and the answer was lost: the number is the caller's own, so it is this session's. Since when is not known.
+            // An earlier attempt succeeded, but its response was lost. The caller chose the ID, so the lease belongs to
+            // this session. The start of its TTL is unknown.
             (Phase::Granting, Err(Error::LeaseExists)) if self.config.lease != 0 => {
                 self.keep_alive(Phase::Granting, now);
             }
@@ -192,14 +195,14 @@ impl Session {
         self.call(phase, Request::LeaseKeepAlive(request), now);
     }
 
-    /// Ends if the lease can have ended by now.
+    /// Ends the session if the lease may have expired by `now`.
     pub(super) fn expire(&mut self, now: u64) {
         if matches!(self.phase, Phase::Alive | Phase::Revoking) && now >= self.valid_until_ms() {
             self.end(EndReason::Unsure);
         }
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         self.expire(now);
         if let Some(call) = self.caller.due(now) {
@@ -214,7 +217,7 @@ impl Session {
         self.asked.saturating_add((self.ttl_ms / 3).max(1))
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let next = match self.phase {
             Phase::Alive => Some(self.next_keep_alive().min(self.valid_until_ms())),
@@ -224,39 +227,39 @@ impl Session {
         next.into_iter().chain(self.caller.next_tick_ms()).min()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.caller.asked(id)
     }
 
-    /// The lease's number; 0 if there is none yet.
+    /// Returns the lease ID, or 0 if there is none yet.
     pub fn lease(&self) -> i64 {
         self.lease
     }
 
-    /// Up to when its holder may act on what rests on the lease: always before the lease can end, because its time is counted from when the
-    /// request left that kept it alive last.
+    /// Returns the time in milliseconds until which the holder may rely on the lease. This is always before the lease
+    /// can expire, because the TTL is counted from when the last acknowledged keep-alive was sent.
     pub fn valid_until_ms(&self) -> u64 {
         let margin = self.config.margin_ms.min(self.ttl_ms / 2);
         self.heard.saturating_add(self.ttl_ms - margin)
     }
 
-    /// Whether its holder may act now.
+    /// Returns whether the holder may rely on the lease at `now`.
     pub fn is_valid(&self, now: u64) -> bool {
         self.phase == Phase::Alive && now < self.valid_until_ms()
     }
 
-    /// As [`Mutex::needs_token`](super::Mutex::needs_token).
+    /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
         self.caller.needs_token()
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }

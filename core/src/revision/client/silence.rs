@@ -1,28 +1,28 @@
-//! How long a watch may say nothing. A member that is cut off from the others keeps its watches open, and so does a network that forgot the
-//! connection: what they would have told is looked up after a while.
+//! The idle timeout of a watch. A partitioned member keeps its watches open, and a dropped connection may go unnoticed,
+//! so a waiting client falls back to a read after a while.
 
 use crate::hash::{Pinned, Text, serde_names};
 
-/// After how many milliseconds of silence a client that waits looks for itself, if it was not told otherwise.
+/// The default idle timeout in milliseconds, after which a waiting client reads the state itself.
 const PATIENCE_MS: u64 = 30_000;
-/// The first wait after a watch was lost that had been made anew just before. Each is twice as long as the one before.
+/// The first backoff in milliseconds when a watch fails repeatedly. It doubles with each failure.
 const FIRST_WAIT: u64 = 50;
 const LONGEST_WAIT: u64 = 5_000;
 
-/// When a client looks again that waits for something to happen.
+/// The timer after which a client that waits on a watch reads the state again.
 #[serde_names("Silence patience_ms now look_at wait")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Silence {
     patience_ms: Option<u64>,
-    /// The latest time that it was told, for what comes without one.
+    /// The latest known time, for inputs that carry none.
     now: u64,
     look_at: u64,
-    /// How long it was waited after the last loss; 0 while watches can be made.
+    /// The backoff after the last failure; 0 while watches can be created.
     wait: u64,
 }
 
-/// Hashes leave it out: how long somebody has waited is no part of what it knows, and runs that were stored end with hashes without it.
+/// Omitted from state hashes: the timer is not protocol state, and the hashes of stored runs do not include it.
 impl Pinned for Silence {
     fn write(&self, _: &mut Text) {}
 
@@ -36,28 +36,29 @@ impl Silence {
         self.patience_ms = Some(milliseconds);
     }
 
-    /// A watch is asked for.
+    /// Starts the timer when a watch is requested.
     pub(super) fn begin(&mut self, now: u64) {
         self.now = now;
         self.look_at = now.saturating_add(self.patience_ms.unwrap_or(PATIENCE_MS));
     }
 
-    /// The clock reads `now`. Whether it is time to look again.
+    /// Advances the clock, and returns whether the timer has expired.
     pub(super) fn is_over(&mut self, now: u64) -> bool {
         self.now = self.now.max(now);
         if self.look_at == 0 {
-            // States of the first release do not say since when they wait.
+            // States saved by the first release have no deadline.
             self.begin(now);
         }
         self.look_at <= now
     }
 
-    /// The watch stands, at a member that has a leader.
+    /// Resets the backoff: the watch was created, on a member that has a leader.
     pub(super) fn stands(&mut self) {
         self.wait = 0;
     }
 
-    /// The watch is lost. Whether to look at once: so it is the first time; later there is a wait before it.
+    /// Records that the watch broke. Returns whether to read immediately, which is only after the first failure; later
+    /// ones back off.
     pub(super) fn is_lost(&mut self) -> bool {
         let is_first = self.wait == 0;
         self.wait = (self.wait * 2).clamp(FIRST_WAIT, LONGEST_WAIT);
@@ -65,7 +66,7 @@ impl Silence {
         is_first
     }
 
-    /// Nothing is waited for any more.
+    /// Stops the timer.
     pub(super) fn end(&mut self) {
         *self = Self {
             patience_ms: self.patience_ms,

@@ -1,8 +1,8 @@
-//! Ids of a time, a worker's number and a sequence, which need nobody to be asked.
+//! Snowflake IDs: a timestamp, a worker number and a sequence number, generated without coordination.
 
 use crate::hash::pinned;
 
-/// What is done when the clock is behind the last id.
+/// The policy for when the clock is behind the timestamp of the last ID.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(
@@ -11,32 +11,35 @@ use crate::hash::pinned;
     serde(rename_all = "snake_case")
 )]
 pub enum WhenBehind {
-    /// [`IdError::Wait`], until it has caught up.
+    /// Fail with [`IdError::Wait`] until the clock has caught up.
     #[default]
     Wait,
-    /// Ids go on from the last one, with times that are yet to come. The same when a millisecond's sequence is used up.
+    /// Continue from the last ID with future timestamps. This also applies when a millisecond's sequence numbers run
+    /// out.
     Borrow,
-    /// [`IdError::ClockWentBack`].
+    /// Fail with [`IdError::ClockWentBack`].
     Refuse,
 }
 
-/// Settings of a [`Snowflake`]. All who make ids of one kind have the same epoch and bits.
+/// Settings of a [`Snowflake`]. All generators of one kind of ID must use the same epoch and bit widths.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 #[non_exhaustive]
 pub struct SnowflakeConfig {
-    /// The Unix time from which milliseconds are counted. Default the beginning of 2020.
+    /// The Unix time in milliseconds from which timestamps count. Default the start of 2020.
     pub epoch_ms: u64,
-    /// Default 41, which lasts 69 years. All three are at most 64; 63 fit a signed number, 53 one of JavaScript.
+    /// The width of the timestamp in bits. Default 41, which lasts 69 years. The three widths may total at most 64; 63
+    /// bits fit a signed integer, and 53 a JavaScript number.
     pub time_bits: u32,
-    /// Default 10; at most 16.
+    /// The width of the worker number in bits, at most 16. Default 10.
     pub worker_bits: u32,
-    /// Default 12.
+    /// The width of the per-millisecond sequence number in bits. Default 12.
     pub sequence_bits: u32,
-    /// Default [`WhenBehind::Wait`].
+    /// The policy for when the clock is behind the last ID. Default [`WhenBehind::Wait`].
     pub when_behind: WhenBehind,
-    /// How far the clock may go back before that is refused in any case, and how much time is borrowed. Default 10,000.
+    /// The limit in milliseconds on how far the clock may go back under any policy, and on how far IDs may run ahead of
+    /// it. Default 10,000.
     pub tolerance_ms: u64,
 }
 
@@ -53,29 +56,29 @@ impl Default for SnowflakeConfig {
     }
 }
 
-/// Why there is no id. Nothing has changed.
+/// The reason that no ID was generated. The generator is unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum IdError {
-    /// A setting is outside its range.
+    /// A setting is out of range.
     #[error("{0}")]
     Config(&'static str),
-    /// Ask again after so many milliseconds.
+    /// The next ID is not available yet. Retry after this many milliseconds.
     #[error("the next id is due in {0} ms")]
     Wait(u64),
-    /// The clock is so many milliseconds behind what it read before.
+    /// The clock went back by this many milliseconds.
     #[error("the clock went back by {0} ms")]
     ClockWentBack(u64),
-    /// The time is before the epoch, or more than its bits hold.
-    #[error("{0} is no time that these ids hold: expected milliseconds of Unix time from the epoch on")]
+    /// The time is before the epoch, or too large for the timestamp's bits.
+    #[error("time {0} is out of range: expected Unix milliseconds from the epoch on, within time_bits")]
     TimeOutOfRange(u64),
-    /// A [`Worker`](super::Worker) has no number, or its lease may have ended.
+    /// A [`Worker`](super::Worker) has no worker number, or its lease may have expired.
     #[error("the worker has no number: claim one, and wait until it is held")]
     NoNumber,
 }
 
 impl IdError {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Config(_) => "invalid_config",
@@ -87,7 +90,8 @@ impl IdError {
     }
 }
 
-/// Makes ids that only grow, for a worker whose number is given. A [`Worker`](super::Worker) gets the number from etcd.
+/// A generator of strictly increasing IDs for a fixed worker number. A [`Worker`](super::Worker) gets the number from
+/// etcd instead.
 ///
 /// ```
 /// use quorate::revision::client::{IdError, Snowflake, SnowflakeConfig};
@@ -106,12 +110,13 @@ pub struct Snowflake {
     pub(super) worker: u32,
     last_ms: u64,
     sequence: u64,
-    /// The most that the clock has read.
+    /// The highest clock reading so far.
     clock_ms: u64,
 }
 
 impl Snowflake {
-    /// For a worker whose number was used up to the Unix time `after_ms`: the [`last_ms`](Self::last_ms) of its last life, or 0.
+    /// Creates a generator whose IDs have timestamps after the Unix time `after_ms`. Pass the
+    /// [`last_ms`](Self::last_ms) of the previous generator with this worker number, or 0.
     ///
     /// # Errors
     /// [`IdError::Config`].
@@ -122,11 +127,11 @@ impl Snowflake {
             .saturating_add(config.sequence_bits);
         if config.time_bits == 0 || config.worker_bits > 16 || bits > 64 {
             return Err(IdError::Config(
-                "expected at least 1 bit of time, at most 16 of the worker, and at most 64 in all",
+                "expected time_bits of at least 1, worker_bits of at most 16, and at most 64 bits in total",
             ));
         }
         if u64::from(worker) > most(config.worker_bits) {
-            return Err(IdError::Config("the worker's number does not fit into worker_bits"));
+            return Err(IdError::Config("the worker number does not fit into worker_bits"));
         }
         Ok(Self {
             config,
@@ -137,7 +142,7 @@ impl Snowflake {
         })
     }
 
-    /// The next id, when the clock reads `unix_ms`.
+    /// Returns the next ID. `unix_ms` is the current Unix time in milliseconds.
     ///
     /// # Errors
     /// [`IdError::Wait`], [`IdError::ClockWentBack`], [`IdError::TimeOutOfRange`].
@@ -172,12 +177,12 @@ impl Snowflake {
         )
     }
 
-    /// The Unix time in the last id.
+    /// Returns the timestamp of the last ID, as Unix time in milliseconds.
     pub fn last_ms(&self) -> u64 {
         self.last_ms
     }
 
-    /// The Unix time, the worker and the sequence of an id.
+    /// Splits an ID into its Unix time in milliseconds, its worker number and its sequence number.
     pub fn parts(&self, id: u64) -> (u64, u32, u64) {
         let (config, upper) = (&self.config, id.unbounded_shr(self.config.sequence_bits));
         let time = upper.unbounded_shr(config.worker_bits).saturating_add(config.epoch_ms);
@@ -189,7 +194,7 @@ impl Snowflake {
     }
 }
 
-/// The greatest number of so many bits.
+/// Returns the largest number that fits in `bits` bits.
 pub(super) fn most(bits: u32) -> u64 {
     !u64::MAX.unbounded_shl(bits)
 }

@@ -1,4 +1,4 @@
-//! Transactions that read first and write later, and are run again if what they read has changed (`concurrency/stm.go`).
+//! Software transactional memory (STM): optimistic transactions that are retried on conflict (`concurrency/stm.go`).
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
@@ -16,42 +16,42 @@ use crate::revision::message::{
 use crate::revision::range::contains;
 use crate::revision::request::{Request, Response};
 
-/// What a transaction may see of others.
+/// The isolation level of an STM transaction.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Isolation {
-    /// All reads are of one revision, and neither what was read nor what is written has changed since.
+    /// All reads see one revision. The commit conflicts if any key read or written has changed since.
     #[default]
     SerializableSnapshot,
-    /// All reads are of one revision, and what was read has not changed since.
+    /// All reads see one revision. The commit conflicts if any key read has changed since.
     Serializable,
-    /// What was read has not changed since it was read.
+    /// Reads may see different revisions. The commit conflicts if any key has changed since it was read.
     RepeatableReads,
-    /// What was read was there.
+    /// Reads see committed values. The commit does not check for conflicts.
     ReadCommitted,
 }
 
-/// What a read gives.
+/// The result of a read in an STM transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Read {
-    /// The value; `None` if there is no such key.
+    /// The key's value; `None` if the key does not exist.
     Value(Option<Vec<u8>>),
-    /// It has to be asked for first: read again when [`Output::Answered`] has come.
+    /// The key is being fetched. Read it again after [`Output::Answered`].
     Asked,
 }
 
-/// A transaction. Read, write, and commit; on a conflict, do the same again.
+/// An optimistic transaction (software transactional memory). Read, write and commit, and repeat on a conflict.
 ///
 /// ```
 /// use quorate::revision::client::{Isolation, Output, Read, Stm};
 /// use quorate::revision::{Config, Store};
 ///
-/// let mut store = Store::new(Config::default());                                    // here in place of etcd
+/// let mut store = Store::new(Config::default()); // a stand-in for etcd
 /// let mut stm = Stm::new(Isolation::default());
-/// /// The transaction: takes one of the stock. It goes as far as it can, and is run again when more is known.
+/// /// Decrements the stock. Returns early while a read is pending, and is then run again.
 /// fn take_one(stm: &mut Stm) {
 ///     if let Read::Value(value) = stm.read(b"stock") {
 ///         let left = value.map_or(10, |text| String::from_utf8_lossy(&text).parse::<i64>().expect("a number"));
@@ -76,14 +76,14 @@ pub enum Read {
 pub struct Stm {
     isolation: Isolation,
     reads: BTreeMap<Vec<u8>, Option<KeyValue>>,
-    /// What a failed commit brought along, for the next run.
+    /// The values that a failed commit prefetched for the next attempt.
     fetched: BTreeMap<Vec<u8>, Option<KeyValue>>,
     fetched_at: i64,
     /// The revision of the first read; 0 before it.
     revision: i64,
-    /// What is put, with its lease, and what is deleted.
+    /// The buffered writes: a value with its lease, or `None` for a deletion.
     writes: BTreeMap<Vec<u8>, Option<(Vec<u8>, i64)>>,
-    /// The key that is asked for.
+    /// The key being fetched.
     asked: Option<Vec<u8>>,
     committing: bool,
     caller: Caller,
@@ -93,7 +93,7 @@ pub struct Stm {
 }
 
 impl Stm {
-    /// A transaction that has done nothing yet.
+    /// Creates an empty transaction with the given isolation level.
     pub fn new(isolation: Isolation) -> Self {
         Self {
             isolation,
@@ -110,7 +110,7 @@ impl Stm {
         }
     }
 
-    /// Reads a key: as this transaction wrote it, or as it is in the store.
+    /// Reads a key. Returns this transaction's own write if there is one, and otherwise the value from the store.
     pub fn read(&mut self, key: &[u8]) -> Read {
         if let Some(written) = self.writes.get(key) {
             return Read::Value(written.as_ref().map(|(value, _)| value.clone()));
@@ -134,13 +134,14 @@ impl Stm {
         Read::Asked
     }
 
-    /// Reads the keys of a range with their values, in order, as [`read`](Self::read) does; `None` if it has to be asked for first. It is a conflict
-    /// if one comes, goes or changes before the commit. Each key is a condition, of which etcd takes 128 by default.
+    /// Reads the keys and values of a range in key order, including this transaction's own writes. Returns `None` while
+    /// the range is being fetched; read it again after [`Output::Answered`]. The commit conflicts if a key in the range
+    /// is created, deleted or changed. Each key adds a comparison, and etcd allows 128 by default.
     pub fn read_range(&mut self, key: &[u8], range_end: &[u8]) -> Option<Vec<(Vec<u8>, Vec<u8>)>> {
         let range = (key.to_vec(), range_end.to_vec());
         if !self.ranges.read.iter().any(|(known, _)| *known == range) {
             if self.ranges.asked.as_ref() != Some(&range) {
-                // What a failed commit brought along may be of another revision.
+                // The prefetched values may be from another revision.
                 self.fetched.clear();
                 (self.asked, self.ranges.asked) = (None, Some(range));
                 self.ask(key, range_end);
@@ -164,7 +165,7 @@ impl Stm {
         let request = RangeRequest {
             key: key.into(),
             range_end: range_end.into(),
-            // All reads are of the first one's revision.
+            // All reads use the revision of the first read.
             revision: if self.is_serializable() { self.revision } else { 0 },
             ..RangeRequest::default()
         };
@@ -179,17 +180,18 @@ impl Stm {
         )
     }
 
-    /// Writes a key, once the transaction is committed. `lease` is 0 for none.
+    /// Buffers a put until the commit. `lease` is a lease ID, or 0 for none.
     pub fn write(&mut self, key: &[u8], value: &[u8], lease: i64) {
         self.writes.insert(key.into(), Some((value.into(), lease)));
     }
 
-    /// Deletes a key, once the transaction is committed.
+    /// Buffers the deletion of a key until the commit.
     pub fn delete(&mut self, key: &[u8]) {
         self.writes.insert(key.into(), None);
     }
 
-    /// Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+    /// Buffers the deletion of a range until the commit. Keys that the transaction writes into the range later are
+    /// kept.
     pub fn delete_range(&mut self, key: &[u8], range_end: &[u8]) {
         if range_end.is_empty() {
             return self.delete(key);
@@ -198,7 +200,7 @@ impl Stm {
         self.ranges.deleted.push((key.into(), range_end.into()));
     }
 
-    /// Does it, if what it read still holds.
+    /// Commits the buffered writes, unless the isolation level detects a conflict.
     pub fn commit(&mut self) {
         let condition = |key: &Vec<u8>, result, mod_revision| Compare {
             key: key.clone(),
@@ -237,7 +239,7 @@ impl Stm {
                 ..DeleteRangeRequest::default()
             }),
         };
-        // What it read is brought along if it has changed, which saves the next run's questions.
+        // On a conflict, fetch the read set in the same request, which saves the next attempt's round trips.
         let again = |key: &Vec<u8>| {
             RequestOp::Range(RangeRequest {
                 key: key.clone(),
@@ -258,7 +260,7 @@ impl Stm {
         self.outputs.push_back(Output::Call(call));
     }
 
-    /// The answer to an [`Output::Call`]. One that came too late is passed over.
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         let is_in_doubt = match &answer {
             Err(CallFailure::Lost) => true,
@@ -266,7 +268,7 @@ impl Stm {
             Ok(_) => false,
         };
         if self.committing && is_in_doubt && self.caller.asked(id).is_some() {
-            // Sent again, it would be refused for what it did itself.
+            // A retry could conflict with the commit's own writes.
             self.begin_again();
             return self.outputs.push_back(Output::Unknown);
         }
@@ -306,7 +308,7 @@ impl Stm {
                 self.fetched_at = response.header.revision;
                 self.outputs.push_back(Output::Conflict);
             }
-            // What was read at first is forgotten by now.
+            // The revision of the first read has been compacted.
             Some(Err(Error::Compacted)) => {
                 self.begin_again();
                 self.outputs.push_back(Output::Conflict);
@@ -328,34 +330,34 @@ impl Stm {
         self.caller.forget();
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         if let Some(call) = self.caller.due(now) {
             self.outputs.push_back(Output::Call(call));
         }
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         self.caller.next_tick_ms()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()
     }
 
-    /// As [`Mutex::needs_token`](super::Mutex::needs_token).
+    /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
         self.caller.needs_token()
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.caller.asked(id)
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }

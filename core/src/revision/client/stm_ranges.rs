@@ -7,14 +7,14 @@ use crate::hash::pinned;
 use crate::revision::range::{End, contains};
 use crate::revision::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, RequestOp};
 
-/// A key and a range end, as requests have them.
+/// A `key` and a `range_end`, as in requests.
 pub(super) type Range = (Vec<u8>, Vec<u8>);
 
 #[pinned("Ranges read deleted asked")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Ranges {
-    /// Each with the revision that it was read at.
+    /// The ranges read, each with the revision that it was read at.
     pub(super) read: Vec<(Range, i64)>,
     pub(super) deleted: Vec<Range>,
     pub(super) asked: Option<Range>,
@@ -29,7 +29,7 @@ impl Ranges {
         self.read.iter().any(|((from, end), _)| contains(from, end, key))
     }
 
-    /// The deletions, cut around the keys that were written after them: etcd refuses a put within a deleted range.
+    /// Returns the delete operations, split around keys written later: etcd rejects a put inside a deleted range.
     pub(super) fn deletions<T>(&self, writes: &BTreeMap<Vec<u8>, T>) -> impl Iterator<Item = RequestOp> {
         let mut pieces = Vec::new();
         for (key, range_end) in &self.deleted {
@@ -55,7 +55,8 @@ impl Ranges {
     }
 }
 
-/// Holds if no key of a range was put after a revision. A key that was deleted needs a condition of its own.
+/// Returns a comparison that no key in the range was put after `revision`. Detecting a deleted key needs a separate
+/// comparison.
 pub(super) fn unchanged((key, range_end): &Range, revision: i64) -> Compare {
     Compare {
         key: key.clone(),

@@ -1,7 +1,7 @@
-//! A watch that misses nothing, repeats nothing and splits nothing, whatever becomes of its connection.
+//! A watch that never misses, repeats or splits a revision, even across reconnects.
 //!
-//! It knows the next revision that it wants, and moves on only when a whole revision was handed over. If that is forgotten by the server, it
-//! asks what there is, and tells the difference; it never skips in silence.
+//! It tracks the next revision that it needs, and advances only after it has emitted a complete revision. If the server
+//! has compacted that revision, it lists the keys and reports the diff. It never skips changes silently.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::sync::Arc;
@@ -22,17 +22,17 @@ use crate::revision::request::{Request, Response};
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct TrackerConfig {
-    /// The key, or the first of a range.
+    /// The key to watch, or the start of the range.
     pub key: Vec<u8>,
-    /// As in [`RangeRequest::range_end`].
+    /// The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on.
     pub range_end: Vec<u8>,
-    /// Tell what the keys were before, as far as the server knows.
+    /// Whether events include the previous key-value pair, if the server still has it.
     pub prev_kv: bool,
-    /// After how many milliseconds without news it is asked how far the watch is, so that the place from which it would go on is not forgotten
-    /// while nothing changes. Default 60,000; `None` for never.
+    /// The idle time in milliseconds after which the tracker sends a progress request. This keeps its resume revision
+    /// from being compacted while its keys do not change. Default 60,000; `None` for never.
     pub progress_ms: Option<u64>,
-    /// After how many milliseconds without an answer to that the connection is given up: a member that was cut off says nothing at all.
-    /// Default 30,000.
+    /// The time in milliseconds to wait for the response to a watch or progress request before reconnecting. A
+    /// partitioned member may not respond at all. Default 30,000.
     pub patience_ms: u64,
 }
 
@@ -53,17 +53,18 @@ impl Default for TrackerConfig {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
     Listing,
-    /// A watch was asked for, and is not there yet.
+    /// Waiting for the server to confirm the watch.
     Opening,
     Live,
-    /// It is asked whether the cluster is as far as was told: the member that was to watch is not.
+    /// The watch's member is behind the last reported revision. Checking whether the whole cluster is.
     Checking,
-    /// The connection is lost. It is tried again at that time.
+    /// Disconnected. Holds the time of the next attempt.
     Down(u64),
     Over,
 }
 
-/// A watch with a memory: which keys there are, and since when they are as they are.
+/// A watch that resumes after reconnects without missing or repeating events. It remembers each key's mod revision, so
+/// that it can report a diff after a compaction.
 #[pinned(
     "WatchTracker config phase next cluster known fragments heard as_of asked wait caller outputs claimed doubted
      quiet_from owed was_silent"
@@ -73,35 +74,35 @@ enum Phase {
 pub struct WatchTracker {
     config: TrackerConfig,
     phase: Phase,
-    /// The next revision that was not told; 0 before anything was.
+    /// The first revision not yet reported; 0 before the first listing.
     next: i64,
     cluster: u64,
-    /// The revision of each key's last change.
+    /// The mod revision of each key.
     known: BTreeMap<Arc<[u8]>, i64>,
-    /// Events of an answer whose end is to come.
+    /// The events of a fragmented response that is still incomplete.
     fragments: Vec<Event>,
     heard: u64,
-    /// When it heard last how far everything is told.
+    /// The time at which the reported state was last known to be current.
     as_of: u64,
-    /// When it was asked how far the watch is, if there is no answer yet.
+    /// The send time of the pending progress request, if any.
     asked: Option<u64>,
-    /// How long it was waited before the last try.
+    /// The backoff before the last attempt, in milliseconds.
     wait: u64,
     caller: Caller,
     outputs: VecDeque<Output>,
-    /// Up to where the server says that everything was told, as long as that is not believed; else 0.
+    /// The revision of a progress notification that is not confirmed yet; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
     claimed: Added<i64>,
-    /// Whether it is asked for the second time.
+    /// Whether the pending progress request is the second one, sent to confirm the first.
     #[cfg_attr(feature = "serde", serde(default))]
     doubted: Added<bool>,
-    /// The first revision of which nothing is known but that the server said last that it has nothing to tell of it; else 0.
+    /// The first revision skipped only because of the last progress notification; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
     quiet_from: Added<i64>,
-    /// A revision that the cluster has and the watch has not reached, and since when; else 0.
+    /// A cluster revision that the watch has not reached yet, and the time since which it is overdue; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
     owed: Added<(i64, u64)>,
-    /// Whether the last watch was given up because it said nothing.
+    /// Whether the last watch was closed because it timed out.
     #[cfg_attr(feature = "serde", serde(default))]
     was_silent: Added<bool>,
 }
@@ -110,7 +111,8 @@ const FIRST_WAIT: u64 = 50;
 const LONGEST_WAIT: u64 = 5_000;
 
 impl WatchTracker {
-    /// Begins with what there is: the first [`Changed`](Output::Changed) has all keys.
+    /// Creates a tracker, which starts by listing its range: the first [`Changed`](Output::Changed) has all existing
+    /// keys.
     pub fn new(config: TrackerConfig) -> Self {
         let mut tracker = Self {
             config,
@@ -155,10 +157,11 @@ impl WatchTracker {
         self.outputs.push_back(Output::Watch(WatchCreateRequest {
             key: self.config.key.clone(),
             range_end: self.config.range_end.clone(),
-            // One that begins in the future is not told how far it is. What comes again is passed over.
+            // Start one revision early: a watch that starts in the future gets no progress notifications. Duplicates
+            // are skipped.
             start_revision: match *self.quiet_from {
                 0 => self.next.saturating_sub(1).max(1),
-                // That nothing happened since is only what the last server said.
+                // Only the previous server claimed that nothing changed from this revision on.
                 from => from,
             },
             prev_kv: self.config.prev_kv,
@@ -168,7 +171,7 @@ impl WatchTracker {
         }));
     }
 
-    /// What the last watch had begun to say is of no account.
+    /// Discards the partial state of the previous watch.
     fn begin_anew(&mut self) {
         self.fragments.clear();
         self.asked = None;
@@ -181,7 +184,7 @@ impl WatchTracker {
         self.outputs.push_back(Output::Failed(failure));
     }
 
-    /// The answer to an [`Output::Call`].
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         match self.caller.answered(id, answer, now) {
             Some(Ok(Response::Range(listed))) if self.phase == Phase::Listing => {
@@ -196,7 +199,7 @@ impl WatchTracker {
         }
     }
 
-    /// Tells the difference between what was told and what there is.
+    /// Emits the diff between the reported state and a listing.
     fn take_list(&mut self, listed: RangeResponse) {
         let (revision, told) = (listed.header.revision, self.next - 1);
         let other = core::mem::replace(&mut self.cluster, listed.header.cluster_id) != self.cluster;
@@ -231,7 +234,7 @@ impl WatchTracker {
         });
     }
 
-    /// Something came over the stream of the watch.
+    /// Handles a response on the stream of the latest [`Output::Watch`].
     pub fn watched(&mut self, response: &WatchResponse, now: u64) {
         if !matches!(self.phase, Phase::Opening | Phase::Live) {
             return;
@@ -243,15 +246,15 @@ impl WatchTracker {
         }
         if response.created {
             self.phase = Phase::Live;
-            // A proxy does not say which cluster it is.
+            // A proxy does not report a cluster ID.
             if response.header.cluster_id != 0 && response.header.cluster_id != self.cluster {
                 return self.give_up(RelistReason::OtherCluster);
             }
-            // A watch that begins in the future of a server says nothing, perhaps for ever.
+            // A watch that starts after the server's revision stays silent, possibly forever.
             if revision != 0 && revision < self.next - 1 {
                 return self.check();
             }
-            // If there is something to tell, this one may take as long as another.
+            // If the watch is still behind the cluster, give the new stream a full timeout.
             self.owed.0 = match self.owed.0.0 >= self.next {
                 true => (self.owed.0.0, now),
                 false => (0, 0),
@@ -274,15 +277,16 @@ impl WatchTracker {
         for events in events.chunk_by(|a, b| a.kv.mod_revision == b.kv.mod_revision) {
             self.take_revision(events);
             if self.phase != Phase::Live {
-                // It was given up: the difference tells the rest.
+                // The tracker is relisting, and the diff covers the remaining events.
                 return;
             }
         }
     }
 
-    /// The server says that everything up to a revision was told.
+    /// Handles a progress notification.
     ///
-    /// Before 3.4.25 and 3.5.8 it can say so ahead of the events (etcd-io/etcd#15220). So it is asked once more, and what it had said before counts.
+    /// Before 3.4.25 and 3.5.8, a notification can overtake events (etcd-io/etcd#15220). So the tracker requests a
+    /// second one, and only then trusts the first.
     fn take_progress(&mut self, revision: i64, now: u64) {
         let is_second = core::mem::take(&mut self.doubted.0);
         if revision < self.next {
@@ -303,14 +307,14 @@ impl WatchTracker {
         }
     }
 
-    /// Asks how far the watch is, without giving a silent member more time.
+    /// Sends a progress request, without extending the timeout of one that is pending.
     pub(super) fn hurry(&mut self, now: u64) {
         if self.is_live() {
             self.request_progress(self.asked.unwrap_or(now));
         }
     }
 
-    /// A read that costs little, for the revision in its answer.
+    /// Returns a cheap read, whose purpose is the revision in its response header.
     pub(super) fn probe(&self) -> Request {
         Request::Range(RangeRequest {
             key: self.config.key.clone(),
@@ -324,7 +328,8 @@ impl WatchTracker {
         self.outputs.push_back(Output::RequestProgress);
     }
 
-    /// Asks the others, if nothing was new for long: a member that is cut off makes watches and says that nothing happens, for ever.
+    /// Reads the cluster's revision if the watch has not advanced for a long time. A partitioned member still creates
+    /// watches, and reports no changes forever.
     fn prove(&mut self, now: u64) {
         let trusted_until = self.as_of.saturating_add(self.config.patience_ms);
         let is_known = self.caller.is_asking() || self.owed_until() != u64::MAX;
@@ -338,7 +343,7 @@ impl WatchTracker {
             return;
         };
         if revision < self.next {
-            // It was told before the connection was lost; or else the server had said that there was no such thing.
+            // Either a duplicate from before the reconnect, or an event that contradicts a progress notification.
             if self.quiet_from.0 != 0 && revision >= self.quiet_from.0 && self.phase == Phase::Live {
                 self.give_up(RelistReason::Behind);
             }
@@ -358,20 +363,20 @@ impl WatchTracker {
         });
     }
 
-    /// Asks anything at all: an answer to a read knows of all that the cluster agreed on before, whichever member gives it.
+    /// Sends the probe. A linearizable read reflects all earlier commits, whichever member serves it.
     fn read(&mut self) {
         let call = self.caller.call(self.probe());
         self.outputs.push_back(Output::Call(call));
     }
 
-    /// Tells a cluster that lost its memory from a member that is late.
+    /// Closes the watch and probes, to distinguish a cluster that lost data from a lagging member.
     fn check(&mut self) {
         self.phase = Phase::Checking;
         self.outputs.push_back(Output::EndWatch);
         self.read();
     }
 
-    /// Tells a cluster in which nothing happens from a member that hears of nothing.
+    /// Handles a probe's response on a live watch, to distinguish an idle cluster from a partitioned member.
     fn compare(&mut self, header: ResponseHeader, now: u64) {
         if header.cluster_id != self.cluster {
             self.give_up(RelistReason::OtherCluster);
@@ -385,7 +390,7 @@ impl WatchTracker {
         }
     }
 
-    /// When a watch that has not told what the cluster has is given up; never, if it has.
+    /// Returns the deadline for a lagging watch to reach the cluster's revision, or `u64::MAX` if it is not lagging.
     fn owed_until(&self) -> u64 {
         let (revision, since) = *self.owed;
         match revision >= self.next {
@@ -400,7 +405,7 @@ impl WatchTracker {
         } else if header.revision < self.next - 1 {
             self.relist(RelistReason::Behind);
         } else {
-            // It is tried again, with longer waits. If there is something to tell, that ends one day, and it is read where the others are.
+            // Retry with backoff. If the watch keeps lagging, its deadline passes and the tracker relists.
             if self.owed.0.0 < self.next {
                 self.owed.0 = (header.revision, now);
             }
@@ -419,7 +424,7 @@ impl WatchTracker {
         if response.compact_revision != 0 || compacted {
             return self.give_up(RelistReason::Compacted);
         }
-        // A member without a leader will have one, or another member has.
+        // Errors such as "no leader" are temporary, or specific to one member.
         let passes = Error::from_grpc(0, &response.cancel_reason).class() != ErrorClass::Final;
         if response.cancel_reason.is_empty() || passes {
             self.outputs.push_back(Output::EndWatch);
@@ -428,21 +433,21 @@ impl WatchTracker {
         self.fail(Failure::WatchEnded(response.cancel_reason.clone()));
     }
 
-    /// The stream of the watch is lost, or could not be made.
+    /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self, now: u64) {
         if matches!(self.phase, Phase::Opening | Phase::Live) {
             self.wait = match self.wait {
-                // The first time at once, nearly.
+                // The first retry is almost immediate.
                 0 => FIRST_WAIT,
                 wait => (wait * 2).min(LONGEST_WAIT),
             };
-            // One that was not made yet would tell of what comes while nobody listens.
+            // Drop watch requests that were not polled yet: their events would be ignored while the tracker is down.
             self.outputs.retain(|output| !matches!(output, Output::Watch(_)));
             self.phase = Phase::Down(now.saturating_add(self.wait));
         }
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         if let Some(call) = self.caller.due(now) {
             self.outputs.push_back(Output::Call(call));
@@ -477,7 +482,7 @@ impl WatchTracker {
         self.watch_lost(now);
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let next = match (self.phase, self.asked, self.config.progress_ms) {
             (Phase::Down(at), ..) => Some(at),
@@ -492,37 +497,38 @@ impl WatchTracker {
         next.into_iter().chain(self.caller.next_tick_ms()).min()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()
     }
 
-    /// Up to which revision everything was told; -1 before anything was.
+    /// Returns the revision up to which all changes have been reported, or -1 before the first listing.
     pub fn revision(&self) -> i64 {
         self.next - 1
     }
 
-    /// As [`Mutex::needs_token`](super::Mutex::needs_token).
+    /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
         self.caller.needs_token()
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.caller.asked(id)
     }
 
-    /// When it heard last how far everything is told: how old what was told can be.
+    /// Returns the time in milliseconds at which the reported state was last known to be current. It bounds the
+    /// staleness.
     pub fn heard_ms(&self) -> u64 {
         self.as_of
     }
 
-    /// Whether the watch stands, so that what is told is new.
+    /// Returns whether the watch is established, so that changes are reported as they happen.
     pub fn is_live(&self) -> bool {
         self.phase == Phase::Live
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)
     }

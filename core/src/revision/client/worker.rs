@@ -1,7 +1,8 @@
-//! The least free number under a name, for as long as a lease lives; and ids that are made with it.
+//! Claims the lowest free worker number under a name with a lease, and generates Snowflake IDs with it.
 //!
-//! `NAME/number/N` lives by the holder's lease. `NAME/until/N` outlives it: it is the last time that the holder may put into an id, written before any
-//! such id is made, and only while the number is held. The next holder begins behind it. So no id comes twice, whatever clocks and pauses do.
+//! `NAME/number/N` is attached to the holder's lease. `NAME/until/N` outlives the lease, and stores the highest
+//! timestamp that the holder may use in an ID. It is written before any such ID is generated, and only while the number
+//! is held. The next holder starts after that timestamp, so IDs are unique despite clock skew and pauses.
 
 use alloc::collections::{BTreeSet, VecDeque};
 use alloc::format;
@@ -15,7 +16,7 @@ use crate::hash::pinned;
 use crate::revision::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest};
 use crate::revision::{Request, RequestOp, Response, ResponseOp, TxnRequest, TxnResponse, prefix_end};
 
-/// After how long an id is asked for again whose time is being reserved.
+/// The suggested retry delay in milliseconds while timestamps are being reserved.
 const ROUND_TRIP_MS: u64 = 10;
 
 #[pinned("Idle, Looking, Claiming, Claimed, Held, Leaving")]
@@ -23,24 +24,25 @@ const ROUND_TRIP_MS: u64 = 10;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 enum Phase {
     Idle,
-    /// It waits for its lease, or for the numbers that are taken.
+    /// Waiting for the lease, or for the list of taken numbers.
     Looking,
     Claiming(u32),
-    /// It has the number, and no time yet.
+    /// Holding the number, with no timestamps reserved yet.
     Claimed,
     Held,
-    /// It gives the lease back, and says this then.
+    /// Revoking the lease. Holds the output to emit afterwards.
     Leaving(Output),
 }
 
-/// A worker. After [`claim`](Self::claim) it says [`Output::Held`]; then it has a [`number`](Self::number) and makes ids, until it says
-/// [`Output::Released`] or [`Output::Failed`]. It has a session of its own.
+/// A Snowflake ID generator that leases its worker number from etcd, with its own session. After [`claim`](Self::claim)
+/// it emits [`Output::Held`]. It then has a [`number`](Self::number) and generates IDs, until it emits
+/// [`Output::Released`] or [`Output::Failed`].
 ///
 /// ```
 /// use quorate::revision::client::{Output, SnowflakeConfig, Worker};
 /// use quorate::revision::{Config, Store};
 ///
-/// let mut store = Store::new(Config::default());                                    // here in place of etcd
+/// let mut store = Store::new(Config::default()); // a stand-in for etcd
 /// let mut worker = Worker::new(b"orders", 10, SnowflakeConfig::default())?;
 /// worker.claim(1_800_000_000_000, 0);
 /// while let Some(Output::Call(call)) = worker.poll() {
@@ -58,14 +60,15 @@ pub struct Worker {
     phase: Phase,
     session: Session,
     ids: Snowflake,
-    /// The revision in which its key was made.
+    /// The create revision of the number's key.
     token: i64,
-    /// The last Unix time that it was told, and `now` then.
+    /// The last Unix time passed in, and the monotonic time at that moment.
     clock: (u64, u64),
-    /// How far ahead time is reserved: as long as the lease lasts, so that it is over when the number is free.
+    /// How far ahead timestamps are reserved: one lease TTL, so that the reservation has passed when the number is
+    /// free.
     ahead_ms: u64,
     reserved_ms: u64,
-    /// What it asked to reserve last, and when it asks next.
+    /// The timestamp in the last reservation request. The next request is due at `reserves_at`.
     wanted_ms: u64,
     reserves_at: u64,
     caller: Caller,
@@ -73,7 +76,7 @@ pub struct Worker {
 }
 
 impl Worker {
-    /// One that has no number yet. Its lease lasts `ttl_s` seconds.
+    /// Creates a worker that has no number yet. `name` is its key prefix, and `ttl_s` its lease TTL in seconds.
     ///
     /// # Errors
     /// [`IdError::Config`].
@@ -97,7 +100,7 @@ impl Worker {
         })
     }
 
-    /// The same, with a session of other settings.
+    /// Replaces the worker's session with a new one that has these settings. Call this before claiming a number.
     #[must_use]
     pub fn with_session(self, config: SessionConfig) -> Self {
         Self {
@@ -107,7 +110,8 @@ impl Worker {
         }
     }
 
-    /// Claims a number, unless it has one or is about to. `unix_ms` is the wall clock, `now` the clock that does not go back.
+    /// Claims a worker number, unless the worker has one or is claiming one. `unix_ms` is the wall clock and `now` the
+    /// monotonic clock, both in milliseconds.
     pub fn claim(&mut self, unix_ms: u64, now: u64) {
         if self.phase == Phase::Idle {
             (self.phase, self.clock) = (Phase::Looking, (unix_ms, now));
@@ -116,7 +120,7 @@ impl Worker {
         }
     }
 
-    /// Gives the number back, and the time that it did not use: the next holder need not wait.
+    /// Releases the worker number and its unused timestamps, so that the next holder need not wait.
     pub fn release(&mut self, now: u64) {
         match self.phase {
             Phase::Idle | Phase::Leaving(_) => {}
@@ -133,7 +137,8 @@ impl Worker {
         }
     }
 
-    /// The next id. After [`IdError::Wait`], drain [`poll`](Self::poll): it may have to reserve more time.
+    /// Returns the next ID. `unix_ms` is the wall clock and `now` the monotonic clock, both in milliseconds. After
+    /// [`IdError::Wait`], drain [`poll`](Self::poll): the worker may need to reserve more timestamps.
     ///
     /// # Errors
     /// [`IdError::NoNumber`], and those of [`Snowflake::next_id`].
@@ -154,7 +159,7 @@ impl Worker {
         Ok(id)
     }
 
-    /// The answer to an [`Output::Call`]. One that came too late is passed over.
+    /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         if !Caller::is_odd(id) {
             self.session.answer(id, answer, now);
@@ -181,7 +186,7 @@ impl Worker {
         }
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         self.session.tick(now);
         self.follow_session();
@@ -191,7 +196,7 @@ impl Worker {
         }
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let reserves = (self.phase == Phase::Held).then_some(self.reserves_at);
         [self.session.next_tick_ms(), self.caller.next_tick_ms(), reserves]
@@ -200,27 +205,27 @@ impl Worker {
             .min()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()
     }
 
-    /// Its number, while it holds one.
+    /// Returns the worker number, or `None` if none is held.
     pub fn number(&self) -> Option<u32> {
         (self.phase == Phase::Held).then_some(self.ids.worker)
     }
 
-    /// The request of that number, while it has no answer.
+    /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
         self.caller.asked(id).or(self.session.asked(id))
     }
 
-    /// As [`Mutex::needs_token`](super::Mutex::needs_token).
+    /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
         self.caller.needs_token() || self.session.needs_token()
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         crate::hash::of_text(self)
     }
@@ -281,7 +286,7 @@ impl Worker {
         self.call(Request::Txn(TxnRequest {
             compare: [self.created(number, 0)].into(),
             success: [RequestOp::Put(put), get("number"), get("until")].into(),
-            // It may be taken by this very request, whose first answer was lost.
+            // An earlier attempt of this request may have claimed the number, and its response was lost.
             failure: [get("number"), get("until")].into(),
         }));
     }
@@ -297,7 +302,7 @@ impl Worker {
             .kvs
             .first()
             .map_or(Some(0), |kv| core::str::from_utf8(&kv.value).ok()?.parse::<u64>().ok());
-        // Its own ids go on growing, too.
+        // This worker's own IDs must keep increasing too.
         match until.and_then(|until| Snowflake::new(self.ids.config, number, until.max(self.ids.last_ms())).ok()) {
             Some(ids) => {
                 (self.phase, self.ids, self.token) = (Phase::Claimed, ids, own.create_revision);
@@ -309,13 +314,13 @@ impl Worker {
 
     fn reserve(&mut self, now: u64) {
         let unix_ms = self.clock.0.saturating_add(now.saturating_sub(self.clock.1));
-        // Ids can be ahead of the clock. Little is added to that, or each holder would leave the next one further ahead.
+        // IDs can be ahead of the clock. Add only a little to that lead, or it would grow with each new holder.
         self.wanted_ms = unix_ms
             .saturating_add(self.ahead_ms)
             .max(self.ids.last_ms().saturating_add(self.ahead_ms / 10));
         self.reserves_at = now.saturating_add(self.ahead_ms / 3);
         let put = self.until(self.wanted_ms);
-        // A request that is carried out late must not take back what a later one reserved.
+        // A delayed request must not lower a later reservation.
         let is_later = Compare {
             key: put.key.clone(),
             value: put.value.clone(),
@@ -331,7 +336,7 @@ impl Worker {
         self.while_held([RequestOp::Txn(raise)].into());
     }
 
-    /// Times have one length, so that their order is that of their bytes.
+    /// Returns the put that stores a reservation. Timestamps are zero-padded, so that byte order is numeric order.
     fn until(&self, unix_ms: u64) -> PutRequest {
         PutRequest {
             key: self.key("until", self.ids.worker),

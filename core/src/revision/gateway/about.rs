@@ -1,4 +1,4 @@
-//! What a member says of itself and of its cluster: `/version`, `/health`, `/v3/cluster` and `/v3/maintenance`.
+//! The endpoints that describe a member and its cluster: `/version`, `/health`, `/v3/cluster` and `/v3/maintenance`.
 
 use alloc::format;
 use alloc::string::String;
@@ -9,13 +9,13 @@ use super::refusal::Refusal;
 use super::text::Served;
 use crate::revision::{HashKvRequest, Store};
 
-/// What a store does not know of the cluster around it.
+/// The cluster's members and leader, which a store does not know.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct About {
-    /// The id of each member, and the URL at which clients find it.
+    /// The ID and client URL of each member.
     pub members: Vec<(u64, String)>,
-    /// The id of the one that leads.
+    /// The leader's member ID.
     pub leader: u64,
 }
 
@@ -28,7 +28,8 @@ impl About {
         }
     }
 
-    /// Answers an [`Ask::Other`](crate::revision::Ask::Other) as the member that has `store`. What would change the members is refused.
+    /// Serves an [`Ask::Other`](crate::revision::Ask::Other) request as the member that owns `store`. Membership
+    /// changes are rejected.
     pub fn serve(&self, store: &Store, path: &str, body: &[u8]) -> Served {
         Served::of(self.answer(store, path, body), store.config().profile)
     }
@@ -44,7 +45,7 @@ impl About {
         let fixed = || {
             Refusal::new(
                 12,
-                format!("{path}: the members of this cluster and their version are fixed"),
+                format!("{path}: this cluster's membership and version cannot be changed"),
             )
         };
         let answer = match path.strip_prefix("/v3/").unwrap_or(path) {
@@ -76,11 +77,11 @@ impl About {
                     .with("raftAppliedIndex", &header.revision)
             }
             "maintenance/alarm" => match Fields::read(body)?.word("action", &["GET", "ACTIVATE", "DEACTIVATE"])? {
-                1 => return Err(Refusal::new(12, "a store has no disk, and so no alarms")),
+                1 => return Err(Refusal::new(12, "an in-memory store does not support alarms")),
                 _ if profile.minor() < 5 => Fields::default(),
                 _ => answer,
             },
-            // There is no file with holes in it.
+            // There is no database file to defragment.
             "maintenance/defragment" => Fields::default(),
             "maintenance/hash" => answer.with("hash", &store.hash_kv(&HashKvRequest::default())?.hash),
             "maintenance/snapshot" => return Ok(super::text::streamed(&answer.with("blob", &store.snapshot()).text())),

@@ -1,6 +1,6 @@
-//! `/v3/auth`: passwords and tokens around [`Auth`] (`server/auth/store.go`).
+//! `/v3/auth`: passwords and tokens on top of [`Auth`] (`server/auth/store.go`).
 //!
-//! They let clients be tested, and protect nothing: passwords are kept as they came, and tokens can be guessed.
+//! This is for testing clients, and provides no security: passwords are stored in plain text, and tokens are guessable.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -18,13 +18,13 @@ const WORDS: [&str; 3] = ["READ", "WRITE", "READWRITE"];
 pub(super) struct Accounts {
     pub(super) auth: Auth,
     enabled: bool,
-    /// The password of each user, and the number of the change that set it, which its token has.
+    /// Each user's password, and the value of `changes` when it was set, from which the token is derived.
     passwords: BTreeMap<String, (String, u64)>,
     changes: u64,
 }
 
 impl Accounts {
-    /// Whose token it is; `None` while everybody may do everything.
+    /// Returns the user that a token belongs to, or `None` if authentication is disabled.
     pub(super) fn user(&self, token: &str) -> Result<Option<&str>, Error> {
         match token {
             _ if !self.enabled => Ok(None),
@@ -48,7 +48,7 @@ impl Accounts {
         self.auth.users.get(user).is_some_and(|roles| roles.contains(role))
     }
 
-    /// Answers at a path behind `/v3/auth/`, with more fields in `answer`.
+    /// Serves a path relative to `/v3/auth/`, adding the response fields to `answer`.
     pub(super) fn serve(&mut self, path: &str, token: &str, asked: &Fields, answer: Fields) -> Result<Fields, Refusal> {
         let (name, role): (String, String) = (asked.get("name")?, asked.get("role")?);
         match path {
@@ -151,7 +151,7 @@ impl Accounts {
     }
 }
 
-/// Without the passwords.
+/// Omits the passwords.
 impl core::fmt::Debug for Accounts {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         self.auth.fmt(f)
@@ -168,7 +168,7 @@ fn permission(kind: PermissionType, key: &[u8], end: Option<&[u8]>) -> Fields {
         Some(end) if end.strip_suffix(&[0]) == Some(key) => &[],
         Some(end) => end,
     };
-    // The first word is the default, which is left out.
+    // `READ` is the default value, which is omitted.
     let word = if kind == PermissionType::Read {
         ""
     } else {

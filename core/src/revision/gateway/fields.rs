@@ -1,4 +1,4 @@
-//! Small messages that have no type of their own: read and written field by field, by the rules of all others.
+//! Untyped JSON for small messages, read and written field by field with the same encoding as typed messages.
 
 use alloc::string::String;
 
@@ -20,7 +20,7 @@ impl Fields {
         Self::default().with("header", &header)
     }
 
-    /// A field, by its name in either spelling.
+    /// Returns a field by its snake_case or camelCase name, or `null` if it is missing.
     pub(super) fn raw(&self, name: &str) -> &Value {
         let plain = |name: &str| name.replace('_', "").to_ascii_lowercase();
         let found = self.0.iter().find(|(known, _)| plain(known) == plain(name));
@@ -31,12 +31,12 @@ impl Fields {
         json::deserialize(self.raw(name).clone()).map_err(|error| InvalidMessage::of(&error))
     }
 
-    /// The number of an enum's word.
+    /// Returns the index in `words` of an enum field, which may be a name or a number.
     pub(super) fn word(&self, name: &str, words: &[&str]) -> Result<usize, InvalidMessage> {
         let value = self.raw(name);
         let found = (0..words.len()).find(|place| value.is_null() || *value == words[*place] || *value == *place);
         found.ok_or_else(|| InvalidMessage {
-            reason: alloc::format!("{name} is one of {words:?}, found {value}"),
+            reason: alloc::format!("{name} must be one of {words:?}, found {value}"),
         })
     }
 

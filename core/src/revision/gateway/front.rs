@@ -1,4 +1,4 @@
-//! One client's connection: HTTP on its side, [`Ask`] and [`Reply`] on the other.
+//! One client connection. It translates between HTTP and [`Ask`] and [`Reply`] messages.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, VecDeque};
@@ -14,26 +14,26 @@ use super::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch};
 use crate::revision::client::Output;
 use crate::revision::{Ask, Error, Profile, Reply, Request};
 
-/// What a [`Front`] wants done, in order.
+/// An action that a [`Front`] asks its driver to perform. Handle outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FrontOutput {
-    /// Write this to the client.
+    /// Write these bytes to the client.
     Send(Vec<u8>),
-    /// Close the connection once that is written.
+    /// Close the connection after writing all its pending bytes.
     Close,
-    /// Have this answered, with [`Front::reply`].
+    /// Handle a client message, and pass its replies to [`Front::reply`].
     Ask {
-        /// This connection's own number for the stream.
+        /// The stream ID, unique within this connection.
         stream: u32,
-        /// The client's token; empty for none.
+        /// The client's auth token; empty for none.
         token: String,
-        /// What.
+        /// The client's message.
         ask: Ask,
     },
 }
 
-/// The gateway for one connection, before whatever answers: for those who put it before a Raft group of their own. It serves locks and elections
-/// itself, by requests and watches.
+/// The gateway's HTTP front end for one connection, for use with a custom backend such as your own Raft group. It
+/// implements the lock and election services itself, with ordinary requests and watches.
 #[derive(Clone, Debug, Default)]
 pub struct Front {
     profile: Profile,
@@ -50,9 +50,9 @@ struct Exchange {
     head: Head,
     body: Body,
     is_read: bool,
-    /// Whether the answer has begun to leave in chunks.
+    /// Whether a chunked response has started.
     streams: bool,
-    /// What has no answer yet, by its stream.
+    /// The calls that await a reply, by stream.
     calls: BTreeMap<u32, Pending>,
     watch: Option<u32>,
     service: Option<Box<Service>>,
@@ -66,7 +66,7 @@ enum Pending {
 }
 
 impl Front {
-    /// For a new connection. Errors have the form of that version.
+    /// Creates the front end for a new connection. Errors use the format of the etcd version `profile`.
     pub fn new(profile: Profile) -> Self {
         Self {
             profile,
@@ -74,7 +74,7 @@ impl Front {
         }
     }
 
-    /// Bytes came from the client, in whatever pieces.
+    /// Handles bytes read from the client, split at any point.
     pub fn received(&mut self, bytes: &[u8]) {
         if !self.is_closed {
             self.reader.feed(bytes);
@@ -82,7 +82,8 @@ impl Front {
         }
     }
 
-    /// The connection is gone. Drive on until [`is_over`](Self::is_over): whoever waited for a lock leaves the queue.
+    /// Call this when the connection closes. Keep driving the front end until [`is_over`](Self::is_over), so that a
+    /// client that was waiting for a lock is removed from the queue.
     pub fn closed(&mut self) {
         self.is_closed = true;
         match &mut self.exchange.service {
@@ -92,7 +93,7 @@ impl Front {
         self.go_on();
     }
 
-    /// What came on a stream of [`FrontOutput::Ask`].
+    /// Handles a reply on a stream opened by [`FrontOutput::Ask`].
     pub fn reply(&mut self, stream: u32, reply: Reply, now: u64) {
         if self.exchange.watch == Some(stream) {
             let client = self
@@ -112,7 +113,7 @@ impl Front {
         self.go_on();
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         if let Some(client) = self
             .exchange
@@ -125,17 +126,17 @@ impl Front {
         self.go_on();
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         self.exchange.service.as_ref()?.client.as_ref()?.next_tick_ms()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<FrontOutput> {
         self.outputs.pop_front()
     }
 
-    /// Whether it will never say anything again.
+    /// Returns whether the connection is closed and no more outputs will follow.
     pub fn is_over(&self) -> bool {
         self.is_closed && self.exchange.service.is_none() && self.outputs.is_empty()
     }
@@ -153,7 +154,8 @@ impl Front {
         }
     }
 
-    /// Takes a piece of the request, and says whether there was one. The next request waits until this one is answered.
+    /// Processes the next piece of the request, and returns whether there was one. A pipelined request waits until the
+    /// current one has its response.
     fn read(&mut self) -> Result<bool, Refusal> {
         if self.is_closed {
             return Ok(false);
@@ -308,7 +310,7 @@ impl Front {
         } else {
             self.send(http::response(*status, Some(body)));
         }
-        // Behind a request that was not read to its end, nobody knows where the next begins.
+        // If the request was not read completely, the start of the next one is unknown.
         if (self.exchange.head.closes || !self.exchange.is_read) && !core::mem::replace(&mut self.is_closed, true) {
             self.outputs.push_back(FrontOutput::Close);
         }

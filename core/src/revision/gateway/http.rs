@@ -1,4 +1,4 @@
-//! HTTP/1.1 as far as the gateway needs it (RFC 9112): bodies by length or in chunks, from any split of the input.
+//! The subset of HTTP/1.1 that the gateway needs (RFC 9112): fixed-length and chunked bodies, parsed incrementally.
 
 use alloc::format;
 use alloc::string::String;
@@ -6,11 +6,11 @@ use alloc::vec::Vec;
 
 use httparse::Status;
 
-/// The most bytes of a head, and its most fields.
+/// The maximum size of an HTTP head in bytes, and its maximum number of header fields.
 const MAX_HEAD: usize = 16 << 10;
 const MAX_FIELDS: usize = 64;
 
-/// Why bytes are not HTTP/1 that the gateway reads.
+/// The reason that input is not HTTP/1 that the gateway can parse.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Malformed {
     #[error("expected HTTP/1.1: this is the JSON gateway, not gRPC")]
@@ -36,14 +36,14 @@ impl From<httparse::Error> for Malformed {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Head {
-    /// Of a request.
+    /// The path. This and the next three fields are for requests.
     pub(super) path: String,
     pub(super) is_post: bool,
     pub(super) token: String,
     pub(super) expects_continue: bool,
-    /// Of a response.
+    /// The status code, for responses.
     pub(super) status: u16,
-    /// Whether the connection ends with it.
+    /// Whether the connection closes after this message.
     pub(super) closes: bool,
 }
 
@@ -63,7 +63,7 @@ enum Expects {
     Trailer,
 }
 
-/// Cuts the bytes of a connection into requests, or into responses.
+/// An incremental parser that splits a connection's bytes into requests or responses.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Reader {
     bytes: Vec<u8>,
@@ -173,13 +173,13 @@ fn head(bytes: &[u8]) -> Result<Option<(usize, Head, Expects)>, Malformed> {
     Ok(Some((length, head, expects)))
 }
 
-/// A whole response; without a body, the head of one that comes in chunks.
+/// Encodes a complete response or, if `body` is `None`, the head of a chunked one.
 pub(super) fn response(status: u16, body: Option<&str>) -> Vec<u8> {
     let reason = if status == 200 { "OK" } else { "Refused" };
     message(&format!("HTTP/1.1 {status} {reason}\r\n"), body.map(str::as_bytes))
 }
 
-/// The same of a request.
+/// Encodes a complete request or, if `body` is `None`, the head of a chunked one.
 pub(super) fn request(path: &str, token: &str, body: Option<&[u8]>) -> Vec<u8> {
     let method = if path.starts_with("/v3/") { "POST" } else { "GET" };
     let mut head = format!("{method} {path} HTTP/1.1\r\nHost: localhost\r\n");
@@ -187,7 +187,7 @@ pub(super) fn request(path: &str, token: &str, body: Option<&[u8]>) -> Vec<u8> {
         head += &format!("Authorization: {token}\r\n");
     }
     if body.is_none() {
-        // Go's server answers before the request has ended only if the connection is not to be used again.
+        // Go's server responds before the request body ends only if the connection will not be reused.
         head += "Connection: close\r\nGrpc-Metadata-hasleader: true\r\n";
     }
     message(&head, body)
@@ -204,17 +204,17 @@ fn message(head: &str, body: Option<&[u8]>) -> Vec<u8> {
     .concat()
 }
 
-/// A line of a stream.
+/// Encodes one line of a stream as a chunk.
 pub(super) fn chunk(line: &str) -> Vec<u8> {
     format!("{:x}\r\n{line}\n\r\n", line.len() + 1).into()
 }
 
 pub(super) const LAST_CHUNK: &[u8] = b"0\r\n\r\n";
 
-/// A body, which a stream cuts into its JSON objects: there need be no line ends between them.
+/// A body buffer that can split a stream into JSON objects, with or without newlines between them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Body {
-    /// What is of no whole object yet.
+    /// The bytes that do not form a complete object yet.
     pub(super) bytes: Vec<u8>,
     depth: usize,
     in_text: bool,
@@ -222,7 +222,7 @@ pub(super) struct Body {
 }
 
 impl Body {
-    /// The objects that end in `data`.
+    /// Appends `data`, and returns the objects that it completes.
     pub(super) fn objects(&mut self, data: &[u8]) -> Vec<Vec<u8>> {
         let mut objects = Vec::new();
         for &byte in data {

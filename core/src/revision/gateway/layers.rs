@@ -1,4 +1,4 @@
-//! [`Namespace`] and [`Auth`] for requests as text.
+//! [`Namespace`] and [`Auth`] for JSON requests.
 
 use alloc::format;
 use alloc::string::String;
@@ -6,23 +6,24 @@ use alloc::string::String;
 use super::text::{InvalidMessage, WATCH, canonical, read_watch};
 use crate::revision::{Ask, Auth, AuthError, Namespace, Profile, Request, Store, WatchResponse};
 
-/// What is asked at a path about keys, leases or watches.
+/// Parses a key-value, lease or watch request from its path and body.
 fn ask(path: &str, body: &[u8]) -> Result<Ask, InvalidMessage> {
     let path = canonical(path);
     if path == WATCH {
         return read_watch(body);
     }
     let unknown = || InvalidMessage {
-        reason: format!("{path} is no path of keys, leases or watches"),
+        reason: format!("{path} is not a key-value, lease or watch path"),
     };
     Request::from_json(&path, body).ok_or_else(unknown)?.map(Ask::Call)
 }
 
 impl Namespace {
-    /// [`request`](Self::request) or [`watch`](Self::watch), for the JSON that is sent to a path.
+    /// Adds the prefix to the keys in the JSON body of a gateway request, like [`request`](Self::request) and
+    /// [`watch`](Self::watch).
     ///
     /// # Errors
-    /// [`InvalidMessage`], also for a path whose keys could not be kept within the namespace.
+    /// [`InvalidMessage`], also for a path whose keys cannot be confined to the namespace.
     pub fn request_json(&self, path: &str, body: &[u8]) -> Result<String, InvalidMessage> {
         Ok(match ask(path, body)? {
             Ask::Call(request) => self.request(request).to_json(),
@@ -31,7 +32,8 @@ impl Namespace {
         })
     }
 
-    /// [`response`](Self::response) or [`watched`](Self::watched), for the JSON that came from a path. A refusal stays as it is.
+    /// Removes the prefix from the keys in the JSON body of a gateway response, like [`response`](Self::response) and
+    /// [`watched`](Self::watched). An error response is returned unchanged.
     ///
     /// # Errors
     /// [`InvalidMessage`].
@@ -49,10 +51,11 @@ impl Namespace {
 }
 
 impl Auth {
-    /// [`check`](Self::check) or [`check_watch`](Self::check_watch), for the JSON that is sent to a path.
+    /// Checks that a user may send this JSON body to a gateway path, like [`check`](Self::check) and
+    /// [`check_watch`](Self::check_watch).
     ///
     /// # Errors
-    /// [`InvalidMessage`]; within, [`AuthError::PermissionDenied`].
+    /// [`InvalidMessage`] in the outer result, and [`AuthError::PermissionDenied`] in the inner one.
     pub fn check_json(
         &self,
         user: &str,

@@ -1,16 +1,16 @@
-//! How large a request may be. etcd counts the bytes of its protocol buffer, not those of its JSON.
+//! Request size limits. etcd measures the protobuf encoding, not the JSON.
 
 use alloc::vec::Vec;
 
 use super::refusal::Refusal;
 use crate::revision::{DeleteRangeRequest, Error, PutRequest, RangeRequest, Request, RequestOp, TxnRequest};
 
-/// The most bytes of an entry of the log (`--max-request-bytes`), and what an entry has around its request.
+/// The maximum size of a log entry in bytes (`--max-request-bytes`), and an entry's overhead around its request.
 const MAX_ENTRY: usize = 3 << 19;
 const AROUND: usize = 18;
-/// The most bytes that gRPC takes: that, and `grpcOverheadBytes`.
+/// The maximum size of a gRPC message: `MAX_ENTRY` plus `grpcOverheadBytes`.
 const MAX_MESSAGE: usize = MAX_ENTRY + (512 << 10);
-/// The most text that is read as a request: room for the largest message in base64, and for blanks.
+/// The maximum size of a JSON request: enough for the largest message in base64, plus whitespace.
 pub(super) const MAX_TEXT: usize = 4 * MAX_MESSAGE;
 
 pub(super) fn check(request: &Request) -> Result<(), Refusal> {
@@ -72,7 +72,7 @@ fn delete(request: &DeleteRangeRequest) -> usize {
     message(&[&request.key, &request.range_end], &[request.prev_kv.into()])
 }
 
-/// Recursion is bounded by the depth to which JSON is read.
+/// Returns a transaction's encoded size. The JSON parser's depth limit bounds the recursion.
 fn txn(request: &TxnRequest) -> usize {
     let conditions = request.compare.iter().map(|it| {
         let numbers = [

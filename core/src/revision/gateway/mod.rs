@@ -1,13 +1,14 @@
-//! etcd's JSON gateway: as text ([`Store::serve`](super::Store::serve)), and as a server that lacks only its sockets ([`Gateway`]).
+//! etcd's JSON gateway, as request and response bodies ([`Store::serve`](super::Store::serve)) and as an HTTP server
+//! without sockets ([`Gateway`]).
 //!
 //! ```
 //! use quorate::revision::gateway::{Gateway, Output};
 //! use quorate::revision::{Config, Store};
 //!
 //! let mut gateway = Gateway::of_store(Store::new(Config::default()), "http://127.0.0.1:2379");
-//! let link = gateway.accept();                                     // somebody has connected
+//! let link = gateway.accept(); // a client has connected
 //! gateway.received(link, b"POST /v3/kv/put HTTP/1.1\r\nContent-Length: 14\r\n\r\n{\"key\":\"Zm9v\"}", 0);
-//! let Some(Output::Send { bytes, .. }) = gateway.poll() else { panic!("an answer") };
+//! let Some(Output::Send { bytes, .. }) = gateway.poll() else { panic!("expected a response") };
 //! assert!(bytes.starts_with(b"HTTP/1.1 200 OK\r\n") && bytes.ends_with(br#"{"header":{"revision":"2"}}"#));
 //! ```
 

@@ -1,4 +1,4 @@
-//! Errors, as each version's gateway says them.
+//! Error responses, in the format of each etcd version's gateway.
 
 use alloc::string::{String, ToString};
 
@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::text::{InvalidMessage, Served, write};
 use crate::revision::{AuthError, Error, Profile};
 
-/// A status of gRPC.
+/// A gRPC error status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Refusal {
     code: u32,
@@ -37,7 +37,7 @@ impl Refusal {
             3 | 9 | 11 => 400,
             _ => 500,
         };
-        /// A struct, whose fields stay in their order whatever else is built beside this.
+        /// A struct rather than a map, so that the field order does not depend on the features of `serde_json`.
         #[derive(Serialize)]
         struct Body<'a> {
             #[serde(skip_serializing_if = "Option::is_none")]

@@ -1,4 +1,4 @@
-//! The gateway as one machine of links and bytes.
+//! The gateway as one machine that handles connections and bytes.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -10,42 +10,44 @@ use super::upstream::Upstream;
 use crate::revision::proxy::Proxy;
 use crate::revision::{Profile, Store};
 
-/// Names a connection.
+/// The ID of a connection, chosen by the gateway.
 pub type LinkId = u32;
 
-/// What a [`Gateway`] wants done, in order.
+/// An action that a [`Gateway`] asks its driver to perform. Handle outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
-    /// Connect to a member, and say [`Gateway::connected`] or [`Gateway::closed`]. Only a proxy asks for that.
+    /// Connect to a member, then call [`Gateway::connected`] or [`Gateway::closed`]. Only a proxy emits this.
     Connect {
-        /// What the connection is called.
+        /// The ID of the new connection.
         link: LinkId,
-        /// Which member, from 0 on.
+        /// The member's index, from 0.
         member: u32,
     },
-    /// Write. Close a client's connection on which too much waits: its watch goes on where it was when it comes back.
+    /// Write bytes to a connection. If a client's send buffer grows too large, close the connection: the client can
+    /// resume its watch after reconnecting.
     Send {
-        /// Where.
+        /// The connection ID.
         link: LinkId,
-        /// What.
+        /// The bytes to write.
         bytes: Vec<u8>,
     },
-    /// Close a connection once all is written.
+    /// Close a connection after writing all its pending bytes.
     Close {
-        /// Which.
+        /// The connection ID.
         link: LinkId,
     },
 }
 
-/// A server of etcd's JSON gateway without its sockets, before a store or before a cluster.
+/// An HTTP server for etcd's JSON gateway, without sockets. It serves a local store or proxies a cluster.
 ///
-/// Say [`accept`](Self::accept) for each connection of a client, hand over what is read, [`tick`](Self::tick) at
-/// [`next_tick_ms`](Self::next_tick_ms), and drain [`poll`](Self::poll). What is said of a link that is closed is passed over.
+/// Call [`accept`](Self::accept) for each client connection, pass incoming bytes to [`received`](Self::received), call
+/// [`tick`](Self::tick) at [`next_tick_ms`](Self::next_tick_ms), and drain [`poll`](Self::poll). Inputs for closed
+/// connections are ignored.
 #[derive(Clone, Debug)]
 pub struct Gateway {
     back: Back,
     fronts: BTreeMap<LinkId, Front>,
-    /// The fronts that wait for a time.
+    /// The next tick of each front that has a timer.
     timers: BTreeSet<(u64, LinkId)>,
     sockets: Sockets,
 }
@@ -86,12 +88,12 @@ impl Sockets {
 }
 
 impl Gateway {
-    /// Answers from a store, as a cluster of one member that clients find at `url`.
+    /// Creates a gateway that serves a store as a single-member cluster. `url` is the client URL that it advertises.
     pub fn of_store(store: Store, url: &str) -> Self {
         Self::before(Back::Store(Box::new(Standalone::new(store, url))))
     }
 
-    /// Answers by asking the members of a cluster.
+    /// Creates a gateway that forwards requests to a cluster through a proxy.
     pub fn of_proxy(proxy: Proxy) -> Self {
         Self::before(Back::Proxy(Box::new(Upstream::new(proxy))))
     }
@@ -105,7 +107,7 @@ impl Gateway {
         }
     }
 
-    /// A client has connected. Says what the connection is called.
+    /// Call this when a client connects. Returns the ID of the connection.
     pub fn accept(&mut self) -> LinkId {
         let (link, profile) = (
             self.sockets.name(),
@@ -115,14 +117,15 @@ impl Gateway {
         link
     }
 
-    /// A connection to a member stands.
+    /// Call this when a connection to a member is established.
     pub fn connected(&mut self, link: LinkId) {
         if let Back::Proxy(upstream) = &mut self.back {
             upstream.connected(link, &mut self.sockets);
         }
     }
 
-    /// Bytes came, in whatever pieces. What is no request is answered with an error, and its connection closed.
+    /// Handles bytes read from a connection, split at any point. A malformed request gets an error response, and its
+    /// connection is closed.
     pub fn received(&mut self, link: LinkId, bytes: &[u8], now: u64) {
         if let Back::Proxy(upstream) = &mut self.back {
             upstream.received(link, bytes, now, &mut self.sockets);
@@ -131,7 +134,7 @@ impl Gateway {
         self.settle(now);
     }
 
-    /// A connection is gone, or did not come about.
+    /// Call this when a connection closes or cannot be established.
     pub fn closed(&mut self, link: LinkId, now: u64) {
         if let Back::Proxy(upstream) = &mut self.back {
             upstream.closed(link, now);
@@ -140,7 +143,7 @@ impl Gateway {
         self.settle(now);
     }
 
-    /// The clock reads `now`: milliseconds of any clock that does not go back.
+    /// Advances the clock to `now`, in milliseconds of any monotonic clock, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         match &mut self.back {
             Back::Store(alone) => alone.store.tick(now),
@@ -152,7 +155,7 @@ impl Gateway {
         self.settle(now);
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let back = match &self.back {
             Back::Store(alone) => alone.store.next_tick_ms(),
@@ -161,12 +164,12 @@ impl Gateway {
         back.into_iter().chain(self.timers.first().map(|(at, _)| *at)).min()
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.sockets.outputs.pop_front()
     }
 
-    /// The store that answers; `None` for a proxy.
+    /// Returns the store being served, or `None` for a proxy.
     pub fn store(&self) -> Option<&Store> {
         match &self.back {
             Back::Store(alone) => Some(&alone.store),
@@ -174,7 +177,8 @@ impl Gateway {
         }
     }
 
-    /// Tells a front something, and does what it says. Behind it, a stream is called by its link and its own number.
+    /// Passes an input to a front and processes its outputs. The backend's stream IDs combine the link ID with the
+    /// front's stream number.
     fn tell(&mut self, link: LinkId, now: u64, input: impl FnOnce(&mut Front)) {
         let Some(front) = self.fronts.get_mut(&link) else {
             return;

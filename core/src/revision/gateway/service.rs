@@ -1,4 +1,5 @@
-//! `/v3/lock` and `/v3/election`. As in etcd, the server runs the client's recipe for whoever asks (`v3lock`, `v3election`).
+//! `/v3/lock` and `/v3/election`. As in etcd, the server runs the client recipe on the caller's behalf (`v3lock`,
+//! `v3election`).
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -10,10 +11,10 @@ use crate::revision::client::{Call, CallFailure, Client, Election, LeaderKey, Mu
 use crate::revision::{DeleteRangeRequest, LeaseGrantRequest, RangeRequest, Request, Response, ResponseHeader};
 use crate::revision::{SortOrder, SortTarget, prefix_end};
 
-/// What a service wants next.
+/// An output of a service.
 #[derive(Clone, Debug)]
 pub(super) enum Step {
-    /// As a client's driver is told.
+    /// An IO action of the recipe, for the front end to perform.
     Drive(Output),
     Line(String),
     Done(Result<String, Refusal>),
@@ -22,9 +23,9 @@ pub(super) enum Step {
 #[derive(Clone, Debug)]
 pub(super) struct Service {
     name: Vec<u8>,
-    /// What a candidate says; `None` for a lock.
+    /// The candidate's value; `None` for a lock.
     value: Option<Vec<u8>>,
-    /// `None` while one plain request is under way.
+    /// The running recipe; `None` while a single plain request is in flight.
     pub(super) client: Option<Client>,
     next: Option<Step>,
     header: ResponseHeader,
@@ -47,7 +48,7 @@ impl Service {
         };
         match path {
             "/v3/lock/lock" | "/v3/election/campaign" => match asked.get("lease")? {
-                // A session of the server's own, which nobody keeps alive.
+                // Without a lease, the server grants one that is never kept alive.
                 0 => service.call(Request::LeaseGrant(LeaseGrantRequest { ttl: 60, id: 0 })),
                 lease => service.queue(lease),
             },
@@ -103,7 +104,7 @@ impl Service {
         });
     }
 
-    /// Whoever asked is gone: its place in the queue is given up.
+    /// Leaves the queue after the client has disconnected.
     pub(super) fn abandon(&mut self) {
         match &mut self.client {
             Some(Client::Mutex(mutex)) => mutex.unlock(),
@@ -116,9 +117,9 @@ impl Service {
         self.header = answer.as_ref().map_or(self.header, Response::header);
         let done = Fields::answer(self.header);
         let done = match (&mut self.client, answer) {
-            // The recipe would wait for a new token, which only the client can get.
+            // The recipe would wait for a new auth token, which only the client can get.
             (_, Err(error)) if error.class() == crate::revision::ErrorClass::NeedsToken => Err(error.into()),
-            // It is the error of a client within the server, and has lost its code on the way.
+            // In etcd this error passes through an embedded client, which loses its gRPC code.
             (Some(_), Err(error @ crate::revision::Error::LeaseNotFound)) => Err(Refusal::new(2, error.to_string())),
             (Some(client), answer) => return client.answer(id, answer.map_err(CallFailure::Refused), now),
             (None, Ok(Response::LeaseGrant(lease))) => return self.queue(lease.id),

@@ -1,4 +1,4 @@
-//! A store that answers as a cluster of one member: it ends its leases, and knows its users.
+//! A store served as a single-member cluster. It revokes its expired leases and authenticates its users.
 
 use alloc::string::{String, ToString};
 
@@ -26,7 +26,7 @@ impl Standalone {
         }
     }
 
-    /// Says the reply, if there is one at once.
+    /// Handles a client message. Returns the reply if it is available immediately.
     pub(super) fn ask(&mut self, stream: StreamId, token: &str, ask: &Ask, now: u64) -> Option<Reply> {
         if !self.store.leases.is_primary() {
             self.store.set_primary(true, 0, now);
@@ -85,7 +85,7 @@ impl Standalone {
         loop {
             match self.store.poll()? {
                 Output::News { stream, response } => return Some((stream, Reply::News(response))),
-                // Somebody may have revoked it just now.
+                // A client may already have revoked it.
                 Output::LeaseEnded { id } => _ = self.store.lease_revoke(&LeaseRevokeRequest { id }),
             }
         }

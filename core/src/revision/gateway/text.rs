@@ -1,10 +1,10 @@
-//! etcd's JSON gateway without the HTTP: the text of requests and answers, and a store that gives them.
+//! etcd's JSON gateway without HTTP: encoding and decoding of bodies, and serving them from a store.
 //!
-//! The gateway takes a message by `POST` at a path of its own and answers with another (`rpc.proto` says which). Watches are a stream of
-//! messages, a line each, and so are the answers for leases that are kept alive.
+//! Each kind of request is sent by `POST` to its own path (listed in `rpc.proto`). Watch and keep-alive responses are
+//! streams with one message per line.
 //!
-//! What is read is what `protojson` reads: a field by either of its names, `range_end` or `rangeEnd`, and `null` for one that is as it is by default.
-//! A field that there is not is passed over, as all versions of etcd do (`DiscardUnknown`).
+//! Parsing follows `protojson`: a field may have either name, such as `range_end` or `rangeEnd`, and `null` means the
+//! default value. Unknown fields are ignored, as in all versions of etcd (`DiscardUnknown`).
 
 use alloc::borrow::Cow;
 use alloc::format;
@@ -26,16 +26,16 @@ use crate::revision::store::Store;
 use crate::revision::watch::StreamId;
 use crate::revision::{Ask, Profile, json};
 
-/// Text is no message of the gateway.
+/// The error for text that is not a valid message of etcd's JSON gateway.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("expected a message of etcd's gateway: {reason}")]
+#[error("invalid etcd gateway message: {reason}")]
 pub struct InvalidMessage {
-    /// What is wrong with it.
+    /// A description of the problem.
     pub reason: String,
 }
 
 impl InvalidMessage {
-    /// A stable name, the same in every binding.
+    /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         "invalid_message"
     }
@@ -46,17 +46,17 @@ impl InvalidMessage {
     }
 }
 
-/// An answer as HTTP has it.
+/// The HTTP status and body of a gateway response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Served {
-    /// The status: 200, or one for an error.
+    /// The HTTP status code: 200 on success.
     pub status: u16,
-    /// The JSON.
+    /// The JSON response body.
     pub body: String,
 }
 
 pub(in crate::revision) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, InvalidMessage> {
-    // By way of a value: one way to read each message is enough, and half the code.
+    // Going through `Value` needs only one deserializer per message, which halves the code size.
     self::value(parse(body)?).map_err(|error| name_field(error, body))
 }
 
@@ -83,7 +83,7 @@ fn name_field(error: InvalidMessage, body: &[u8]) -> InvalidMessage {
 }
 
 fn parse(body: &[u8]) -> Result<Value, InvalidMessage> {
-    // An empty body is a message whose fields all are as they are by default.
+    // An empty body is a message with all fields at their defaults.
     let body = if body.is_empty() { b"{}" } else { body };
     serde_json::from_slice(body).map_err(|error| InvalidMessage::of(&error))
 }
@@ -93,26 +93,26 @@ pub(in crate::revision) fn value<T: DeserializeOwned>(value: Value) -> Result<T,
 }
 
 pub(in crate::revision) fn write(message: &impl Serialize) -> String {
-    // What the messages' own fields are does not fail to be written.
+    // Serializing these message types cannot fail.
     serde_json::to_string(message).unwrap_or_default()
 }
 
 pub(super) const WATCH: &str = "/v3/watch";
 pub(super) const KEEP_ALIVE: &str = "/v3/lease/keepalive";
 
-/// A path without its query, and by today's name: all versions still take `/v3beta`.
+/// Removes a path's query, and maps `/v3beta`, which all versions still accept, to `/v3`.
 pub(super) fn canonical(path: &str) -> Cow<'_, str> {
     let path = path.split('?').next().unwrap_or(path);
     path.strip_prefix("/v3beta/")
         .map_or(path.into(), |rest| format!("/v3/{rest}").into())
 }
 
-/// A message as streams have it.
+/// Wraps a message in the `result` envelope that streams use.
 pub(super) fn streamed(message: &str) -> String {
     format!("{{\"result\":{message}}}")
 }
 
-/// The request about keys or leases that is sent to a path, if it is such a path.
+/// Parses a key-value or lease request and checks its size. Returns `None` for other paths.
 pub(super) fn read_request(path: &str, body: &[u8]) -> Result<Option<Request>, Refusal> {
     if body.len() > limits::MAX_TEXT {
         return Err(Error::RequestTooLarge.into());
@@ -122,7 +122,7 @@ pub(super) fn read_request(path: &str, body: &[u8]) -> Result<Option<Request>, R
     Ok(request)
 }
 
-/// What a client sends over a stream of watches.
+/// Parses a client's message on a watch stream.
 pub(super) fn read_watch(body: &[u8]) -> Result<Ask, InvalidMessage> {
     #[derive(Default, Deserialize)]
     #[serde(default)]
@@ -153,12 +153,12 @@ pub(super) fn read_watch(body: &[u8]) -> Result<Ask, InvalidMessage> {
 }
 
 impl Store {
-    /// Answers as etcd's gateway does to a `POST` of `body` at `path`. With an HTTP server around it, or without one, a client of etcd finds a
-    /// store in place of a cluster. Watches go by [`serve_watch`](Self::serve_watch); locks, elections and users need a
-    /// [`Gateway`](super::Gateway).
+    /// Handles a `POST` of `body` to `path` as etcd's gateway does, so that a store can replace a cluster for an etcd
+    /// client, with or without an HTTP server. Use [`serve_watch`](Self::serve_watch) for watches. Locks, elections and
+    /// users need a [`Gateway`](super::Gateway).
     ///
-    /// Requests of more than 1.5 MiB are refused, as etcd does by default; [`apply`](Self::apply) takes any. A store that grants leases here stands
-    /// alone, as by [`lease_grant`](Self::lease_grant).
+    /// Requests over 1.5 MiB are rejected, as in etcd by default; [`apply`](Self::apply) has no limit. Granting a lease
+    /// here marks the store as standalone, as [`lease_grant`](Self::lease_grant) does.
     ///
     /// ```
     /// use quorate::revision::{Config, Store};
@@ -183,8 +183,8 @@ impl Store {
         Ok(request.write_answer(&response, self.config.profile))
     }
 
-    /// Takes what a client sends over a stream of watches, at `/v3/watch`: `create_request`, `cancel_request` or `progress_request`. What is told
-    /// comes from [`poll`](Self::poll), and is [`WatchResponse::to_json`] on the wire.
+    /// Handles a client's JSON message on a `/v3/watch` stream: a `create_request`, `cancel_request` or
+    /// `progress_request`. Responses come from [`poll`](Self::poll); encode them with [`WatchResponse::to_json`].
     ///
     /// # Errors
     /// [`InvalidMessage`].
@@ -204,25 +204,27 @@ impl Store {
 }
 
 impl Call {
-    /// Where the gateway takes it, by `POST`.
+    /// Returns the gateway path to `POST` the request to.
     pub fn path(&self) -> &'static str {
         self.request.path()
     }
 
-    /// What is sent there.
+    /// Returns the request's JSON body.
     pub fn body(&self) -> String {
         self.request.to_json()
     }
 }
 
 impl Request {
-    /// What the body of an answer means, whatever its status was: etcd says in it whether it refused.
+    /// Parses the body of the gateway's response to this request. The HTTP status is not needed, because etcd reports
+    /// errors in the body.
     ///
     /// # Errors
-    /// [`InvalidMessage`] for a body that is none of the gateway's. It may be that of a proxy; then [`CallFailure::Lost`] is what to say.
+    /// [`InvalidMessage`] if the body is not a gateway response. It may come from an HTTP proxy; report it as
+    /// [`CallFailure::Lost`].
     pub fn read_answer(&self, body: &[u8]) -> Result<Result<Response, CallFailure>, InvalidMessage> {
         Ok(self.read_result(body)?.map_err(|error| match error.class() {
-            // Another member may answer, or the same one a while later.
+            // A retry may succeed, later or on another member.
             ErrorClass::Transient => CallFailure::Lost,
             _ => error.into(),
         }))
@@ -248,19 +250,20 @@ impl Request {
     }
 
     pub(super) fn read_result(&self, body: &[u8]) -> Result<Result<Response, Error>, InvalidMessage> {
-        // A stream's answers come a line each. Of one that is kept alive once there is one.
+        // A streamed response has one message per line. A single keep-alive gets exactly one.
         let mut value = parse(body)?;
         if let Some(result) = value.get_mut("result") {
             value = result.take();
         }
-        // In a stream an error is an object of its own.
+        // In a stream, the error is a nested object.
         let error = value.get("error").filter(|error| error.is_object()).unwrap_or(&value);
         let code = error
             .get("code")
             .or_else(|| error.get("grpc_code"))
             .and_then(Value::as_u64);
         let Some(code) = code else {
-            // Every answer has one. What has none, such as nothing at all, must not look like an etcd without keys.
+            // Every response has a header. A body without one, such as an empty body, must not look like an empty
+            // result.
             if value.get("header").is_none() {
                 let reason = format!("expected a header, found {value}");
                 return Err(InvalidMessage { reason });
@@ -276,29 +279,29 @@ impl Request {
 }
 
 impl Compare {
-    /// The condition as transactions of the gateway have it in `compare`.
+    /// Returns the JSON of this comparison, for the `compare` list of a gateway transaction.
     pub fn to_json(&self) -> String {
         write(self)
     }
 }
 
 impl WatchCreateRequest {
-    /// What is sent to `/v3/watch` to make it.
+    /// Returns the JSON message that creates this watch on a `/v3/watch` stream.
     pub fn to_json(&self) -> String {
         format!("{{\"create_request\":{}}}", write(self))
     }
 }
 
 impl WatchResponse {
-    /// A line of the stream.
+    /// Returns this response as one JSON line of a watch stream.
     pub fn to_json(&self) -> String {
         streamed(&write(self))
     }
 
-    /// What a line of the stream says.
+    /// Parses one JSON line of a watch stream.
     ///
     /// # Errors
-    /// [`InvalidMessage`], also for an error in place of news: the stream is lost then.
+    /// [`InvalidMessage`], also if the line is an error. Treat the stream as lost in that case.
     pub fn from_json(line: &[u8]) -> Result<Self, InvalidMessage> {
         let mut value = parse(line)?;
         match value.get_mut("result") {

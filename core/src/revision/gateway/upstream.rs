@@ -1,4 +1,4 @@
-//! A [`Proxy`] whose streams to members are connections to their gateways.
+//! A [`Proxy`] whose upstream streams are HTTP connections to the members' gateways.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -10,7 +10,7 @@ use super::text::{KEEP_ALIVE, WATCH};
 use crate::revision::proxy::{self, Proxy};
 use crate::revision::{Ask, Reply, Request, StreamId, WatchResponse};
 
-/// How many connections stay open for later requests.
+/// The maximum number of idle connections kept for reuse.
 const MAX_IDLE: usize = 64;
 
 #[derive(Clone, Debug)]
@@ -24,9 +24,9 @@ pub(super) struct Upstream {
 #[derive(Clone, Debug, Default)]
 struct Link {
     member: u32,
-    /// What waits for the connection; `None` once it stands.
+    /// The bytes buffered while connecting; `None` once connected.
     unsent: Option<Vec<u8>>,
-    /// The stream that it carries, and what opened that.
+    /// The stream that uses the connection, and the message that opened it.
     carries: Option<(StreamId, Ask)>,
     reader: Reader,
     head: Head,
@@ -43,7 +43,7 @@ impl Upstream {
         }
     }
 
-    /// Sends what is for members, and says the next thing that is for a client.
+    /// Sends the proxy's messages for members, and returns its next reply for a client.
     pub(super) fn poll(&mut self, sockets: &mut Sockets) -> Option<(StreamId, Reply)> {
         loop {
             match self.proxy.poll()? {
@@ -116,7 +116,7 @@ impl Upstream {
         }
     }
 
-    /// Says whether the connection is of further use.
+    /// Processes bytes from a member. Returns whether to keep the connection open.
     fn read(&mut self, id: LinkId, bytes: &[u8], now: u64) -> Result<bool, Malformed> {
         let Some(link) = self.links.get_mut(&id) else {
             return Ok(true);
@@ -186,7 +186,7 @@ fn reply(ask: &Ask, status: u16, body: &[u8]) -> Reply {
         Ask::Watch(_) => WatchResponse::from_json(body).map_or(Reply::Lost, Reply::News),
         Ask::Call(request) => match request.read_result(body) {
             Ok(answer) => Reply::Answer(answer),
-            // A path that the member's version does not have.
+            // The member's etcd version does not have this path.
             Err(_) if status == 404 => as_it_is(),
             Err(_) => Reply::Lost,
         },

@@ -1,4 +1,4 @@
-//! Answers to serializable reads, until they are too old or a write through the proxy touches their range.
+//! A cache of serializable reads. An entry is valid until it expires or a write through the proxy touches its range.
 
 use alloc::collections::VecDeque;
 use alloc::string::String;
@@ -8,16 +8,16 @@ use crate::hash::pinned;
 use crate::revision::range::contains;
 use crate::revision::{RangeRequest, RangeResponse, Request, RequestOp};
 
-/// How many answers are kept, and how many bytes one may have.
+/// The maximum number of cached responses, and the maximum size of each in bytes.
 const ANSWERS: usize = 1_024;
 const BYTES: usize = 64 << 10;
 
 #[pinned("Cache entries written")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Cache {
-    /// The newest first.
+    /// The entries, newest first.
     entries: VecDeque<Entry>,
-    /// The revision of the last write. An answer from before it may lack it.
+    /// The revision of the last write. An older response may be missing that write.
     written: i64,
 }
 
@@ -50,7 +50,7 @@ impl Cache {
         }
     }
 
-    /// A request was done by that revision, or may have been.
+    /// Drops the entries affected by a request that was, or may have been, applied by `revision`.
     pub(super) fn invalidate(&mut self, request: &Request, revision: i64) {
         match request {
             Request::Put(put) => self.drop_range(&put.key, &[]),

@@ -1,4 +1,4 @@
-//! Requests: forwarded, and tried at the next member where that cannot do anything twice.
+//! Request forwarding. A failed request is retried on the next member if that cannot apply it twice.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::String;
@@ -8,15 +8,15 @@ use super::cache::Entry;
 use crate::hash::pinned;
 use crate::revision::{Ask, Error, ErrorClass, Reply, Request, Response, StreamId};
 
-/// How long the stream of keep-alives stays open without any.
+/// The idle timeout of a shared keep-alive stream, in milliseconds.
 const IDLE_MS: u64 = 60_000;
 
 #[pinned("Calls waiting keeping")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Calls {
-    /// What waits on each stream to a member, the oldest first.
+    /// The pending calls on each upstream stream, oldest first.
     waiting: BTreeMap<StreamId, VecDeque<Call>>,
-    /// The stream of keep-alives of each token.
+    /// The shared keep-alive stream of each auth token.
     keeping: BTreeMap<String, StreamId>,
 }
 
@@ -26,7 +26,7 @@ struct Call {
     client: StreamId,
     ask: Ask,
     tries: u32,
-    /// A revision that the cluster had before it was asked.
+    /// The highest revision seen before the call was sent.
     since: i64,
 }
 
@@ -125,7 +125,7 @@ impl Proxy {
             if let Some(call) = waiting.pop_front() {
                 self.finish(&token, call, reply);
             }
-            // Keep-alives behind one that was refused were not looked at.
+            // The member did not process the keep-alives queued after the rejected one.
             return waiting.into_iter().for_each(|call| self.forward(&token, call));
         };
         for call in waiting {
@@ -155,7 +155,7 @@ impl Proxy {
                 response: response.clone(),
                 until: self.now.saturating_add(self.config.cache_ms),
             }),
-            // These are linearizable: within one history they never go back.
+            // These are linearizable, so a lower revision means that the history was replaced.
             (Request::Range(_) | Request::Put(_) | Request::DeleteRange(_), _) if header.revision < since => {
                 self.begin_anew();
             }

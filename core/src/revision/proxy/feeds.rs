@@ -1,4 +1,5 @@
-//! A feed is a watch at a member that any number of clients' watches share. It goes on at another member where it was; if it cannot, they are told.
+//! A feed is an upstream watch that any number of client watches share. After a failure it resumes on another member.
+//! If it cannot, its clients are notified.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
@@ -9,20 +10,20 @@ use super::watchers::Name;
 use crate::hash::pinned;
 use crate::revision::{Ask, Event, ResponseHeader, StreamId, WatchCreateRequest, WatchResponse};
 
-/// How many changes a feed keeps for those who join it late.
+/// The number of events that a feed keeps for watches that join late.
 const WINDOW: usize = 1_000;
-/// How long a feed waits before it tries the next member.
+/// The delay in milliseconds before a feed tries the next member, per consecutive failure.
 const AGAIN_MS: u64 = 100;
 
 #[pinned("Feeds all of")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Feeds {
     pub(super) all: BTreeMap<u64, Feed>,
-    /// Those of each subject, the oldest first.
+    /// The feed IDs of each subject, oldest first.
     of: BTreeMap<Subject, BTreeSet<u64>>,
 }
 
-/// What watches must have in common to share a feed.
+/// The auth token and key range that watches must have in common to share a feed.
 #[pinned("Subject token key range_end")]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Subject {
@@ -37,7 +38,7 @@ enum Phase {
     Down,
     Opening,
     Live,
-    /// The member was asked how far it is.
+    /// A progress request is pending.
     Asked,
 }
 
@@ -48,17 +49,18 @@ pub(super) struct Feed {
     stream: StreamId,
     phase: Phase,
     watchers: BTreeSet<Name>,
-    /// All changes from revision `from` on and before `next`. Both are 0 until a feed that begins "now" knows when that is.
+    /// All events with revisions in `from..next`. For a feed that starts at the current revision, both are 0 until the
+    /// member reports that revision.
     pub(super) window: VecDeque<Event>,
     from: i64,
     next: i64,
-    /// What a member said when it made the watch first.
+    /// The header of the first response that confirmed the watch.
     pub(super) created: Option<ResponseHeader>,
-    /// A revision that members have reached.
+    /// A revision that the cluster is known to have reached.
     reached: i64,
-    /// How far the member said that it is, and when.
+    /// The revision and time of a progress notification that is not trusted yet.
     claim: Option<(i64, u64)>,
-    /// Changes before this revision were had when the stream was opened.
+    /// The value of `next` when the stream was opened. Earlier events are duplicates.
     opened_at: i64,
     failures: u32,
 }
@@ -92,7 +94,7 @@ impl Feed {
 }
 
 impl Proxy {
-    /// Finds a feed for a watch that wants everything from `start` on, or makes one.
+    /// Attaches a watch that starts at revision `start` to a suitable feed, creating one if needed.
     pub(super) fn join(&mut self, name: Name, subject: &Subject, start: i64) {
         let id = self
             .find_feed(subject, start, u64::MAX)
@@ -147,7 +149,7 @@ impl Proxy {
         let request = WatchCreateRequest {
             key: feed.subject.key.clone(),
             range_end: feed.subject.range_end.clone(),
-            // One earlier when it goes on: 3.4 drops a deletion at the very revision up to which it forgets (etcd-io/etcd#18089).
+            // Resume one revision early: 3.4 drops a deletion at exactly the compacted revision (etcd-io/etcd#18089).
             start_revision: feed.next - i64::from(feed.created.is_some() && feed.next > 1),
             prev_kv: true,
             progress_notify: true,
@@ -192,7 +194,7 @@ impl Proxy {
         };
         let (header, is_progress) = (news.header, !news.created && news.events.is_empty());
         if news.created {
-            // It may only lag behind. If all do, history is another.
+            // This member may just be lagging. If all members are, the history was replaced.
             if feed.created.is_some_and(|first| first.cluster_id != header.cluster_id) || header.revision < feed.reached
             {
                 return self.feed_lost(id);
@@ -203,7 +205,8 @@ impl Proxy {
             }
             (feed.created, feed.reached) = (feed.created.or(Some(header)), header.revision);
         } else if is_progress {
-            // Before 3.4.25 and 3.5.8 progress can overtake changes (etcd-io/etcd#15220). It counts once they have had time to come.
+            // Before 3.4.25 and 3.5.8, progress can overtake events (etcd-io/etcd#15220). Trust it only after the
+            // events have had time to arrive.
             if let Some((revision, _)) = feed.claim.take_if(|(_, at)| self.now - *at >= self.config.timeout_ms) {
                 feed.next = feed.next.max(revision.saturating_add(1));
             }
@@ -222,7 +225,7 @@ impl Proxy {
             }
         }
         self.feeds.all.entry(id).and_modify(Feed::trim);
-        // One that has caught up with another is not needed any more.
+        // Merge this feed into an older one once it has caught up.
         if self
             .feeds
             .all
@@ -233,7 +236,8 @@ impl Proxy {
         }
     }
 
-    /// Ends a feed. Its watches go on elsewhere, but for those that the member's `verdict` is about.
+    /// Removes a feed and moves its watches to other feeds, except those that the member's cancellation, `verdict`,
+    /// applies to.
     fn dissolve(&mut self, id: u64, verdict: Option<&WatchResponse>) {
         let Some(feed) = self.remove_feed(id) else { return };
         for &name in &feed.watchers {
@@ -264,7 +268,7 @@ impl Proxy {
         }
     }
 
-    /// Tries the next member. After two rounds the clients' streams are ended, as their own to a member would be.
+    /// Moves a feed to the next member. After two failed rounds it ends the clients' streams, as a member would.
     pub(super) fn feed_lost(&mut self, id: u64) {
         let Some(feed) = self.feeds.all.get_mut(&id) else {
             return;
@@ -276,7 +280,7 @@ impl Proxy {
             for (stream, _) in self.remove_feed(id).into_iter().flat_map(|feed| feed.watchers) {
                 self.lose_client(stream);
             }
-            // What comes next may be of another history.
+            // Later responses may come from a different history.
             self.header = ResponseHeader::default();
             return;
         }

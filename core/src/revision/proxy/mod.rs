@@ -1,12 +1,13 @@
-//! A proxy between many clients and the members of a cluster, as `etcd grpc-proxy` is.
+//! A proxy between many clients and the members of a cluster, like `etcd grpc-proxy`.
 //!
-//! Requests go to one member, and to the next when that fails. Watches of one range share one watch there, keep-alives share one stream, and
-//! serializable reads are answered from a cache. Nothing is shared between clients with different tokens.
+//! Requests go to one member, and fail over to the next. Watches on the same range share one upstream watch,
+//! keep-alives share one stream, and serializable reads are served from a cache. Clients with different auth tokens
+//! share nothing.
 //!
 //! # Contract
 //!
-//! Hand what clients say to [`Proxy::ask`] and what members say to [`Proxy::reply`], call [`Proxy::tick`] at [`Proxy::next_tick_ms`], and drain
-//! [`Proxy::poll`]. `gateway::Gateway::of_proxy` has HTTP on both sides of it.
+//! Pass client messages to [`Proxy::ask`] and member messages to [`Proxy::reply`], call [`Proxy::tick`] at
+//! [`Proxy::next_tick_ms`], and drain [`Proxy::poll`]. `gateway::Gateway::of_proxy` adds HTTP on both sides.
 //!
 //! ```
 //! use quorate::revision::proxy::{Config, Output, Proxy};
@@ -17,7 +18,7 @@
 //!     proxy.ask(client, "", Ask::Watch(WatchCreateRequest { key: b"config".into(), ..Default::default() }), 0);
 //! }
 //! assert!(matches!(proxy.poll(), Some(Output::Ask { member: 0, ask: Ask::Watch(_), .. })));
-//! assert_eq!(proxy.poll(), None);                                  // one watch for all
+//! assert_eq!(proxy.poll(), None); // all clients share one watch
 //! ```
 
 mod cache;
@@ -37,16 +38,17 @@ use crate::hash::pinned;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Config {
-    /// How many members there are. They are called 0, 1 and so on.
+    /// The number of cluster members. They are identified by index, from 0.
     pub members: u32,
-    /// How long a member may take to answer, and a watch may be quiet before the member is asked how far it is. Default 5,000.
+    /// The request timeout in milliseconds, and also the idle time after which a watch sends a progress request.
+    /// Default 5,000.
     pub timeout_ms: u64,
-    /// How old an answer from the cache may be; 0 for no cache. Default 1,000.
+    /// The maximum age of a cached response in milliseconds; 0 disables the cache. Default 1,000.
     pub cache_ms: u64,
 }
 
 impl Config {
-    /// The defaults, for so many members.
+    /// Returns the default settings for a cluster of `members` members.
     pub fn new(members: u32) -> Self {
         Self {
             members,
@@ -56,48 +58,48 @@ impl Config {
     }
 }
 
-/// What a [`Proxy`] wants done, in order.
+/// An action that a [`Proxy`] asks its driver to perform. Handle outputs in order.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
-    /// Say this to a member. A watch is opened with [`HAS_LEADER`](super::client::HAS_LEADER).
+    /// Send a message to a member. Open watch streams with the metadata [`HAS_LEADER`](super::client::HAS_LEADER).
     Ask {
-        /// Which.
+        /// The member's index, from 0.
         member: u32,
-        /// The proxy's own number for the stream.
+        /// The ID of the upstream stream, chosen by the proxy.
         stream: StreamId,
-        /// The token of the clients that it is for; empty for none.
+        /// The auth token of the clients that the message is for; empty for none.
         token: String,
-        /// What.
+        /// The message to send.
         ask: Ask,
     },
-    /// Say this to a client.
+    /// Send a message to a client.
     Reply {
-        /// The stream that it asked on.
+        /// The ID of the client's stream.
         stream: StreamId,
-        /// What.
+        /// The message to send.
         reply: Reply,
     },
 }
 
-/// See the [module](self).
+/// An etcd proxy with failover, shared watches and a read cache. See the [module](self) for the contract.
 #[pinned("Proxy config now member header last_number upstreams deadlines calls feeds clients ready cache outputs")]
 #[derive(Clone, Debug)]
 pub struct Proxy {
     config: Config,
     now: u64,
-    /// Who is asked.
+    /// The member that gets new requests.
     member: u32,
-    /// The one with the greatest revision so far.
+    /// The header with the highest revision seen so far.
     header: ResponseHeader,
     last_number: u64,
     upstreams: BTreeMap<StreamId, Upstream>,
-    /// When each of these is looked at.
+    /// The deadline of each upstream stream.
     deadlines: BTreeSet<(u64, StreamId)>,
     calls: calls::Calls,
     feeds: feeds::Feeds,
     clients: BTreeMap<StreamId, watchers::Client>,
-    /// Clients whose next watch may be made.
+    /// The clients whose next queued watch may be created.
     ready: Vec<StreamId>,
     cache: cache::Cache,
     outputs: VecDeque<Output>,
@@ -110,12 +112,12 @@ struct Upstream {
     member: u32,
     token: String,
     deadline: u64,
-    /// The feed that it is for; `None` if it is for requests.
+    /// The feed that the stream serves; `None` if it carries requests.
     feed: Option<u64>,
 }
 
 impl Proxy {
-    /// A proxy that nobody has asked yet.
+    /// Creates a proxy with no clients.
     pub fn new(config: Config) -> Self {
         Self {
             config,
@@ -134,7 +136,8 @@ impl Proxy {
         }
     }
 
-    /// A client says something on a stream, which the caller numbers.
+    /// Handles a message from a client. The caller chooses the `stream` ID. `token` is the client's auth token, or
+    /// empty.
     pub fn ask(&mut self, stream: StreamId, token: &str, ask: Ask, now: u64) {
         self.now = self.now.max(now);
         match ask {
@@ -147,7 +150,7 @@ impl Proxy {
         self.make_watches();
     }
 
-    /// A member says something on a stream of [`Output::Ask`]. What comes on one that was given up is passed over.
+    /// Handles a member's message on a stream opened by [`Output::Ask`]. Messages on closed streams are ignored.
     pub fn reply(&mut self, stream: StreamId, reply: Reply, now: u64) {
         self.now = self.now.max(now);
         match (self.upstreams.get(&stream).map(|upstream| upstream.feed), reply) {
@@ -159,7 +162,7 @@ impl Proxy {
         self.make_watches();
     }
 
-    /// The clock reads `now`.
+    /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         self.now = self.now.max(now);
         let due = self.deadlines.range(..=(self.now, StreamId::MAX));
@@ -172,22 +175,22 @@ impl Proxy {
         }
     }
 
-    /// When [`tick`](Self::tick) has something to do.
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         self.deadlines.first().map(|(at, _)| *at)
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()
     }
 
-    /// The member that is asked at present.
+    /// Returns the index of the member that currently gets new requests.
     pub fn member(&self) -> u32 {
         self.member
     }
 
-    /// A hash of everything that it knows, the same on every platform.
+    /// Returns a hash of the state, which is the same on every platform.
     pub fn state_hash(&self) -> u64 {
         crate::hash::of_text(self)
     }
@@ -246,7 +249,7 @@ impl Proxy {
         self.forget(stream);
     }
 
-    /// The member of that stream has failed. Many streams may say so; it is left once.
+    /// Fails over from the member of `stream`. If several of its streams fail, only the first causes a failover.
     fn turn_from(&mut self, stream: StreamId) {
         if self
             .upstreams
@@ -263,7 +266,7 @@ impl Proxy {
         }
     }
 
-    /// History is another: the cluster was restored or replaced. No watch can go on.
+    /// Disconnects all watch clients and clears the cache, after the cluster was restored or replaced.
     fn begin_anew(&mut self) {
         while let Some(&stream) = self.clients.keys().next() {
             self.lose_client(stream);

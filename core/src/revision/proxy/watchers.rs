@@ -1,4 +1,4 @@
-//! The watches of clients: each is a cursor into a feed, with its own number, filters and start.
+//! Client watches. Each is a cursor into a feed, with its own ID, filters and start revision.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -10,7 +10,7 @@ use crate::revision::{
     Event, EventType, Reply, ResponseHeader, StreamId, WatchCreateRequest, WatchFilter, WatchResponse,
 };
 
-/// A client's stream, and the number of a watch on it.
+/// A client's stream ID, and the ID of a watch on that stream.
 pub(super) type Name = (StreamId, i64);
 
 #[pinned("Client watchers next_id queue unconfirmed asks_progress")]
@@ -18,7 +18,7 @@ pub(super) type Name = (StreamId, i64);
 pub(super) struct Client {
     watchers: BTreeMap<i64, Watcher>,
     next_id: i64,
-    /// Watches that wait for the one before them to be made: a client knows its watches by the order of their confirmations.
+    /// Watches that wait for the previous one to be confirmed: clients match confirmations to requests by order.
     queue: alloc::collections::VecDeque<(Subject, WatchCreateRequest)>,
     unconfirmed: Option<i64>,
     asks_progress: bool,
@@ -29,9 +29,9 @@ pub(super) struct Client {
 pub(super) struct Watcher {
     request: WatchCreateRequest,
     pub(super) feed: u64,
-    /// The first revision that it was not told of; 0 for "now".
+    /// The first revision not yet sent to the watch; 0 to start after the current revision.
     pub(super) next: i64,
-    /// How far its feed has said that it is, since the client asked.
+    /// The revision that the feed has reported since the client's progress request.
     progress: Option<i64>,
 }
 
@@ -66,7 +66,7 @@ impl Proxy {
         self.ready.push(stream);
     }
 
-    /// Makes the watches whose turn it is.
+    /// Creates the next queued watch of each ready client.
     pub(super) fn make_watches(&mut self) {
         while let Some(stream) = self.ready.pop() {
             let Some(client) = self
@@ -131,7 +131,7 @@ impl Proxy {
         self.ready.push(stream);
     }
 
-    /// Tells a watch what its feed has for it.
+    /// Sends a watch its confirmation, if that is pending, and the new events of its feed.
     pub(super) fn serve(&mut self, (stream, id): Name) {
         let Some(client) = self.clients.get_mut(&stream) else {
             return;
@@ -190,7 +190,7 @@ impl Proxy {
         }
     }
 
-    /// A member has said how far a watch's feed is. A stream is as far as the last of its watches.
+    /// Forwards a feed's progress notification to a watch. A stream's progress is the minimum over its watches.
     pub(super) fn tell_progress(&mut self, (stream, id): Name, news: &WatchResponse) {
         let Some(client) = self.clients.get_mut(&stream) else {
             return;
