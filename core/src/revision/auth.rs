@@ -91,7 +91,8 @@ fn span(key: &[u8], range_end: &[u8]) -> Span {
 /// completely.
 ///
 /// ```
-/// use quorate::revision::{Auth, AuthError, PermissionType, PutRequest, RangeRequest, Request, Store, Config, prefix_end};
+/// use quorate::revision::{Auth, AuthError, Config, PermissionType, PutRequest, RangeRequest, Request, Store};
+/// use quorate::revision::prefix_end;
 ///
 /// let mut auth = Auth::new();
 /// auth.add_role("reader")?;
@@ -231,7 +232,7 @@ impl Auth {
     /// [`AuthError::PermissionDenied`], also for an unknown user.
     pub fn check(&self, user: &str, request: &Request, store: &Store) -> Result<(), AuthError> {
         let allowed = Allowed::new(self, user)?;
-        let fine = allowed.everything
+        let permitted = allowed.everything
             || match request {
                 Request::Range(range) => allowed.read(&range.key, &range.range_end),
                 Request::Put(_) | Request::DeleteRange(_) | Request::Txn(_) => {
@@ -245,12 +246,12 @@ impl Auth {
                 }
                 Request::LeaseRevoke(lease) => allowed.lease(lease.id, store),
                 Request::LeaseKeepAlive(lease) => allowed.lease(lease.id, store),
-                Request::LeaseTimeToLive(lease) => !lease.keys || allowed.told_of_lease(lease.id, store),
-                Request::LeaseLeases(_) => store.leases().all(|id| allowed.told_of_lease(id, store)),
+                Request::LeaseTimeToLive(lease) => !lease.keys || allowed.read_lease(lease.id, store),
+                Request::LeaseLeases(_) => store.leases().all(|id| allowed.read_lease(id, store)),
                 Request::LeaseGrant(_) => true,
                 Request::Compact(_) | Request::HashKv(_) => false,
             };
-        fine.then_some(()).ok_or(AuthError::PermissionDenied)
+        permitted.then_some(()).ok_or(AuthError::PermissionDenied)
     }
 
     /// Returns a hash of all users and roles, which is the same on every platform and in every language.
@@ -266,8 +267,8 @@ impl Auth {
         let allowed = Allowed::new(self, user)?;
         // An empty key means the smallest possible key, as in `Store::watch`.
         let key = if request.key.is_empty() { &[0] } else { &request.key[..] };
-        let fine = allowed.everything || allowed.read(key, &request.range_end);
-        fine.then_some(()).ok_or(AuthError::PermissionDenied)
+        let permitted = allowed.everything || allowed.read(key, &request.range_end);
+        permitted.then_some(()).ok_or(AuthError::PermissionDenied)
     }
 }
 
@@ -282,11 +283,11 @@ impl Allowed {
     fn new(auth: &Auth, user: &str) -> Result<Self, AuthError> {
         let roles = auth.users.get(user).ok_or(AuthError::PermissionDenied)?;
         let all = || roles.iter().filter_map(|role| auth.roles.get(role)).flatten();
-        let but = |not: PermissionType| all().filter(move |(_, of)| **of != not).map(|(span, _)| span.clone());
+        let except = |not: PermissionType| all().filter(move |(_, of)| **of != not).map(|(span, _)| span.clone());
         Ok(Self {
             everything: roles.contains(ROOT),
-            reads: merged(but(PermissionType::Write).collect()),
-            writes: merged(but(PermissionType::Read).collect()),
+            reads: merged(except(PermissionType::Write).collect()),
+            writes: merged(except(PermissionType::Read).collect()),
         })
     }
 
@@ -323,7 +324,7 @@ impl Allowed {
             && txn.success.iter().chain(&txn.failure).all(|op| self.op(op, store))
     }
 
-    fn told_of_lease(&self, id: i64, store: &Store) -> bool {
+    fn read_lease(&self, id: i64, store: &Store) -> bool {
         store.keys_of_lease(id).iter().all(|key| self.read(key, &[]))
     }
 
@@ -339,10 +340,10 @@ fn merged(mut spans: Vec<Span>) -> Vec<Span> {
         match merged.last_mut() {
             // This span overlaps or touches the previous one.
             Some((_, last)) if last.as_ref().is_none_or(|last| from <= *last) => {
-                let further = last
+                let extends = last
                     .as_ref()
                     .is_some_and(|last| end.as_ref().is_none_or(|end| end > last));
-                if further {
+                if extends {
                     *last = end;
                 }
             }
@@ -354,13 +355,13 @@ fn merged(mut spans: Vec<Span>) -> Vec<Span> {
 
 fn covers(allowed: &[Span], (from, end): &Span) -> bool {
     let before = allowed.partition_point(|(allowed, _)| allowed <= from);
-    let Some((_, last)) = before.checked_sub(1).map(|place| &allowed[place]) else {
+    let Some((_, last)) = before.checked_sub(1).map(|index| &allowed[index]) else {
         return false;
     };
     match (last, end) {
         (None, _) => true,
         (Some(_), None) => false,
-        // The first test also applies to a range that ends before it starts.
+        // Without `from < last`, a reversed range that starts outside the span would pass.
         (Some(last), Some(end)) => from < last && end <= last,
     }
 }

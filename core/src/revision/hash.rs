@@ -36,8 +36,8 @@ impl Store {
         if revision < first {
             return Err(Error::Compacted);
         }
-        let nothing_holds = self.count(&[], End::Open, revision) == 0;
-        Ok(self.hash_up_to(revision, nothing_holds))
+        let no_live_keys = self.count(&[], End::Open, revision) == 0;
+        Ok(self.hash_up_to(revision, no_live_keys))
     }
 
     /// Stores the hash of a revision that is being compacted. Since 3.5.5, etcd computes it during compaction and
@@ -49,13 +49,13 @@ impl Store {
         }
     }
 
-    fn hash_up_to(&self, revision: i64, nothing_holds: bool) -> HashKvResponse {
+    fn hash_up_to(&self, revision: i64, no_live_keys: bool) -> HashKvResponse {
         let rows = self.rows().into_iter();
         let rows = rows.take_while(|version| self.history.get(*version).main <= revision);
         // Up to the compacted revision, only versions that are live at `revision` count, or all if no key is live.
-        let holds = |version: Slot| {
-            let of = self.history.get(version);
-            self.history.at(&self.keys, of.key, revision) == Some(version)
+        let is_live = |version: Slot| {
+            let change = self.history.get(version);
+            self.history.at(&self.keys, change.key, revision) == Some(version)
         };
 
         let mut crc = Crc32c::new();
@@ -67,7 +67,7 @@ impl Store {
             if stored.is_deletion() && stored.main == self.compacted {
                 continue;
             }
-            if stored.main > self.compacted || nothing_holds || holds(version) {
+            if stored.main > self.compacted || no_live_keys || is_live(version) {
                 row.clear();
                 write_row(stored, &self.keys.get(stored.key).bytes, &mut row);
                 crc.update(&row);

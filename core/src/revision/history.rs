@@ -24,21 +24,21 @@ pub(super) struct Version {
     pub(super) lease: i64,
     pub(super) value: Arc<[u8]>,
     pub(super) key: Slot,
-    pub(super) way: Way,
+    pub(super) links: Links,
 }
 
 /// The links from a version to earlier versions of its key.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Way {
+pub(super) struct Links {
     /// The previous version, which may be a deletion.
     previous: Slot,
-    /// An older version, with revision `further_main`. Valid only while that revision is not compacted.
-    further: Slot,
-    further_main: i64,
+    /// An older version, with revision `skip_main`. Valid only while that revision is not compacted.
+    skip: Slot,
+    skip_main: i64,
     /// The number of versions that the skip link spans.
-    back: u32,
-    /// The `back` of the skip target, cached so that the target is loaded only when needed.
-    next_back: u32,
+    skip_len: u32,
+    /// The `skip_len` of the skip target, cached so that the target is loaded only when needed.
+    next_skip_len: u32,
 }
 
 impl Version {
@@ -49,12 +49,12 @@ impl Version {
     /// Returns the next version to visit when searching back to an earlier `revision`.
     #[inline]
     fn step_to(&self, revision: i64) -> Slot {
-        select_unpredictable(self.way.further_main > revision, self.way.further, self.way.previous)
+        select_unpredictable(self.links.skip_main > revision, self.links.skip, self.links.previous)
     }
 }
 
 /// The number of keys looked up in one batch.
-pub(super) const TOGETHER: usize = 64;
+pub(super) const BATCH: usize = 64;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct History {
@@ -65,7 +65,7 @@ pub(super) struct History {
     /// The revision of the entries that are [`NONE`].
     dropped_main: i64,
     /// The number of entries of the compacted revision, at the front of the log, that have been pruned.
-    settled: usize,
+    pruned: usize,
 }
 
 /// Whether compaction keeps the deletions at exactly the compacted revision.
@@ -95,33 +95,33 @@ impl History {
     /// Makes a version the latest of its key without logging it. Use directly for versions older than the whole log.
     pub(super) fn link(&mut self, keys: &mut Keys, mut version: Version, compacted: i64) -> Slot {
         let (key, revision, exists) = (version.key, version.main, !version.is_deletion());
-        version.way = self.way(keys.get(key).latest, compacted);
+        version.links = self.links(keys.get(key).latest, compacted);
         let slot = self.versions.insert(version);
         keys.set_latest(key, slot, revision, exists);
         slot
     }
 
     /// Computes the links for a new version that follows `previous`.
-    fn way(&self, previous: Slot, compacted: i64) -> Way {
-        let mut way = Way {
+    fn links(&self, previous: Slot, compacted: i64) -> Links {
+        let mut links = Links {
             previous,
-            further: previous,
-            ..Way::default()
+            skip: previous,
+            ..Links::default()
         };
         if previous == NONE {
-            return way;
+            return links;
         }
-        let Version { main, way: near, .. } = &self.versions[previous];
-        (way.further_main, way.back, way.next_back) = (*main, 1, near.back);
+        let Version { main, links: near, .. } = &self.versions[previous];
+        (links.skip_main, links.skip_len, links.next_skip_len) = (*main, 1, near.skip_len);
         // Two consecutive skips of length n merge into one of length 2n + 1.
-        if near.back > 0 && near.back == near.next_back && near.further_main > compacted {
-            let far = &self.versions[near.further].way;
-            if far.further_main > compacted {
-                (way.further, way.further_main, way.next_back) = (far.further, far.further_main, far.next_back);
-                way.back = near.back.saturating_add(far.back).saturating_add(1);
+        if near.skip_len > 0 && near.skip_len == near.next_skip_len && near.skip_main > compacted {
+            let far = &self.versions[near.skip].links;
+            if far.skip_main > compacted {
+                (links.skip, links.skip_main, links.next_skip_len) = (far.skip, far.skip_main, far.next_skip_len);
+                links.skip_len = near.skip_len.saturating_add(far.skip_len).saturating_add(1);
             }
         }
-        way
+        links
     }
 
     /// Returns a key's version at `revision`, which must not be compacted, or `None` if the key did not exist then.
@@ -147,10 +147,10 @@ impl History {
 
     /// Returns the versions of the given keys at `revision`, which must not be compacted. Skips keys that did not
     /// exist.
-    pub(super) fn all_at(&self, keys: &Keys, of: impl Iterator<Item = Slot>, revision: i64) -> Vec<Slot> {
-        let mut slots: Vec<Slot> = of.collect();
-        for some in slots.chunks_mut(TOGETHER) {
-            self.some_at(keys, some, revision);
+    pub(super) fn all_at(&self, keys: &Keys, key_slots: impl Iterator<Item = Slot>, revision: i64) -> Vec<Slot> {
+        let mut slots: Vec<Slot> = key_slots.collect();
+        for batch in slots.chunks_mut(BATCH) {
+            self.batch_at(keys, batch, revision);
         }
         slots.retain(|slot| *slot != NONE);
         slots
@@ -159,7 +159,7 @@ impl History {
     /// Replaces each key slot with the key's version at `revision`, or with [`NONE`].
     ///
     /// All lookups advance in lockstep, so that their cache misses overlap.
-    fn some_at(&self, keys: &Keys, slots: &mut [Slot], revision: i64) {
+    fn batch_at(&self, keys: &Keys, slots: &mut [Slot], revision: i64) {
         for slot in slots.iter_mut() {
             *slot = keys.get(*slot).latest;
         }
@@ -191,8 +191,8 @@ impl History {
         let first = loop {
             match last.checked_sub(step) {
                 None => break 0,
-                Some(place) if is_before(self.log[place]) => break place + 1,
-                Some(place) => (last, step) = (place, 2 * step),
+                Some(index) if is_before(self.log[index]) => break index + 1,
+                Some(index) => (last, step) = (index, 2 * step),
             }
         };
         // Entries before `first` precede the revision, and entries from `last` on do not.
@@ -227,9 +227,9 @@ impl History {
                 break;
             }
             self.log.pop_front();
-            self.settled = self.settled.saturating_sub(1);
+            self.pruned = self.pruned.saturating_sub(1);
             if slot != NONE {
-                self.settle(keys, slot);
+                self.prune(keys, slot);
             }
         }
         // Finish older revisions first: pruning the compacted revision frees versions that their log entries refer to.
@@ -241,7 +241,7 @@ impl History {
             return false;
         }
         for _ in 0..limit {
-            let Some(&slot) = self.log.get(self.settled) else {
+            let Some(&slot) = self.log.get(self.pruned) else {
                 return true;
             };
             if slot != NONE {
@@ -249,19 +249,19 @@ impl History {
                 if version.main != compacted {
                     return version.main > compacted;
                 }
-                self.settle_at(keys, slot, at);
+                self.prune_at_compaction(keys, slot, at);
             }
-            self.settled += 1;
+            self.pruned += 1;
         }
         false
     }
 
     /// Frees the predecessor of `slot`, which no readable revision can see any more.
-    fn settle(&mut self, keys: &mut Keys, slot: Slot) {
+    fn prune(&mut self, keys: &mut Keys, slot: Slot) {
         let version = &mut self.versions[slot];
-        let (key, previous) = (version.key, core::mem::replace(&mut version.way.previous, NONE));
+        let (key, previous) = (version.key, core::mem::replace(&mut version.links.previous, NONE));
         if version.is_deletion() {
-            keys.in_order.forget(keys.get(key).leaf, version.main);
+            keys.in_order.compact(keys.get(key).leaf, version.main);
         }
         let gone = version.is_deletion() && keys.get(key).latest == slot;
         if previous != NONE {
@@ -274,26 +274,27 @@ impl History {
         }
     }
 
-    /// Like `settle`, for a change at exactly the compacted revision, which watches may still request.
-    fn settle_at(&mut self, keys: &mut Keys, slot: Slot, at: AtCompaction) {
+    /// Like `prune`, for a change at exactly the compacted revision, which watches may still request.
+    fn prune_at_compaction(&mut self, keys: &mut Keys, slot: Slot, at: AtCompaction) {
         let version = &self.versions[slot];
-        let (main, sub, previous, deletion) = (version.main, version.sub, version.way.previous, version.is_deletion());
+        let (main, sub, previous, deletion) =
+            (version.main, version.sub, version.links.previous, version.is_deletion());
         self.dropped_main = main;
         if previous != NONE && self.versions[previous].main == main {
             // Both belong to one transaction, whose log entries are consecutive.
-            let back = (sub - self.versions[previous].sub) as usize;
-            if let Some(place) = self.settled.checked_sub(back) {
-                self.log[place] = NONE;
+            let distance = (sub - self.versions[previous].sub) as usize;
+            if let Some(index) = self.pruned.checked_sub(distance) {
+                self.log[index] = NONE;
             }
         }
         match deletion && at == AtCompaction::Drop {
             true => {
-                self.log[self.settled] = NONE;
-                self.settle(keys, slot);
+                self.log[self.pruned] = NONE;
+                self.prune(keys, slot);
             }
             false => {
                 let version = &mut self.versions[slot];
-                let previous = core::mem::replace(&mut version.way.previous, NONE);
+                let previous = core::mem::replace(&mut version.links.previous, NONE);
                 if previous != NONE {
                     self.versions.remove(previous);
                 }
@@ -310,12 +311,12 @@ impl History {
                     && (!version.is_deletion() || version.main == compacted && at == AtCompaction::Keep)
         };
         let logged = self.log_from(0);
-        let place = |slot: Slot| (self.versions[slot].main, self.versions[slot].sub);
+        let revision_of = |slot: Slot| (self.versions[slot].main, self.versions[slot].sub);
         // The log may start in the middle of a revision.
-        let first = logged.clone().next().map_or((i64::MAX, 0), place);
+        let first = logged.clone().next().map_or((i64::MAX, 0), revision_of);
         let older = keys.all(compacted).filter_map(|key| self.at(keys, key, compacted));
-        let mut rows: Vec<Slot> = older.filter(|&slot| place(slot) < first).collect();
-        rows.sort_unstable_by_key(|&slot| place(slot));
+        let mut rows: Vec<Slot> = older.filter(|&slot| revision_of(slot) < first).collect();
+        rows.sort_unstable_by_key(|&slot| revision_of(slot));
         rows.extend(logged.filter(|&slot| kept(slot)));
         rows
     }

@@ -62,11 +62,11 @@ impl Keys {
     }
 
     pub(super) fn set_latest(&mut self, key: Slot, version: Slot, revision: i64, exists: bool) {
-        let known = &mut self.keys[key];
-        known.latest = version;
-        if core::mem::replace(&mut known.exists, exists) != exists {
+        let entry = &mut self.keys[key];
+        entry.latest = version;
+        if core::mem::replace(&mut entry.exists, exists) != exists {
             self.in_order
-                .note(key, known.leaf, revision, if exists { 1 } else { -1 });
+                .record(key, entry.leaf, revision, if exists { 1 } else { -1 });
         }
     }
 
@@ -82,16 +82,16 @@ impl Keys {
     pub(super) fn find_or_insert(&mut self, bytes: &[u8]) -> Slot {
         let keys = &mut self.keys;
         let hash = self.hasher.hash_one(bytes);
-        let is_it = |key: &Slot| *keys[*key].bytes == *bytes;
-        match self.by_hash.entry(hash, is_it, |key| keys[*key].hash) {
+        let is_match = |key: &Slot| *keys[*key].bytes == *bytes;
+        match self.by_hash.entry(hash, is_match, |key| keys[*key].hash) {
             Entry::Occupied(found) => *found.get(),
-            Entry::Vacant(place) => {
+            Entry::Vacant(vacant) => {
                 let key = keys.insert(Key {
                     bytes: bytes.into(),
                     hash,
                     ..Key::default()
                 });
-                place.insert(key);
+                vacant.insert(key);
                 self.in_order.insert(key, keys);
                 key
             }

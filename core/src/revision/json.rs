@@ -36,7 +36,7 @@ pub(super) fn is_default<T: Field>(field: &T) -> bool {
 }
 
 /// Implements `Field` for 64-bit integers, which are strings in human-readable formats.
-macro_rules! wide_fields {
+macro_rules! integer_fields {
     ($($type:ident: $serialize:ident),+) => { $(impl Field for $type {
         fn write<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
             match serializer.is_human_readable() {
@@ -58,7 +58,7 @@ macro_rules! wide_fields {
     })+ };
 }
 
-wide_fields!(i64: serialize_i64, u64: serialize_u64);
+integer_fields!(i64: serialize_i64, u64: serialize_u64);
 
 /// A visitor for an integer, given as a number or a string.
 struct Number<T>(core::marker::PhantomData<T>);
@@ -71,11 +71,11 @@ impl<T: TryFrom<i64> + TryFrom<u64> + core::str::FromStr> Visitor<'_> for Number
     }
 
     fn visit_i64<E: Error>(self, value: i64) -> Result<T, E> {
-        T::try_from(value).map_err(|_| E::custom(WIDE))
+        T::try_from(value).map_err(|_| E::custom(EXPECTED_INTEGER))
     }
 
     fn visit_u64<E: Error>(self, value: u64) -> Result<T, E> {
-        T::try_from(value).map_err(|_| E::custom(WIDE))
+        T::try_from(value).map_err(|_| E::custom(EXPECTED_INTEGER))
     }
 
     /// Accepts an integer with a decimal point, as some languages write it.
@@ -83,15 +83,15 @@ impl<T: TryFrom<i64> + TryFrom<u64> + core::str::FromStr> Visitor<'_> for Number
         let whole = value as i64;
         let is_exact = whole.unsigned_abs() < 1 << 53 && whole as f64 == value;
         let whole = is_exact.then(|| T::try_from(whole).ok()).flatten();
-        whole.ok_or_else(|| E::custom(WIDE))
+        whole.ok_or_else(|| E::custom(EXPECTED_INTEGER))
     }
 
     fn visit_str<E: Error>(self, value: &str) -> Result<T, E> {
-        value.parse().map_err(|_| E::custom(WIDE))
+        value.parse().map_err(|_| E::custom(EXPECTED_INTEGER))
     }
 }
 
-const WIDE: &str = "expected a 64-bit integer";
+const EXPECTED_INTEGER: &str = "expected a 64-bit integer";
 
 /// Implements `Field` for types that use their serde encoding and are omitted if they are the default.
 macro_rules! plain_fields {
@@ -235,9 +235,12 @@ impl<T: Field> Field for Option<T> {
 pub(super) const UNRECOGNIZED: &str = "UNRECOGNIZED";
 
 /// Deserializes an enum from its name or its number.
-pub(super) fn word<'de, D: Deserializer<'de>, T: Copy>(deserializer: D, words: &[(&str, T)]) -> Result<T, D::Error> {
-    struct Word;
-    impl Visitor<'_> for Word {
+pub(super) fn variant<'de, D: Deserializer<'de>, T: Copy>(
+    deserializer: D,
+    variants: &[(&str, T)],
+) -> Result<T, D::Error> {
+    struct Variant;
+    impl Visitor<'_> for Variant {
         type Value = Result<String, usize>;
 
         fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -253,18 +256,18 @@ pub(super) fn word<'de, D: Deserializer<'de>, T: Copy>(deserializer: D, words: &
         }
     }
     let found = match deserializer.is_human_readable() {
-        true => deserializer.deserialize_any(Word)?,
+        true => deserializer.deserialize_any(Variant)?,
         false => Ok(String::deserialize(deserializer)?),
     };
     let known = match &found {
-        Ok(name) => words.iter().find(|(word, _)| word == name),
-        Err(number) => words
+        Ok(name) => variants.iter().find(|(variant, _)| variant == name),
+        Err(number) => variants
             .get(*number)
-            .or(words.last().filter(|(word, _)| *word == UNRECOGNIZED)),
+            .or(variants.last().filter(|(variant, _)| *variant == UNRECOGNIZED)),
     };
     known.map(|(_, value)| *value).ok_or_else(|| {
-        let words: Vec<&str> = words.iter().map(|(word, _)| *word).collect();
-        D::Error::custom(format_args!("expected one of {}", words.join(", ")))
+        let variants: Vec<&str> = variants.iter().map(|(variant, _)| *variant).collect();
+        D::Error::custom(format_args!("expected one of {}", variants.join(", ")))
     })
 }
 

@@ -14,9 +14,9 @@ const MAX_TTL: i64 = 9_000_000_000;
 /// The interval between expiry checks, in milliseconds.
 const CHECK_EVERY: u64 = 500;
 /// The maximum number of expired leases reported per check.
-const MOST_ENDS: usize = 500;
+const MAX_EXPIRED_PER_CHECK: usize = 500;
 /// The delay in milliseconds before an expiry is reported again: the proposal may be lost in a leader change.
-const AGAIN_AFTER: u64 = 3_000;
+const RETRY_AFTER: u64 = 3_000;
 /// The interval between checkpoints of long leases, in milliseconds (`defaultLeaseCheckpointInterval`).
 const CHECKPOINT_EVERY: u64 = 300_000;
 
@@ -40,11 +40,11 @@ pub(super) struct Leases {
     /// Whether this store tracks expiry.
     primary: bool,
     /// Whether `primary` was set explicitly rather than inferred.
-    pub(super) said: bool,
+    pub(super) role_is_explicit: bool,
     now: u64,
     next_check: u64,
     /// The last generated lease ID.
-    pub(super) chosen: i64,
+    pub(super) last_generated_id: i64,
     /// The checkpoints still to be proposed, by lease ID. The next batch is due at `checkpoints_at`.
     checkpoints: BTreeMap<i64, i64>,
     checkpoints_at: u64,
@@ -76,7 +76,7 @@ impl Leases {
             return Err(Error::LeaseExists);
         }
         let id = match id {
-            0 => self.choose(),
+            0 => self.generate_id(),
             _ => id,
         };
         let ttl = ttl.max(min_ttl);
@@ -92,12 +92,12 @@ impl Leases {
     }
 
     /// Generates an unused lease ID. It depends only on earlier IDs, so it is the same on all members.
-    fn choose(&mut self) -> i64 {
+    fn generate_id(&mut self) -> i64 {
         loop {
             // An odd stride visits all positive numbers, and yields IDs that look unlike hand-picked ones.
-            self.chosen = self.chosen.wrapping_add(0x1e37_79b9_7f4a_7c15) & i64::MAX;
-            if self.chosen != 0 && !self.all.contains_key(&self.chosen) {
-                return self.chosen;
+            self.last_generated_id = self.last_generated_id.wrapping_add(0x1e37_79b9_7f4a_7c15) & i64::MAX;
+            if self.last_generated_id != 0 && !self.all.contains_key(&self.last_generated_id) {
+                return self.last_generated_id;
             }
         }
     }
@@ -112,8 +112,8 @@ impl Leases {
     /// Renews a lease and returns its TTL. An expired lease cannot be renewed, even if its revocation has not been
     /// proposed yet (`lessor.Renew`).
     pub(super) fn keep_alive(&mut self, id: i64) -> Option<i64> {
-        let is_over = |lease: &Lease| lease.proposed || self.primary && lease.due <= self.now;
-        let ttl = self.all.get(&id).filter(|lease| !is_over(lease))?.ttl;
+        let is_expired = |lease: &Lease| lease.proposed || self.primary && lease.due <= self.now;
+        let ttl = self.all.get(&id).filter(|lease| !is_expired(lease))?.ttl;
         self.set_due(
             id,
             self.now.saturating_add(ttl.unsigned_abs().saturating_mul(1_000)),
@@ -144,8 +144,8 @@ impl Leases {
         } else {
             lease.remaining
         };
-        let lasts = seconds.unsigned_abs().saturating_mul(1_000).saturating_add(extra);
-        self.set_due(id, self.now.saturating_add(lasts), false);
+        let duration_ms = seconds.unsigned_abs().saturating_mul(1_000).saturating_add(extra);
+        self.set_due(id, self.now.saturating_add(duration_ms), false);
     }
 
     fn set_due(&mut self, id: i64, due: u64, proposed: bool) {
@@ -157,7 +157,7 @@ impl Leases {
     }
 
     /// Returns a lease's remaining TTL in seconds, rounded down.
-    pub(super) fn left(&self, lease: &Lease) -> i64 {
+    pub(super) fn remaining_ttl(&self, lease: &Lease) -> i64 {
         match lease.proposed {
             true => 0,
             false => (lease.due.saturating_sub(self.now) / 1_000) as i64,
@@ -167,11 +167,11 @@ impl Leases {
     /// Starts or stops tracking expiry. A new primary does not know the last keep-alives, so it restarts every lease
     /// with `extra` more milliseconds.
     pub(super) fn set_primary(&mut self, primary: bool, extra: u64) {
-        self.said = true;
-        self.look_at_clock(primary, extra);
+        self.role_is_explicit = true;
+        self.reset_role(primary, extra);
     }
 
-    fn look_at_clock(&mut self, primary: bool, extra: u64) {
+    fn reset_role(&mut self, primary: bool, extra: u64) {
         self.primary = primary;
         self.checkpoints.clear();
         self.checkpoints_at = self.now.saturating_add(CHECKPOINT_EVERY);
@@ -181,9 +181,9 @@ impl Leases {
 
     /// Infers the role: a standalone store is the primary, and a group member is not. Does nothing if the role was set
     /// explicitly.
-    pub(super) fn set_alone(&mut self, alone: bool) {
-        if !self.said && self.primary != alone {
-            self.look_at_clock(alone, 0);
+    pub(super) fn set_standalone(&mut self, standalone: bool) {
+        if !self.role_is_explicit && self.primary != standalone {
+            self.reset_role(standalone, 0);
         }
     }
 
@@ -194,23 +194,23 @@ impl Leases {
 
     /// Inherits the clock and role of the leases that these replace. The last keep-alives are unknown, so every lease
     /// restarts.
-    pub(super) fn take_over(&mut self, before: &Self) {
+    pub(super) fn inherit_role(&mut self, before: &Self) {
         self.set_clock(before.now);
-        self.said = before.said;
-        self.look_at_clock(before.primary, 0);
+        self.role_is_explicit = before.role_is_explicit;
+        self.reset_role(before.primary, 0);
     }
 
     /// Returns the expired leases that have not been reported recently.
-    pub(super) fn ended(&mut self) -> Vec<i64> {
+    pub(super) fn expired(&mut self) -> Vec<i64> {
         if !self.primary || self.now < self.next_check {
             return Vec::new();
         }
         self.next_check = self.now.saturating_add(CHECK_EVERY);
         let due = self.due.iter().take_while(|(due, _)| *due <= self.now);
-        let ended: Vec<i64> = due.take(MOST_ENDS).map(|(_, id)| *id).collect();
-        let again = self.now.saturating_add(AGAIN_AFTER);
-        ended.iter().for_each(|id| self.set_due(*id, again, true));
-        ended
+        let expired: Vec<i64> = due.take(MAX_EXPIRED_PER_CHECK).map(|(_, id)| *id).collect();
+        let retry_at = self.now.saturating_add(RETRY_AFTER);
+        expired.iter().for_each(|id| self.set_due(*id, retry_at, true));
+        expired
     }
 
     /// Returns the time of the next useful expiry check.

@@ -55,22 +55,22 @@ macro_rules! messages {
 }
 
 /// Defines enums whose variants serialize to the protocol's names.
-macro_rules! words {
+macro_rules! enums {
     ($($(#[$doc:meta])+ pub enum $name:ident {
-        $($(#[$word_doc:meta])+ $word:ident = $text:literal,)+
+        $($(#[$variant_doc:meta])+ $variant:ident = $text:literal,)+
     })+) => {$(
         $(#[$doc])+
         #[pinned]
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
         pub enum $name {
             #[default]
-            $($(#[$word_doc])+ $word,)+
+            $($(#[$variant_doc])+ $variant,)+
         }
 
         impl $name {
             /// Returns the value's name in etcd's protocol.
             pub fn as_str(self) -> &'static str {
-                match self { $(Self::$word => $text,)+ }
+                match self { $(Self::$variant => $text,)+ }
             }
         }
 
@@ -84,7 +84,7 @@ macro_rules! words {
         #[cfg(feature = "serde")]
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                json::word(deserializer, &[$(($text, Self::$word),)+])
+                json::variant(deserializer, &[$(($text, Self::$variant),)+])
             }
         }
 
@@ -419,7 +419,7 @@ messages! {
     }
 }
 
-words! {
+enums! {
     /// The sort order of a range request.
     pub enum SortOrder {
         /// No explicit order, which sorts ascending by the sort target.

@@ -1,7 +1,7 @@
 //! A store that mirrors another one. It backs the client's watch cache.
 
 use super::config::Config;
-use super::history::{History, Version, Way};
+use super::history::{History, Links, Version};
 use super::index::Keys;
 use super::message::{Event, EventType, WatchResponse};
 use super::store::Store;
@@ -10,7 +10,7 @@ impl Store {
     /// Creates a store that receives its changes from another one through [`follow`](Self::follow).
     pub(super) fn mirror(config: Config) -> Self {
         let mut store = Self::new(config);
-        (store.revision, store.told) = (0, 0);
+        (store.revision, store.notified) = (0, 0);
         store
     }
 
@@ -22,7 +22,7 @@ impl Store {
         }
         if relisted && self.revision > 0 {
             for watch in self.watches.all() {
-                self.watches.set_behind(watch, self.told + 1);
+                self.watches.set_unsynced(watch, self.notified + 1);
             }
         }
         let (mut main, mut sub) = (0, 0);
@@ -41,13 +41,13 @@ impl Store {
                 lease: kv.lease,
                 value: kv.value.clone(),
                 key: self.keys.find_or_insert(&kv.key),
-                way: Way::default(),
+                links: Links::default(),
             };
             self.history.append(&mut self.keys, version, self.compacted);
         }
         self.revision = revision;
         if !self.watches.any_synced() {
-            self.told = revision;
+            self.notified = revision;
         }
         self.compacted = match relisted {
             true => revision,
@@ -60,14 +60,14 @@ impl Store {
     pub(super) fn restart_mirror(&mut self) {
         self.end_watches();
         (self.keys, self.history) = (Keys::default(), History::default());
-        (self.revision, self.compacted, self.told) = (0, -1, 0);
+        (self.revision, self.compacted, self.notified) = (0, -1, 0);
     }
 
     /// Cancels all watches as compacted, because the history that they followed has been replaced.
     pub(super) fn end_watches(&mut self) {
         for watch in self.watches.all() {
             let watch = self.watches.remove(watch);
-            self.answer(
+            self.emit(
                 watch.stream,
                 WatchResponse {
                     watch_id: watch.id,

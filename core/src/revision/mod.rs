@@ -75,7 +75,7 @@ mod stream;
 mod tally;
 mod txn;
 mod watch;
-mod watching;
+mod watch_delivery;
 
 pub use auth::{Auth, AuthError, PermissionType};
 pub use config::{Config, Profile};

@@ -24,10 +24,10 @@ struct Node {
 
 impl Node {
     /// Returns the number of keys less than `bytes` in a leaf, or the index of the child that covers `bytes`.
-    fn place(&self, bytes: &[u8]) -> usize {
+    fn search(&self, bytes: &[u8]) -> usize {
         match self.is_leaf {
             true => self.entries.partition_point(|(key, _)| **key < *bytes),
-            false => self.entries[1..].partition_point(|(least, _)| **least <= *bytes),
+            false => self.entries[1..].partition_point(|(lower_bound, _)| **lower_bound <= *bytes),
         }
     }
 
@@ -41,7 +41,7 @@ pub(super) struct Order {
     nodes: Slab<Node>,
     root: Slot,
     /// The compacted revision. Tally steps up to it may refer to removed keys.
-    forgotten: i64,
+    compacted: i64,
 }
 
 impl Default for Order {
@@ -55,16 +55,16 @@ impl Default for Order {
         Self {
             nodes,
             root,
-            forgotten: -1,
+            compacted: -1,
         }
     }
 }
 
 impl Order {
     pub(super) fn insert(&mut self, key: Slot, keys: &mut Slab<Key>) {
-        let (mut node, place) = self.find(&keys[key].bytes);
+        let (mut node, index) = self.find(&keys[key].bytes);
         keys[key].leaf = node;
-        self.nodes[node].entries.insert(place, (keys[key].bytes.clone(), key));
+        self.nodes[node].entries.insert(index, (keys[key].bytes.clone(), key));
         while self.nodes[node].entries.len() == WIDTH {
             node = self.split(node, keys);
         }
@@ -72,7 +72,7 @@ impl Order {
 
     /// Moves the upper half of a node to a new sibling. Returns their parent.
     fn split(&mut self, left: Slot, keys: &mut Slab<Key>) -> Slot {
-        self.nodes[left].tally.forget(self.forgotten);
+        self.nodes[left].tally.compact(self.compacted);
         if left == self.root {
             let (entries, tally) = (Vec::from([(Arc::default(), left)]), self.nodes[left].tally.clone());
             self.root = self.nodes.insert(Node {
@@ -96,9 +96,9 @@ impl Order {
                 leaving += self.nodes[slot].tally.now;
             }
         }
-        let leaves = |key: Slot| self.up_from(keys[key].leaf).any(|node| node == right);
+        let leaves = |key: Slot| self.path_to_root(keys[key].leaf).any(|node| node == right);
         let [stays, tally] = self.nodes[left].tally.split(leaving, leaves);
-        let (least, place) = (entries[0].0.clone(), self.nodes[parent].position(left) + 1);
+        let (lower_bound, index) = (entries[0].0.clone(), self.nodes[parent].position(left) + 1);
         self.nodes[left].tally = stays;
         self.nodes[right] = Node {
             parent,
@@ -106,11 +106,11 @@ impl Order {
             entries,
             tally,
         };
-        self.nodes[parent].entries.insert(place, (least, right));
+        self.nodes[parent].entries.insert(index, (lower_bound, right));
         parent
     }
 
-    fn up_from(&self, node: Slot) -> impl Iterator<Item = Slot> {
+    fn path_to_root(&self, node: Slot) -> impl Iterator<Item = Slot> {
         let some = |node| (node != NONE).then_some(node);
         core::iter::successors(some(node), move |node| some(self.nodes[*node].parent))
     }
@@ -133,14 +133,14 @@ impl Order {
     }
 
     /// Records that a key was created (`change` is 1) or deleted (-1).
-    pub(super) fn note(&mut self, key: Slot, leaf: Slot, revision: i64, change: i32) {
-        self.each_tally(leaf, |tally| tally.note(revision, key, change));
+    pub(super) fn record(&mut self, key: Slot, leaf: Slot, revision: i64, change: i32) {
+        self.each_tally(leaf, |tally| tally.record(revision, key, change));
     }
 
     /// Drops the steps up to `revision` from the tallies of a leaf and its ancestors.
-    pub(super) fn forget(&mut self, leaf: Slot, revision: i64) {
-        self.forgotten = self.forgotten.max(revision);
-        self.each_tally(leaf, |tally| tally.forget(revision));
+    pub(super) fn compact(&mut self, leaf: Slot, revision: i64) {
+        self.compacted = self.compacted.max(revision);
+        self.each_tally(leaf, |tally| tally.compact(revision));
     }
 
     fn each_tally(&mut self, mut node: Slot, act: impl Fn(&mut Tally)) {
@@ -154,11 +154,11 @@ impl Order {
     fn find(&self, bytes: &[u8]) -> (Slot, usize) {
         let mut at = self.root;
         loop {
-            let (node, place) = (&self.nodes[at], self.nodes[at].place(bytes));
+            let (node, index) = (&self.nodes[at], self.nodes[at].search(bytes));
             if node.is_leaf {
-                return (at, place);
+                return (at, index);
             }
-            at = node.entries[place].1;
+            at = node.entries[index].1;
         }
     }
 
@@ -171,7 +171,7 @@ impl Order {
         };
         let mut count = 0;
         loop {
-            let (before, rest) = node.entries.split_at(node.place(bytes));
+            let (before, rest) = node.entries.split_at(node.search(bytes));
             let before = before.iter().map(|(_, slot)| *slot);
             if node.is_leaf {
                 return count + before.filter(|key| was_there(*key)).count() as i64;
@@ -204,8 +204,8 @@ impl Order {
             let mut below = self.nodes[node].entries[from..].iter().map(|(_, below)| *below);
             below.find(|below| self.nodes[*below].tally.at(revision) > 0)
         };
-        let mut way = self.up_from(leaf).zip(self.up_from(leaf).skip(1));
-        let mut node = way.find_map(|(node, parent)| first(parent, self.nodes[parent].position(node) + 1))?;
+        let mut ancestors = self.path_to_root(leaf).zip(self.path_to_root(leaf).skip(1));
+        let mut node = ancestors.find_map(|(node, parent)| first(parent, self.nodes[parent].position(node) + 1))?;
         while !self.nodes[node].is_leaf {
             node = first(node, 0)?;
         }

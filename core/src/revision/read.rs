@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use super::error::Error;
-use super::history::{TOGETHER, Version};
+use super::history::{BATCH, Version};
 use super::message::{KeyValue, RangeRequest, RangeResponse, SortOrder, SortTarget};
 use super::range::End;
 use super::slab::Slot;
@@ -42,7 +42,7 @@ impl Store {
         );
         let wanted = match limit {
             _ if request.count_only => 0,
-            Some(limit) if by_key && !filters(request) => limit.saturating_add(1),
+            Some(limit) if by_key && !has_filters(request) => limit.saturating_add(1),
             _ => usize::MAX,
         };
         let mut versions = self.first(&request.key, end, revision, wanted);
@@ -54,7 +54,7 @@ impl Store {
             },
             ..RangeResponse::default()
         };
-        if filters(request) {
+        if has_filters(request) {
             versions.retain(|version| passes(request, self.history.get(*version)));
         }
         self.sort(request, &mut versions);
@@ -62,14 +62,14 @@ impl Store {
             versions.truncate(limit);
             response.more = true;
         }
-        let answer = |version: &Slot| match request.keys_only {
-            true => self.key_alone(*version, request.sort_target),
+        let to_key_value = |version: &Slot| match request.keys_only {
+            true => self.key_only(*version, request.sort_target),
             false => self.key_value(*version),
         };
         response.kvs.reserve_exact(versions.len());
-        for some in versions.chunks(TOGETHER) {
-            self.fetch(some);
-            response.kvs.extend(some.iter().map(answer));
+        for batch in versions.chunks(BATCH) {
+            self.prefetch(batch);
+            response.kvs.extend(batch.iter().map(to_key_value));
         }
         response
     }
@@ -79,7 +79,7 @@ impl Store {
         let mut keys = self.keys.range(key, end, revision).peekable();
         let mut versions = self.history.all_at(&self.keys, keys.by_ref().take(wanted), revision);
         while versions.len() < wanted && keys.peek().is_some() {
-            let more = keys.by_ref().take((wanted - versions.len()).max(TOGETHER));
+            let more = keys.by_ref().take((wanted - versions.len()).max(BATCH));
             versions.extend(self.history.all_at(&self.keys, more, revision));
         }
         versions.truncate(wanted);
@@ -99,7 +99,7 @@ impl Store {
 
     /// Prefetches keys and values before their `Arc`s are cloned. Atomic increments would wait for each cache miss in
     /// turn, whereas these plain loads overlap.
-    fn fetch(&self, versions: &[Slot]) {
+    fn prefetch(&self, versions: &[Slot]) {
         if versions.len() > 1 {
             let first = |version: &Slot| {
                 let version = self.history.get(*version);
@@ -110,7 +110,7 @@ impl Store {
         }
     }
 
-    fn key_alone(&self, version: Slot, sorted_by: SortTarget) -> KeyValue {
+    fn key_only(&self, version: Slot, sorted_by: SortTarget) -> KeyValue {
         let version = self.history.get(version);
         KeyValue {
             key: self.keys.get(version.key).bytes.clone(),
@@ -155,7 +155,7 @@ impl Store {
     }
 }
 
-fn filters(request: &RangeRequest) -> bool {
+fn has_filters(request: &RangeRequest) -> bool {
     let bounds = [
         request.min_mod_revision,
         request.max_mod_revision,

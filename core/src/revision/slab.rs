@@ -39,8 +39,8 @@ impl<T: Default> Slab<T> {
             self.free.pop();
         }
         push(&mut self.pages, value);
-        let made = (self.pages.len() - 1) * PAGE + self.pages.last().map_or(0, Vec::len);
-        (made - 1) as Slot
+        let allocated = (self.pages.len() - 1) * PAGE + self.pages.last().map_or(0, Vec::len);
+        (allocated - 1) as Slot
     }
 
     /// Frees a slot and returns its value.

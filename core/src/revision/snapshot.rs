@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::config::Config;
-use super::history::{Version, Way};
+use super::history::{Links, Version};
 #[cfg(feature = "serde")]
 use super::json::Wrapped;
 use super::message::LeaseGrantRequest;
@@ -12,10 +12,10 @@ use super::store::Store;
 use crate::hash::StateHasher;
 
 /// The header of a snapshot: its kind and format version.
-const HEAD: &[u8] = b"quorate revision 1\n";
+const HEADER: &[u8] = b"quorate revision 1\n";
 /// Format version 2 adds each lease's checkpoint after its TTL. It is used only if some lease has a checkpoint, so that
 /// other stores keep their bytes and hashes.
-const HEAD_2: &[u8] = b"quorate revision 2\n";
+const HEADER_V2: &[u8] = b"quorate revision 2\n";
 /// The length in bytes of the checksum at the end.
 const HASH: usize = 8;
 
@@ -42,8 +42,8 @@ impl Store {
     /// are a hash of the rest.
     pub fn snapshot(&self) -> Vec<u8> {
         let checkpoints = self.leases.iter().any(|(_, lease)| lease.remaining != 0);
-        let mut bytes = Vec::from(if checkpoints { HEAD_2 } else { HEAD });
-        for number in [self.revision, self.compacted, self.leases.chosen] {
+        let mut bytes = Vec::from(if checkpoints { HEADER_V2 } else { HEADER });
+        for number in [self.revision, self.compacted, self.leases.last_generated_id] {
             write(number, &mut bytes);
         }
         write(self.leases.iter().count() as i64, &mut bytes);
@@ -105,7 +105,7 @@ impl Store {
         if !(0..i64::MAX / 2).contains(&store.revision) || !(-1..=store.revision).contains(&store.compacted) {
             return Err(reader.expected("a valid revision and compacted revision"));
         }
-        let chosen = reader.number()?;
+        let last_generated_id = reader.number()?;
         for _ in 0..reader.number()? {
             let (id, ttl) = (reader.number()?, reader.number()?);
             let request = LeaseGrantRequest { ttl, id };
@@ -113,14 +113,14 @@ impl Store {
             granted
                 .then_some(())
                 .ok_or_else(|| reader.expected("a valid lease with a unique ID"))?;
-            if snapshot.starts_with(HEAD_2) {
+            if snapshot.starts_with(HEADER_V2) {
                 store.checkpoint_lease(id, reader.number()?);
             }
         }
-        store.leases.chosen = chosen;
+        store.leases.last_generated_id = last_generated_id;
         let mut last = (0, -1);
         while !reader.rest.is_empty() {
-            last = store.take_row(&mut reader, last)?;
+            last = store.load_row(&mut reader, last)?;
         }
         for key in store.keys.all(i64::MAX).collect::<Vec<_>>() {
             let lease = store
@@ -134,29 +134,32 @@ impl Store {
         if store.revision < self.revision {
             self.end_watches();
         }
-        store.leases.take_over(&self.leases);
+        store.leases.inherit_role(&self.leases);
         (store.term, store.now, store.outputs) = (self.term, self.now, core::mem::take(&mut self.outputs));
         store.progress = core::mem::take(&mut self.progress);
         store.watches = core::mem::take(&mut self.watches);
         for watch in store.watches.all() {
-            store.watches.set_behind(watch, self.told + 1);
+            store.watches.set_unsynced(watch, self.notified + 1);
         }
-        store.told = store.revision;
+        store.notified = store.revision;
         *self = store;
         Ok(())
     }
 
     /// Loads one version of a key, which must come after `last`. Returns its revision and sub-revision.
-    fn take_row(&mut self, reader: &mut Reader<'_>, last: (i64, i64)) -> Result<(i64, i64), InvalidSnapshot> {
-        let place = (reader.number()?, reader.number()?);
+    fn load_row(&mut self, reader: &mut Reader<'_>, last: (i64, i64)) -> Result<(i64, i64), InvalidSnapshot> {
+        let position = (reader.number()?, reader.number()?);
         // After the compacted revision, sub-revisions have no gaps.
-        let next = if place.0 == last.0 { last.1 + 1 } else { 0 };
-        if place <= last || place.0 > self.revision || place.0 > self.compacted && place.1 != next {
+        let next = if position.0 == last.0 { last.1 + 1 } else { 0 };
+        if position <= last || position.0 > self.revision || position.0 > self.compacted && position.1 != next {
             return Err(reader.expected("the next revision in order"));
         }
-        let sub = u32::try_from(place.1).map_err(|_| reader.expected("a 32-bit sub-revision"))?;
+        let sub = u32::try_from(position.1).map_err(|_| reader.expected("a 32-bit sub-revision"))?;
         let (version, create, lease) = (reader.number()?, reader.number()?, reader.number()?);
-        if [version, create].iter().any(|number| !(0..=place.0).contains(number)) {
+        if [version, create]
+            .iter()
+            .any(|number| !(0..=position.0).contains(number))
+        {
             return Err(reader.expected("a valid version and create revision"));
         }
         let key = reader.bytes()?;
@@ -164,24 +167,24 @@ impl Store {
             return Err(reader.expected("a key"));
         }
         let key = self.keys.find_or_insert(key);
-        if place.0 <= self.compacted && self.keys.get(key).latest != NONE {
+        if position.0 <= self.compacted && self.keys.get(key).latest != NONE {
             return Err(reader.expected("one version per key up to the compacted revision"));
         }
         let version = Version {
-            main: place.0,
+            main: position.0,
             sub,
             version,
             create,
             lease,
             key,
             value: reader.bytes()?.into(),
-            way: Way::default(),
+            links: Links::default(),
         };
         match version.main < self.compacted {
             true => self.history.link(&mut self.keys, version, self.compacted),
             false => self.history.append(&mut self.keys, version, self.compacted),
         };
-        Ok(place)
+        Ok(position)
     }
 }
 
@@ -210,7 +213,7 @@ impl<'de> serde::Deserialize<'de> for Store {
         let mut store = Self::from_snapshot(config, &snapshot).map_err(serde::de::Error::custom)?;
         store.set_primary(primary, 0, now);
         // A store that is not the primary may never have had its role set explicitly.
-        store.leases.said = primary;
+        store.leases.role_is_explicit = primary;
         store.set_term(term);
         Ok(store)
     }
@@ -243,8 +246,8 @@ impl<'a> Reader<'a> {
         let len = snapshot.len();
         let expected = |expected| InvalidSnapshot { offset: 0, expected };
         let rest = snapshot
-            .strip_prefix(HEAD)
-            .or(snapshot.strip_prefix(HEAD_2))
+            .strip_prefix(HEADER)
+            .or(snapshot.strip_prefix(HEADER_V2))
             .ok_or(expected("a snapshot in a supported format"))?;
         let (rest, _) = rest.split_last_chunk::<HASH>().ok_or(expected("a complete snapshot"))?;
         let (body, written) = snapshot.split_at(len - HASH);
@@ -317,15 +320,15 @@ mod tests {
         }
         compact(&mut store, 4);
         let snapshot = store.snapshot();
-        let (mut refused, body) = (0, snapshot.len() - HASH);
-        for at in HEAD.len()..body {
+        let (mut rejected, body) = (0, snapshot.len() - HASH);
+        for at in HEADER.len()..body {
             for byte in [0, 1, 2, 3, 4, 5, 6, 8, 10, 12, 0x7f, 0x80, 0xff] {
                 let mut bytes = snapshot.clone();
                 bytes[at] = byte;
                 let hash = hash(&bytes[..body]);
                 bytes[body..].copy_from_slice(&hash.to_be_bytes());
                 let Ok(mut store) = Store::from_snapshot(Config::default(), &bytes) else {
-                    refused += 1;
+                    rejected += 1;
                     continue;
                 };
                 put(&mut store, b"a", 0);
@@ -346,6 +349,6 @@ mod tests {
                 );
             }
         }
-        assert!(refused > 100, "{refused}");
+        assert!(rejected > 100, "{rejected}");
     }
 }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::config::{Config, Profile};
 use super::error::Error;
-use super::history::{AtCompaction, History, Version, Way};
+use super::history::{AtCompaction, History, Links, Version};
 use super::index::Keys;
 use super::lease::Leases;
 use super::message::{
@@ -41,7 +41,7 @@ pub struct Store {
     pub(super) leases: Leases,
     pub(super) watches: Watches,
     /// The last revision whose events were sent to the synced watches.
-    pub(super) told: i64,
+    pub(super) notified: i64,
     /// The streams with a pending progress request.
     pub(super) progress: BTreeSet<StreamId>,
     pub(super) outputs: VecDeque<Output>,
@@ -64,7 +64,7 @@ impl Store {
             term: 0,
             leases: Leases::default(),
             watches: Watches::default(),
-            told: 1,
+            notified: 1,
             progress: BTreeSet::new(),
             outputs: VecDeque::new(),
             now: 0,
@@ -96,7 +96,7 @@ impl Store {
     pub fn set_term(&mut self, term: u64) {
         self.term = term;
         if term != 0 {
-            self.leases.set_alone(false);
+            self.leases.set_standalone(false);
         }
     }
 
@@ -189,7 +189,7 @@ impl Store {
                 _ => request.value.as_slice().into(),
             },
             key,
-            way: Way::default(),
+            links: Links::default(),
         };
         let (old_lease, lease) = (old.map_or(0, |old| old.lease), version.lease);
         if old_lease != lease {
@@ -267,9 +267,9 @@ impl Store {
             return;
         }
         self.revision += 1;
-        let watched = core::mem::take(&mut self.watched) || self.told + 1 < self.revision;
+        let watched = core::mem::take(&mut self.watched) || self.notified + 1 < self.revision;
         if !watched || !self.watches.any_synced() {
-            self.told = self.revision;
+            self.notified = self.revision;
         }
         self.sweep(self.config.sweep_per_write);
     }
@@ -299,7 +299,7 @@ impl Store {
     /// Removes compacted changes, in a batch bounded by `limit`. Returns whether none are left.
     pub(super) fn sweep(&mut self, limit: usize) -> bool {
         // Keep the changes that have not been sent to synced watches yet.
-        let until = self.compacted.min(self.told);
+        let until = self.compacted.min(self.notified);
         let at = match until == self.compacted {
             true => self.at_compaction(),
             false => AtCompaction::Keep,
@@ -331,14 +331,14 @@ impl Store {
     /// [`Error::LeaseExists`], [`Error::LeaseTtlTooLarge`].
     pub fn lease_grant(&mut self, request: &LeaseGrantRequest, now: u64) -> Result<LeaseGrantResponse, Error> {
         let granted = self.grant(request, now)?;
-        self.stand_alone();
+        self.mark_standalone();
         Ok(granted)
     }
 
     /// Marks the store as standalone, after a lease was granted directly rather than through a Raft log.
-    pub(super) fn stand_alone(&mut self) {
+    pub(super) fn mark_standalone(&mut self) {
         if self.term == 0 {
-            self.leases.set_alone(true);
+            self.leases.set_standalone(true);
         }
     }
 
@@ -358,7 +358,7 @@ impl Store {
     /// [`Error::LeaseNotFound`].
     pub fn lease_revoke(&mut self, request: &LeaseRevokeRequest) -> Result<LeaseRevokeResponse, Error> {
         let lease = self.leases.remove(request.id).ok_or(Error::LeaseNotFound)?;
-        for key in self.in_order(&lease.keys) {
+        for key in self.sorted_keys(&lease.keys) {
             self.delete(self.keys.get(key).latest);
         }
         self.end_write();
@@ -366,7 +366,7 @@ impl Store {
     }
 
     /// Sorts the keys of a lease.
-    fn in_order<'a>(&self, keys: impl IntoIterator<Item = &'a Slot>) -> Vec<Slot> {
+    fn sorted_keys<'a>(&self, keys: impl IntoIterator<Item = &'a Slot>) -> Vec<Slot> {
         let mut keys: Vec<Slot> = keys.into_iter().copied().collect();
         keys.sort_unstable_by(|a, b| self.keys.get(*a).bytes.cmp(&self.keys.get(*b).bytes));
         keys
@@ -396,13 +396,13 @@ impl Store {
             };
         };
         let keys = match request.keys {
-            true => self.in_order(&lease.keys),
+            true => self.sorted_keys(&lease.keys),
             false => Vec::new(),
         };
         LeaseTimeToLiveResponse {
             header,
             id,
-            ttl: self.leases.left(lease),
+            ttl: self.leases.remaining_ttl(lease),
             granted_ttl: lease.ttl,
             keys: keys.into_iter().map(|key| self.keys.get(key).bytes.to_vec()).collect(),
         }
@@ -463,16 +463,16 @@ impl Store {
     pub fn tick(&mut self, now: u64) {
         self.set_clock(now);
         self.sweep(SWEEP_PER_TICK);
-        for id in self.leases.ended() {
+        for id in self.leases.expired() {
             self.outputs.push_back(Output::LeaseEnded { id });
         }
-        self.notify();
+        self.send_progress();
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let sweeps = (!self.is_swept()).then_some(self.now);
-        let times = [sweeps, self.leases.next_check(), self.watches.next_notice()];
+        let times = [sweeps, self.leases.next_check(), self.watches.next_progress_ms()];
         times.into_iter().flatten().min()
     }
 

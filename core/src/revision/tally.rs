@@ -36,14 +36,14 @@ impl Tally {
         }
     }
 
-    pub(super) fn note(&mut self, revision: i64, key: Slot, change: i32) {
+    pub(super) fn record(&mut self, revision: i64, key: Slot, change: i32) {
         let before = self.now;
         self.steps.push_back(Step { revision, key, before });
         self.now = before.wrapping_add_signed(change);
     }
 
     /// Drops the steps up to `revision`. Counts at earlier revisions are no longer available.
-    pub(super) fn forget(&mut self, revision: i64) {
+    pub(super) fn compact(&mut self, revision: i64) {
         if self.steps.front().is_some_and(|first| first.revision <= revision) {
             self.steps.drain(..self.up_to(revision));
             if self.steps.capacity() > 4 * self.steps.len() {

@@ -45,8 +45,8 @@ pub(super) fn not_empty(key: &[u8]) -> Result<(), Error> {
 
 pub(super) fn check_range(request: &RangeRequest, profile: Profile) -> Result<(), Error> {
     not_empty(&request.key)?;
-    let refused = request.sort_order == SortOrder::Unrecognized && profile.minor() >= 6;
-    match refused || request.sort_target == SortTarget::Unrecognized {
+    let unknown_order = request.sort_order == SortOrder::Unrecognized && profile.minor() >= 6;
+    match unknown_order || request.sort_target == SortTarget::Unrecognized {
         true => Err(Error::InvalidSortOption),
         false => Ok(()),
     }
@@ -79,11 +79,11 @@ impl<'a> Writes<'a> {
         if end.is_empty() {
             self.deleted.insert(from);
         } else if from < end {
-            while let Some((&begun, &ended)) = self.ranges.range(..=end).next_back()
-                && ended >= from
+            while let Some((&other_from, &other_end)) = self.ranges.range(..=end).next_back()
+                && other_end >= from
             {
-                self.ranges.remove(begun);
-                (from, end) = (from.min(begun), end.max(ended));
+                self.ranges.remove(other_from);
+                (from, end) = (from.min(other_from), end.max(other_end));
             }
             self.ranges.insert(from, end);
         }
@@ -181,17 +181,17 @@ pub(super) fn check_path(
     store: &Store,
     txn: &TxnRequest,
     path: &mut impl Iterator<Item = bool>,
-    what: Check,
+    check: Check,
 ) -> Result<(), Error> {
     for op in branch(txn, path.next().unwrap_or(false)) {
         match op {
-            RequestOp::Put(request) if what != Check::Ranges => {
+            RequestOp::Put(request) if check != Check::Ranges => {
                 store.check_put(request, store.config.profile.minor() < 7)?;
             }
-            RequestOp::Range(request) if what != Check::Puts && request.revision != 0 => {
+            RequestOp::Range(request) if check != Check::Puts && request.revision != 0 => {
                 store.check_revision(request.revision)?;
             }
-            RequestOp::Txn(request) => check_path(store, request, path, what)?,
+            RequestOp::Txn(request) => check_path(store, request, path, check)?,
             _ => {}
         }
     }

@@ -34,7 +34,7 @@ pub(super) struct Watch {
     /// Whether the watch gets events as they happen. Otherwise it must catch up from the log.
     pub(super) synced: bool,
     /// The time of the last response to the watch, or of its creation.
-    pub(super) told: u64,
+    pub(super) last_sent_ms: u64,
 }
 
 impl Watch {
@@ -47,7 +47,7 @@ impl Watch {
 
 /// An index of watches by the keys that they cover.
 #[derive(Clone, Debug, Default)]
-struct Lookouts {
+struct WatchIndex {
     keys: HashMap<Vec<u8>, Vec<Slot>, FixedState>,
     prefixes: HashMap<Vec<u8>, Vec<Slot>, FixedState>,
     /// The number of watched prefixes of each length.
@@ -73,7 +73,7 @@ fn scope<'a>(key: &'a [u8], range_end: &[u8]) -> Scope<'a> {
     }
 }
 
-impl Lookouts {
+impl WatchIndex {
     fn insert(&mut self, watch: Slot, key: &[u8], range_end: &[u8]) {
         match scope(key, range_end) {
             Scope::Key => self.keys.entry(key.into()).or_default().push(watch),
@@ -89,7 +89,7 @@ impl Lookouts {
     }
 
     fn remove(&mut self, watch: Slot, key: &[u8], range_end: &[u8]) {
-        let without = |map: &mut HashMap<Vec<u8>, Vec<Slot>, FixedState>, key: &[u8]| {
+        let remove_from = |map: &mut HashMap<Vec<u8>, Vec<Slot>, FixedState>, key: &[u8]| {
             let Some(watches) = map.get_mut(key) else { return false };
             watches.retain(|other| *other != watch);
             let empty = watches.is_empty();
@@ -99,9 +99,9 @@ impl Lookouts {
             empty
         };
         match scope(key, range_end) {
-            Scope::Key => _ = without(&mut self.keys, key),
+            Scope::Key => _ = remove_from(&mut self.keys, key),
             Scope::Prefix(prefix) => {
-                if without(&mut self.prefixes, prefix)
+                if remove_from(&mut self.prefixes, prefix)
                     && let Some(count) = self.lengths.get_mut(&prefix.len())
                 {
                     *count -= 1;
@@ -123,9 +123,9 @@ impl Lookouts {
         if self.ranges.is_empty() {
             return;
         }
-        let begun = self.ranges.range(..=(key.to_vec(), Slot::MAX));
+        let started = self.ranges.range(..=(key.to_vec(), Slot::MAX));
         found.extend(
-            begun
+            started
                 .filter(|(_, end)| **end == [0] || key < &end[..])
                 .map(|((_, watch), _)| *watch),
         );
@@ -139,16 +139,16 @@ pub(super) struct Watches {
     by_id: BTreeMap<(StreamId, i64), Slot>,
     /// The next automatic watch ID of each stream.
     next_ids: BTreeMap<StreamId, i64>,
-    synced: Lookouts,
+    synced: WatchIndex,
     /// The number of synced watches.
     synced_count: usize,
     /// The number of times that any watch has become synced.
     pub(super) synced_ever: u64,
-    behind: BTreeSet<Slot>,
+    unsynced: BTreeSet<Slot>,
     /// The streams that currently accept no events.
     pub(super) paused: BTreeSet<StreamId>,
     /// The watches with `progress_notify`, by the time of their next check.
-    notified: BTreeSet<(u64, Slot)>,
+    progress_checks: BTreeSet<(u64, Slot)>,
 }
 
 impl Watches {
@@ -192,7 +192,7 @@ impl Watches {
     }
 
     /// Clears the state of a closed stream, so that its ID can be reused.
-    pub(super) fn forget_stream(&mut self, stream: StreamId) {
+    pub(super) fn remove_stream(&mut self, stream: StreamId) {
         self.paused.remove(&stream);
         self.next_ids.remove(&stream);
     }
@@ -219,22 +219,22 @@ impl Watches {
             start: request.start_revision,
             next,
             synced: false,
-            told: now,
+            last_sent_ms: now,
         });
         self.by_id.insert((stream, id), watch);
-        self.behind.insert(watch);
+        self.unsynced.insert(watch);
         if request.progress_notify {
-            self.notified.insert((now, watch));
+            self.progress_checks.insert((now, watch));
         }
         watch
     }
 
     pub(super) fn remove(&mut self, watch: Slot) -> Watch {
-        self.set_behind(watch, 0);
-        self.behind.remove(&watch);
+        self.set_unsynced(watch, 0);
+        self.unsynced.remove(&watch);
         let removed = self.all.remove(watch);
         if removed.progress_notify {
-            self.notified.retain(|(_, other)| *other != watch);
+            self.progress_checks.retain(|(_, other)| *other != watch);
         }
         self.by_id.remove(&(removed.stream, removed.id));
         removed
@@ -242,11 +242,11 @@ impl Watches {
 
     /// Returns the next watch with `progress_notify` that has been idle for `every` milliseconds, and reschedules its
     /// check.
-    pub(super) fn next_notified(&mut self, now: u64, every: u64) -> Option<Slot> {
-        while let Some(&(at, watch)) = self.notified.first().filter(|(at, _)| *at <= now) {
-            self.notified.remove(&(at, watch));
-            let due = self.all[watch].told.saturating_add(every);
-            self.notified.insert((due.max(now + 1), watch));
+    pub(super) fn next_progress_due(&mut self, now: u64, every: u64) -> Option<Slot> {
+        while let Some(&(at, watch)) = self.progress_checks.first().filter(|(at, _)| *at <= now) {
+            self.progress_checks.remove(&(at, watch));
+            let due = self.all[watch].last_sent_ms.saturating_add(every);
+            self.progress_checks.insert((due.max(now + 1), watch));
             if due <= now {
                 return Some(watch);
             }
@@ -255,8 +255,8 @@ impl Watches {
     }
 
     /// Returns the time of the next progress check.
-    pub(super) fn next_notice(&self) -> Option<u64> {
-        self.notified.first().map(|(at, _)| *at)
+    pub(super) fn next_progress_ms(&self) -> Option<u64> {
+        self.progress_checks.first().map(|(at, _)| *at)
     }
 
     /// Marks a watch as synced, so that it gets events as they happen.
@@ -265,26 +265,26 @@ impl Watches {
         if !core::mem::replace(&mut found.synced, true) {
             self.synced_count += 1;
             self.synced_ever += 1;
-            self.behind.remove(&watch);
+            self.unsynced.remove(&watch);
             self.synced.insert(watch, &found.key, &found.range_end);
         }
     }
 
     /// Marks a synced watch as unsynced. It already has all events before `next`, and catches up from there or later.
-    pub(super) fn set_behind(&mut self, watch: Slot, next: i64) {
+    pub(super) fn set_unsynced(&mut self, watch: Slot, next: i64) {
         let found = &mut self.all[watch];
         if core::mem::take(&mut found.synced) {
             found.next = found.next.max(next);
             self.synced_count -= 1;
             self.synced.remove(watch, &found.key, &found.range_end);
-            self.behind.insert(watch);
+            self.unsynced.insert(watch);
         }
     }
 
     /// Returns an unsynced watch whose stream is not paused.
-    pub(super) fn next_behind(&self) -> Option<Slot> {
-        let mut behind = self.behind.iter().copied();
-        behind.find(|watch| !self.paused.contains(&self.all[*watch].stream))
+    pub(super) fn next_unsynced(&self) -> Option<Slot> {
+        let mut unsynced = self.unsynced.iter().copied();
+        unsynced.find(|watch| !self.paused.contains(&self.all[*watch].stream))
     }
 
     /// Appends the synced watches that cover `key` to `found`.

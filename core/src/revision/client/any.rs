@@ -13,7 +13,7 @@ use crate::hash::{Unicode, of_text_in};
 use crate::revision::message::WatchResponse;
 use crate::revision::request::{Request, Response};
 
-/// Any client recipe, behind the driver methods that all recipes share.
+/// Any client recipe, with the driver methods that all recipes share.
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 #[allow(missing_docs, reason = "each variant is named after its type")]
@@ -60,11 +60,11 @@ impl Client {
         match self {
             Self::Session(_) | Self::Stm(_) | Self::Worker(_) => {}
             Self::Mutex(client) => {
-                client.place.expire(now);
+                client.entry.expire(now);
                 client.watched(response);
             }
             Self::Election(client) => {
-                client.place.expire(now);
+                client.entry.expire(now);
                 client.watched(response);
             }
             Self::Observer(client) => client.watched(response),
@@ -78,11 +78,11 @@ impl Client {
         match self {
             Self::Session(_) | Self::Stm(_) | Self::Worker(_) => {}
             Self::Mutex(client) => {
-                client.place.expire(now);
+                client.entry.expire(now);
                 client.watch_lost();
             }
             Self::Election(client) => {
-                client.place.expire(now);
+                client.entry.expire(now);
                 client.watch_lost();
             }
             Self::Observer(client) => client.watch_lost(),
@@ -151,8 +151,8 @@ impl Client {
     pub fn session(&self) -> Option<&Session> {
         match self {
             Self::Session(session) => Some(session),
-            Self::Mutex(client) => client.place.session(),
-            Self::Election(client) => client.place.session(),
+            Self::Mutex(client) => client.entry.session(),
+            Self::Election(client) => client.entry.session(),
             _ => None,
         }
     }
@@ -161,8 +161,8 @@ impl Client {
     pub fn session_mut(&mut self) -> Option<&mut Session> {
         match self {
             Self::Session(session) => Some(session),
-            Self::Mutex(client) => client.place.session_mut(),
-            Self::Election(client) => client.place.session_mut(),
+            Self::Mutex(client) => client.entry.session_mut(),
+            Self::Election(client) => client.entry.session_mut(),
             _ => None,
         }
     }

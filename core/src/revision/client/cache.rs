@@ -7,7 +7,7 @@ use crate::added::Added;
 use crate::hash::{StateHasher, Unicode, of_text_in, pinned, serde_names};
 use crate::revision::config::Config;
 use crate::revision::message::{WatchCreateRequest, WatchResponse};
-use crate::revision::output::Output as News;
+use crate::revision::output::Output as StoreOutput;
 use crate::revision::request::{Request, Response};
 use crate::revision::store::Store;
 use crate::revision::watch::StreamId;
@@ -32,7 +32,7 @@ impl Default for CacheConfig {
 }
 
 /// The maximum idle time in milliseconds before the cache sends a progress request.
-const FRESH_MS: u64 = 1_000;
+const MAX_IDLE_MS: u64 = 1_000;
 
 /// A local copy of a range of etcd's keys, kept current by a watch. It serves reads like a [`Store`], at any revision
 /// in its window, and serves local watches. A local watch that falls behind the window is canceled as compacted, and
@@ -53,7 +53,7 @@ pub struct WatchCache {
 }
 
 /// The interval in milliseconds between progress requests during a refresh. etcd ignores them while a watch catches up.
-const HURRY_MS: u64 = 100;
+const REFRESH_POLL_MS: u64 = 100;
 
 /// The state of a request to catch up with etcd's current revision.
 #[pinned("Refresh caller wanted output")]
@@ -70,7 +70,7 @@ impl WatchCache {
     /// Creates a cache and starts loading it. It is empty until [`as_of`](Self::as_of) returns a revision above 0.
     pub fn new(config: CacheConfig) -> Self {
         let tracker = TrackerConfig {
-            progress_ms: config.tracker.progress_ms.map(|every| every.min(FRESH_MS)),
+            progress_ms: config.tracker.progress_ms.map(|every| every.min(MAX_IDLE_MS)),
             ..config.tracker
         };
         Self {
@@ -93,7 +93,7 @@ impl WatchCache {
         refresh.output = Some(Output::Call(refresh.caller.call(self.tracker.probe())));
     }
 
-    fn hurry(&mut self, now: u64) {
+    fn force_progress(&mut self, now: u64) {
         if let Some(Refresh {
             wanted: Some((revision, at)),
             ..
@@ -101,8 +101,8 @@ impl WatchCache {
             && *at <= now
             && self.tracker.revision() < *revision
         {
-            *at = now.saturating_add(HURRY_MS);
-            self.tracker.hurry(now);
+            *at = now.saturating_add(REFRESH_POLL_MS);
+            self.tracker.force_progress(now);
         }
     }
 
@@ -111,12 +111,12 @@ impl WatchCache {
         let Some(refresh) = self.refresh.as_mut().filter(|_| Caller::is_odd(id)) else {
             return self.tracker.answer(id, answer, now);
         };
-        match refresh.caller.answered(id, answer, now) {
+        match refresh.caller.handle_result(id, answer, now) {
             Some(Ok(response)) => refresh.wanted = Some((response.header().revision, now)),
             Some(Err(error)) => refresh.output = Some(Output::Failed(error.into())),
             None => {}
         }
-        self.hurry(now);
+        self.force_progress(now);
     }
 
     /// Handles a response on the stream of the latest [`Output::Watch`].
@@ -138,7 +138,7 @@ impl WatchCache {
         {
             refresh.output = Some(Output::Call(call));
         }
-        self.hurry(now);
+        self.force_progress(now);
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
@@ -237,7 +237,7 @@ impl WatchCache {
     }
 
     /// Returns the next response for the local watches, or `None` if there is none.
-    pub fn poll_watches(&mut self) -> Option<News> {
+    pub fn poll_watches(&mut self) -> Option<StoreOutput> {
         self.store.poll()
     }
 

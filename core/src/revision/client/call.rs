@@ -29,9 +29,9 @@ pub enum CallFailure {
     Refused(#[from] Error),
 }
 
-/// The first backoff in milliseconds. It doubles with each retry, up to [`LONGEST`].
-const FIRST: u64 = 50;
-const LONGEST: u64 = 2_000;
+/// The first backoff in milliseconds. It doubles with each retry, up to [`MAX_BACKOFF_MS`].
+const MIN_BACKOFF_MS: u64 = 50;
+const MAX_BACKOFF_MS: u64 = 2_000;
 
 /// A machine's pending request and its retry timer.
 #[pinned("Caller last pending again_at wait needs_token")]
@@ -39,10 +39,10 @@ const LONGEST: u64 = 2_000;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Caller {
     /// The ID of the last call. IDs advance by 2, so that two callers in one machine can use the odd and the even IDs.
-    last: u64,
+    last_id: u64,
     pending: Option<Request>,
-    again_at: Option<u64>,
-    wait: u64,
+    retry_at: Option<u64>,
+    backoff_ms: u64,
     /// Whether the last response rejected the auth token.
     #[cfg_attr(feature = "serde", serde(default))]
     needs_token: Added<bool>,
@@ -53,9 +53,9 @@ impl Caller {
         Self::numbered_from(1)
     }
 
-    pub(super) fn numbered_from(last: u64) -> Self {
+    pub(super) fn numbered_from(last_id: u64) -> Self {
         Self {
-            last,
+            last_id,
             ..Self::default()
         }
     }
@@ -66,31 +66,34 @@ impl Caller {
 
     /// Starts a call, superseding any pending one.
     pub(super) fn call(&mut self, request: Request) -> Call {
-        (self.pending, self.again_at, self.wait) = (Some(request.clone()), None, 0);
-        self.last += 2;
-        Call { id: self.last, request }
+        (self.pending, self.retry_at, self.backoff_ms) = (Some(request.clone()), None, 0);
+        self.last_id += 2;
+        Call {
+            id: self.last_id,
+            request,
+        }
     }
 
     /// Returns the result of the pending call. Returns `None` for a stale `id`, and after a retryable error, for which
     /// it schedules a retry.
-    pub(super) fn answered(
+    pub(super) fn handle_result(
         &mut self,
         id: u64,
         answer: Result<Response, CallFailure>,
         now: u64,
     ) -> Option<Result<Response, Error>> {
-        self.answered_unless(id, answer, now, |error| error.class() == ErrorClass::Final)
+        self.handle_result_with(id, answer, now, |error| error.class() == ErrorClass::Final)
     }
 
-    /// Like `answered`, but `is_final` decides which errors end the call.
-    pub(super) fn answered_unless(
+    /// Like `handle_result`, but `is_final` decides which errors end the call.
+    pub(super) fn handle_result_with(
         &mut self,
         id: u64,
         answer: Result<Response, CallFailure>,
         now: u64,
         is_final: impl FnOnce(Error) -> bool,
     ) -> Option<Result<Response, Error>> {
-        if id != self.last || self.pending.is_none() {
+        if id != self.last_id || self.pending.is_none() {
             return None;
         }
         self.needs_token.0 = false;
@@ -106,19 +109,19 @@ impl Caller {
             Err(CallFailure::Refused(error)) => self.needs_token.0 = error.class() == ErrorClass::NeedsToken,
             Err(CallFailure::Lost) => {}
         }
-        self.wait = (self.wait * 2).clamp(FIRST, LONGEST);
-        self.again_at = Some(now.saturating_add(self.wait));
+        self.backoff_ms = (self.backoff_ms * 2).clamp(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
+        self.retry_at = Some(now.saturating_add(self.backoff_ms));
         None
     }
 
     /// Returns whether a request is pending.
-    pub(super) fn is_asking(&self) -> bool {
+    pub(super) fn is_pending(&self) -> bool {
         self.pending.is_some()
     }
 
     /// Returns whether an attempt of the last request had an unknown outcome.
     pub(super) fn is_in_doubt(&self) -> bool {
-        self.wait != 0
+        self.backoff_ms != 0
     }
 
     pub(super) fn needs_token(&self) -> bool {
@@ -127,22 +130,25 @@ impl Caller {
 
     /// Returns the retry of the pending request, if it is due.
     pub(super) fn due(&mut self, now: u64) -> Option<Call> {
-        self.again_at.take_if(|at| *at <= now)?;
-        self.last += 2;
+        self.retry_at.take_if(|at| *at <= now)?;
+        self.last_id += 2;
         let request = self.pending.clone()?;
-        Some(Call { id: self.last, request })
+        Some(Call {
+            id: self.last_id,
+            request,
+        })
     }
 
     /// Returns the request of the call with this `id`, if it is still pending.
     pub(super) fn asked(&self, id: u64) -> Option<&Request> {
-        self.pending.as_ref().filter(|_| id == self.last)
+        self.pending.as_ref().filter(|_| id == self.last_id)
     }
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
-        self.again_at
+        self.retry_at
     }
 
-    pub(super) fn forget(&mut self) {
-        (self.pending, self.again_at) = (None, None);
+    pub(super) fn cancel(&mut self) {
+        (self.pending, self.retry_at) = (None, None);
     }
 }

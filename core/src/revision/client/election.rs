@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use super::call::{CallFailure, Caller};
 use super::output::Output;
-use super::queue::{Confirm, Place, Said, Step};
+use super::queue::{QueueEntry, ReadHead, Step, ValueUpdate};
 use super::session::Session;
-use super::silence::Silence;
+use super::watchdog::Watchdog;
 use crate::added::Added;
 use crate::hash::{self, pinned};
 use crate::revision::error::Error;
@@ -24,7 +24,7 @@ use crate::revision::request::{Request, Response};
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Election {
     name: Vec<u8>,
-    pub(super) place: Place,
+    pub(super) entry: QueueEntry,
     /// The caller for proclamations.
     caller: Caller,
     outputs: VecDeque<Output>,
@@ -34,19 +34,19 @@ impl Election {
     /// Creates a candidate that uses a lease kept alive elsewhere. It sends nothing yet. With lease ID 0, a campaign
     /// fails.
     pub fn new(name: &[u8], lease: i64) -> Self {
-        Self::of(name, Place::new(name, lease, Confirm::No))
+        Self::with_entry(name, QueueEntry::new(name, lease, ReadHead::No))
     }
 
     /// Creates a candidate that owns a session, which runs from campaigning until resigning. If the session already has
     /// a lease, the candidate uses it.
     pub fn with_session(name: &[u8], session: Session) -> Self {
-        Self::of(name, Place::with_session(name, session, Confirm::No))
+        Self::with_entry(name, QueueEntry::with_session(name, session, ReadHead::No))
     }
 
-    fn of(name: &[u8], place: Place) -> Self {
+    fn with_entry(name: &[u8], entry: QueueEntry) -> Self {
         Self {
             name: name.into(),
-            place,
+            entry,
             caller: Caller::with_odd_ids(),
             outputs: VecDeque::new(),
         }
@@ -55,20 +55,20 @@ impl Election {
     /// Sets the watch idle timeout in milliseconds. After waiting this long, the candidate reads the queue again, in
     /// case its watch is dead. Default 30,000.
     pub fn set_patience_ms(&mut self, milliseconds: u64) {
-        self.place.set_patience(milliseconds);
+        self.entry.set_timeout(milliseconds);
     }
 
     /// Resumes leadership after a restart, from a saved [`leader_key`](Self::leader_key). If its lease ID is 0, the
     /// result is not a leader.
     pub fn resume(leader: LeaderKey) -> Self {
         let mut election = Self::new(&leader.name, leader.lease);
-        election.place.resume(leader.key, leader.rev);
+        election.entry.resume(leader.key, leader.rev);
         election
     }
 
     /// Joins the election with a value. [`Output::Elected`] follows when this candidate wins.
     pub fn campaign(&mut self, value: &[u8]) {
-        self.place.join(value, false);
+        self.entry.join(value, false);
     }
 
     /// Updates the leader's value without a new election. Emits [`Output::Proclaimed`], or [`Output::NotLeader`].
@@ -76,39 +76,39 @@ impl Election {
         if !self.is_leader() {
             return self.outputs.push_back(Output::NotLeader);
         }
-        self.place.set_value(value);
-        self.say();
+        self.entry.set_value(value);
+        self.update_value();
     }
 
-    fn say(&mut self) {
-        let call = self.caller.call(Request::Txn(self.place.put_if_own()));
+    fn update_value(&mut self) {
+        let call = self.caller.call(Request::Txn(self.entry.put_if_own()));
         self.outputs.push_back(Output::Call(call));
     }
 
-    fn is_not_leader(&mut self) {
-        self.place.is_gone();
+    fn lose_leadership(&mut self) {
+        self.entry.reset();
         self.outputs.push_back(Output::NotLeader);
     }
 
     /// Gives up leadership, or withdraws the candidacy.
     pub fn resign(&mut self) {
-        self.place.leave();
+        self.entry.leave();
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         if !Caller::is_odd(id) {
-            return self.place.answer(id, answer, now);
+            return self.entry.answer(id, answer, now);
         }
-        self.place.expire(now);
-        match self.caller.answered(id, answer, now) {
+        self.entry.expire(now);
+        match self.caller.handle_result(id, answer, now) {
             Some(Ok(Response::Txn(_))) if !self.is_leader() => self.outputs.push_back(Output::NotLeader),
-            Some(Ok(Response::Txn(response))) => match self.place.has_said(&response) {
-                Said::Yes(revision) => self.outputs.push_back(Output::Proclaimed { revision }),
-                Said::Again => self.say(),
-                Said::Gone => self.is_not_leader(),
+            Some(Ok(Response::Txn(response))) => match self.entry.handle_value_update(&response) {
+                ValueUpdate::Stored(revision) => self.outputs.push_back(Output::Proclaimed { revision }),
+                ValueUpdate::Retry => self.update_value(),
+                ValueUpdate::Gone => self.lose_leadership(),
             },
-            Some(Err(Error::LeaseNotFound)) => self.is_not_leader(),
+            Some(Err(Error::LeaseNotFound)) => self.lose_leadership(),
             Some(Err(error)) => self.outputs.push_back(Output::Failed(error.into())),
             _ => {}
         }
@@ -116,22 +116,22 @@ impl Election {
 
     /// Handles a response on the stream of the latest [`Output::Watch`].
     pub fn watched(&mut self, response: &WatchResponse) {
-        self.place.watched(response);
+        self.entry.watched(response);
     }
 
     /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self) {
-        self.place.watch_lost();
+        self.entry.watch_lost();
     }
 
     /// Call this when the lease's session has ended, or may have. Leadership or candidacy is lost.
     pub fn session_ended(&mut self) {
-        self.place.session_ended();
+        self.entry.session_ended();
     }
 
     /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
-        self.place.tick(now);
+        self.entry.tick(now);
         if let Some(call) = self.caller.due(now) {
             self.outputs.push_back(Output::Call(call));
         }
@@ -139,7 +139,7 @@ impl Election {
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
-        self.place
+        self.entry
             .next_tick_ms()
             .into_iter()
             .chain(self.caller.next_tick_ms())
@@ -151,7 +151,7 @@ impl Election {
         if let Some(output) = self.outputs.pop_front() {
             return Some(output);
         }
-        Some(match self.place.poll()? {
+        Some(match self.entry.poll()? {
             Step::Call(call) => Output::Call(call),
             Step::Watch(request) => Output::Watch(request),
             Step::EndWatch => Output::EndWatch,
@@ -166,32 +166,32 @@ impl Election {
 
     /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
-        self.place.asked(id).or_else(|| self.caller.asked(id))
+        self.entry.asked(id).or_else(|| self.caller.asked(id))
     }
 
     /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
-        self.place.needs_token() || self.caller.needs_token()
+        self.entry.needs_token() || self.caller.needs_token()
     }
 
     /// Returns whether this candidate is the leader, as far as it knows.
     pub fn is_leader(&self) -> bool {
-        self.place.is_first()
+        self.entry.is_first()
     }
 
     /// Returns the key that identifies this candidate as the leader, now or once it is elected.
     pub fn leader_key(&self) -> LeaderKey {
         LeaderKey {
             name: self.name.clone(),
-            key: self.place.key.clone(),
-            rev: self.place.token,
-            lease: self.place.lease,
+            key: self.entry.key.clone(),
+            rev: self.entry.token,
+            lease: self.entry.lease,
         }
     }
 
     /// Returns a transaction comparison that holds only while this candidate is the leader.
     pub fn guard(&self) -> Compare {
-        self.place.guard()
+        self.entry.guard()
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.
@@ -208,11 +208,11 @@ pub struct Observer {
     prefix: Vec<u8>,
     leader: Option<KeyValue>,
     /// Whether a leader, or the absence of one, has been reported yet.
-    known: bool,
+    has_reported: bool,
     caller: Caller,
     outputs: VecDeque<Output>,
     #[cfg_attr(feature = "serde", serde(default))]
-    silence: Added<Silence>,
+    watchdog: Added<Watchdog>,
     /// Whether the observer stopped after a permanent error.
     #[cfg_attr(feature = "serde", serde(default))]
     failed: Added<bool>,
@@ -224,23 +224,23 @@ impl Observer {
         let mut observer = Self {
             prefix: [name, b"/"].concat(),
             leader: None,
-            known: false,
+            has_reported: false,
             caller: Caller::default(),
             outputs: VecDeque::new(),
-            silence: Added::default(),
+            watchdog: Added::default(),
             failed: Added::default(),
         };
-        observer.look();
+        observer.read_leader();
         observer
     }
 
     /// Sets the watch idle timeout in milliseconds. After watching this long, the observer reads the leader again, in
     /// case its watch is dead. Default 30,000.
     pub fn set_patience_ms(&mut self, milliseconds: u64) {
-        self.silence.set_patience(milliseconds);
+        self.watchdog.set_timeout(milliseconds);
     }
 
-    fn look(&mut self) {
+    fn read_leader(&mut self) {
         let first = RangeRequest {
             key: self.prefix.clone(),
             range_end: prefix_end(&self.prefix),
@@ -253,8 +253,8 @@ impl Observer {
         self.outputs.push_back(Output::Call(call));
     }
 
-    fn tell(&mut self, leader: Option<KeyValue>) {
-        if !core::mem::replace(&mut self.known, true) || leader != self.leader {
+    fn report(&mut self, leader: Option<KeyValue>) {
+        if !core::mem::replace(&mut self.has_reported, true) || leader != self.leader {
             self.leader.clone_from(&leader);
             self.outputs.push_back(Output::Leader { kv: leader });
         }
@@ -262,7 +262,7 @@ impl Observer {
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
-        let response = match self.caller.answered(id, answer, now) {
+        let response = match self.caller.handle_result(id, answer, now) {
             Some(Ok(Response::Range(response))) => response,
             Some(Err(error)) => {
                 self.failed.0 = true;
@@ -276,8 +276,8 @@ impl Observer {
             Some(leader) => (leader.key.to_vec(), Vec::new()),
             None => (self.prefix.clone(), prefix_end(&self.prefix)),
         };
-        self.tell(leader);
-        self.silence.begin(now);
+        self.report(leader);
+        self.watchdog.start(now);
         self.outputs.push_back(Output::Watch(WatchCreateRequest {
             key,
             range_end,
@@ -292,21 +292,21 @@ impl Observer {
             return self.watch_lost();
         }
         if response.created {
-            self.silence.stands();
+            self.watchdog.reset_backoff();
         }
         let of_leader = |event: &&Event| self.leader.as_ref().is_some_and(|leader| leader.key == event.kv.key);
         let last = response.events.iter().rfind(of_leader);
         match last {
-            Some(event) if event.kind == EventType::Put => self.tell(Some(event.kv.clone())),
+            Some(event) if event.kind == EventType::Put => self.report(Some(event.kv.clone())),
             None if response.events.is_empty() => {}
-            _ => self.look(),
+            _ => self.read_leader(),
         }
     }
 
     /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self) {
-        if self.is_watching() && self.silence.is_lost() {
-            self.look();
+        if self.is_watching() && self.watchdog.record_failure() {
+            self.read_leader();
         }
     }
 
@@ -315,21 +315,21 @@ impl Observer {
         if let Some(call) = self.caller.due(now) {
             self.outputs.push_back(Output::Call(call));
         }
-        if self.is_watching() && self.silence.is_over(now) {
-            self.look();
+        if self.is_watching() && self.watchdog.has_expired(now) {
+            self.read_leader();
         }
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         match self.is_watching() {
-            true => Some(self.silence.next_tick_ms()),
+            true => Some(self.watchdog.next_tick_ms()),
             false => self.caller.next_tick_ms(),
         }
     }
 
     fn is_watching(&self) -> bool {
-        !self.caller.is_asking() && !*self.failed
+        !self.caller.is_pending() && !*self.failed
     }
 
     /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.

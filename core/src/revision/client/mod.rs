@@ -19,11 +19,11 @@ mod mutex;
 mod output;
 mod queue;
 mod session;
-mod silence;
 mod snowflake;
 mod stm;
 mod stm_ranges;
 mod tracker;
+mod watchdog;
 mod worker;
 
 pub use super::message::LeaderKey;

@@ -2,7 +2,7 @@
 
 use super::call::CallFailure;
 use super::output::Output;
-use super::queue::{Confirm, Place, Step};
+use super::queue::{QueueEntry, ReadHead, Step};
 use super::session::Session;
 use crate::hash::{self, pinned, serde_names};
 use crate::revision::message::{Compare, WatchResponse};
@@ -38,7 +38,7 @@ use crate::revision::request::{Request, Response};
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Mutex {
-    pub(super) place: Place,
+    pub(super) entry: QueueEntry,
 }
 
 impl Mutex {
@@ -48,7 +48,7 @@ impl Mutex {
     /// [`Failure::NoLease`](super::Failure::NoLease).
     pub fn new(name: &[u8], lease: i64) -> Self {
         Self {
-            place: Place::new(name, lease, Confirm::Yes),
+            entry: QueueEntry::new(name, lease, ReadHead::Yes),
         }
     }
 
@@ -56,66 +56,66 @@ impl Mutex {
     /// has a lease, the lock uses it.
     pub fn with_session(name: &[u8], session: Session) -> Self {
         Self {
-            place: Place::with_session(name, session, Confirm::Yes),
+            entry: QueueEntry::with_session(name, session, ReadHead::Yes),
         }
     }
 
     /// Sets the watch idle timeout in milliseconds. After waiting this long, the lock reads the queue again, in case
     /// its watch is dead. Default 30,000.
     pub fn set_patience_ms(&mut self, milliseconds: u64) {
-        self.place.set_patience(milliseconds);
+        self.entry.set_timeout(milliseconds);
     }
 
     /// Acquires the lock, waiting if another session holds it. Succeeds without waiting if the same lease already holds
     /// it.
     pub fn lock(&mut self) {
-        self.place.join(b"", false);
+        self.entry.join(b"", false);
     }
 
     /// Acquires the lock if it is free, and otherwise fails with [`Failure::Locked`](super::Failure::Locked).
     pub fn try_lock(&mut self) {
-        self.place.join(b"", true);
+        self.entry.join(b"", true);
     }
 
     /// Releases the lock, or stops waiting for it. The lock counts as not held immediately; [`Output::Released`]
     /// follows once others can acquire it.
     pub fn unlock(&mut self) {
-        self.place.leave();
+        self.entry.leave();
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
-        self.place.answer(id, answer, now);
+        self.entry.answer(id, answer, now);
     }
 
     /// Handles a response on the stream of the latest [`Output::Watch`].
     pub fn watched(&mut self, response: &WatchResponse) {
-        self.place.watched(response);
+        self.entry.watched(response);
     }
 
     /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self) {
-        self.place.watch_lost();
+        self.entry.watch_lost();
     }
 
     /// Call this when the lease's session has ended, or may have. The lock is lost.
     pub fn session_ended(&mut self) {
-        self.place.session_ended();
+        self.entry.session_ended();
     }
 
     /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
-        self.place.tick(now);
+        self.entry.tick(now);
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
-        self.place.next_tick_ms()
+        self.entry.next_tick_ms()
     }
 
     /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
-        Some(match self.place.poll()? {
+        Some(match self.entry.poll()? {
             Step::Call(call) => Output::Call(call),
             Step::Watch(request) => Output::Watch(request),
             Step::EndWatch => Output::EndWatch,
@@ -127,27 +127,27 @@ impl Mutex {
 
     /// Returns the request of the call with this `id`, if it is still pending.
     pub fn asked(&self, id: u64) -> Option<&Request> {
-        self.place.asked(id)
+        self.entry.asked(id)
     }
 
     /// Returns whether the last request was rejected for a missing or invalid auth token, and needs a new one.
     pub fn needs_token(&self) -> bool {
-        self.place.needs_token()
+        self.entry.needs_token()
     }
 
     /// Returns whether the lock is held, as far as this client knows.
     pub fn is_held(&self) -> bool {
-        self.place.is_first()
+        self.entry.is_first()
     }
 
     /// Returns this client's key in the lock's queue. It is empty until there is a lease.
     pub fn key(&self) -> &[u8] {
-        &self.place.key
+        &self.entry.key
     }
 
     /// Returns a transaction comparison that holds only while this client holds the lock.
     pub fn guard(&self) -> Compare {
-        self.place.guard()
+        self.entry.guard()
     }
 
     /// Returns a hash of the state, which is the same on every platform and in every language.

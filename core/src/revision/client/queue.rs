@@ -1,4 +1,4 @@
-//! The queue of keys behind locks and elections. The key with the lowest create revision is first
+//! The queue of keys used by locks and elections. The key with the lowest create revision is first
 //! (`concurrency/key.go`).
 //!
 //! Each client watches only its predecessor, which avoids a thundering herd. A key is deleted only if its create
@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use super::call::{Call, CallFailure, Caller};
 use super::output::{EndReason, Failure, Output};
 use super::session::Session;
-use super::silence::Silence;
+use super::watchdog::Watchdog;
 use crate::added::Added;
 use crate::hash::pinned;
 use crate::revision::error::Error;
@@ -24,7 +24,7 @@ use crate::revision::range::prefix_end;
 use crate::revision::request::{Request, Response};
 
 /// The lowest call ID of an entry that owns a session. The session's calls have lower IDs.
-const OWN_CALLS: u64 = 1 << 48;
+const FIRST_CALL_ID: u64 = 1 << 48;
 
 /// An output of a queue entry.
 #[pinned("Call, Watch, EndWatch, First token revision, Left, Failed")]
@@ -47,7 +47,7 @@ pub(super) enum Step {
 #[pinned("Yes, No")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(super) enum Confirm {
+pub(super) enum ReadHead {
     Yes,
     No,
 }
@@ -61,9 +61,9 @@ enum Phase {
     /// Creating the key.
     Joining,
     /// Updating the value of a key that already existed.
-    Saying,
+    UpdatingValue,
     /// Reading the predecessor.
-    Looking,
+    ReadingPredecessor,
     /// Waiting for the predecessor to be deleted.
     Waiting,
     /// Checking that the entry's own key still exists.
@@ -73,7 +73,7 @@ enum Phase {
     Leaving,
     /// Reading the create revision of the key to delete, which an earlier run or a request of unknown outcome may have
     /// created.
-    Finding,
+    FindingOwnKey,
 }
 
 /// The action to take once the request in flight completes.
@@ -88,11 +88,11 @@ enum Next {
 }
 
 /// The result of updating the key's value.
-pub(super) enum Said {
+pub(super) enum ValueUpdate {
     /// The value was stored at this revision.
-    Yes(i64),
+    Stored(i64),
     /// The key was modified in the meantime, so the update must be retried.
-    Again,
+    Retry,
     /// The key was deleted, or created again by another client.
     Gone,
 }
@@ -103,19 +103,19 @@ pub(super) enum Said {
 )]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub(super) struct Place {
+pub(super) struct QueueEntry {
     prefix: Vec<u8>,
     pub(super) key: Vec<u8>,
     pub(super) lease: i64,
     value: Vec<u8>,
-    confirm: Confirm,
+    read_head: ReadHead,
     phase: Phase,
     /// The key's create revision: its position in the queue, and the fencing token.
     pub(super) token: i64,
     /// The revision to report when the entry becomes first.
     revision: i64,
     /// Whether to leave the queue instead of waiting, as `try_lock` does.
-    impatient: bool,
+    no_wait: bool,
     caller: Caller,
     steps: VecDeque<Step>,
     #[cfg_attr(feature = "serde", serde(default))]
@@ -127,44 +127,44 @@ pub(super) struct Place {
     #[cfg_attr(feature = "serde", serde(default))]
     changed: Added<i64>,
     #[cfg_attr(feature = "serde", serde(default))]
-    silence: Added<Silence>,
+    watchdog: Added<Watchdog>,
     /// The session that the entry owns, if any.
     #[cfg_attr(feature = "serde", serde(default))]
     session: Added<Option<Box<Session>>>,
 }
 
-impl Place {
+impl QueueEntry {
     /// Creates an entry that is not in the queue yet. Its key is `name/LEASE`, with the lease ID in lowercase hex.
-    pub(super) fn new(name: &[u8], lease: i64, confirm: Confirm) -> Self {
-        let mut place = Self {
+    pub(super) fn new(name: &[u8], lease: i64, read_head: ReadHead) -> Self {
+        let mut entry = Self {
             key: Vec::new(),
             prefix: [name, b"/"].concat(),
             lease: 0,
             value: Vec::new(),
-            confirm,
+            read_head,
             phase: Phase::Out,
             token: 0,
             revision: 0,
-            impatient: false,
+            no_wait: false,
             caller: Caller::default(),
             steps: VecDeque::new(),
             next: Added::default(),
             failure: Added::default(),
             changed: Added::default(),
-            silence: Added::default(),
+            watchdog: Added::default(),
             session: Added::default(),
         };
-        place.take_lease(lease);
-        place
+        entry.set_lease(lease);
+        entry
     }
 
     /// Creates an entry that owns a session, which runs from joining until leaving.
-    pub(super) fn with_session(name: &[u8], session: Session, confirm: Confirm) -> Self {
+    pub(super) fn with_session(name: &[u8], session: Session, read_head: ReadHead) -> Self {
         let lease = if session.is_alive() { session.lease() } else { 0 };
         Self {
             session: Added(Some(Box::new(session))),
-            caller: Caller::numbered_from(OWN_CALLS),
-            ..Self::new(name, lease, confirm)
+            caller: Caller::numbered_from(FIRST_CALL_ID),
+            ..Self::new(name, lease, read_head)
         }
     }
 
@@ -176,11 +176,11 @@ impl Place {
         }
     }
 
-    pub(super) fn set_patience(&mut self, milliseconds: u64) {
-        self.silence.set_patience(milliseconds);
+    pub(super) fn set_timeout(&mut self, milliseconds: u64) {
+        self.watchdog.set_timeout(milliseconds);
     }
 
-    fn take_lease(&mut self, lease: i64) {
+    fn set_lease(&mut self, lease: i64) {
         (self.lease, self.token, self.changed.0) = (lease, 0, 0);
         self.key = match lease {
             0 => Vec::new(),
@@ -200,56 +200,56 @@ impl Place {
 
     // ---- joining
 
-    /// Joins the queue with a value. If the key already exists, it keeps its position. `impatient` fails instead of
+    /// Joins the queue with a value. If the key already exists, it keeps its position. `no_wait` fails instead of
     /// waiting.
-    pub(super) fn join(&mut self, value: &[u8], impatient: bool) {
+    pub(super) fn join(&mut self, value: &[u8], no_wait: bool) {
         if self.lease == 0 && self.session.is_none() {
             return self.steps.push_back(Step::Failed(Failure::NoLease));
         }
-        (self.value, self.impatient) = (value.into(), impatient);
+        (self.value, self.no_wait) = (value.into(), no_wait);
         if self.phase == Phase::Joining && self.next.0 == Next::Leave {
             // The caller left and rejoined while the key was being created. Report the leave.
             self.steps.push_back(Step::Left);
         }
         self.next.0 = Next::Join;
-        self.go_in();
+        self.continue_join();
     }
 
     /// Continues a requested join, once any leave has finished and there is a lease.
-    fn go_in(&mut self) {
-        if self.next.0 != Next::Join || matches!(self.phase, Phase::Leaving | Phase::Finding) {
+    fn continue_join(&mut self) {
+        if self.next.0 != Next::Join || matches!(self.phase, Phase::Leaving | Phase::FindingOwnKey) {
             return;
         }
         match self.session.as_deref_mut() {
             Some(session) if !session.is_alive() => {
-                if !session.has_begun() {
-                    session.begin();
+                if !session.is_active() {
+                    session.start_untimed();
                 }
             }
             _ => {
                 self.next.0 = Next::Nothing;
-                self.make_key();
+                self.create_key();
             }
         }
     }
 
-    fn make_key(&mut self) {
+    fn create_key(&mut self) {
         self.token = 0;
         let mut txn = TxnRequest {
             compare: Vec::from([self.created_at(0)]),
             success: Vec::from([RequestOp::Put(self.put(&self.value))]),
-            failure: Vec::from([RequestOp::Range(self.own())]),
+            failure: Vec::from([RequestOp::Range(self.own_key_request())]),
         };
-        if self.confirm == Confirm::Yes {
+        if self.read_head == ReadHead::Yes {
             // Read the head of the queue in the same transaction.
-            let first = RequestOp::Range(self.in_queue(SortOrder::Ascend, 0));
+            let first = RequestOp::Range(self.queue_request(SortOrder::Ascend, 0));
             txn.success.push(first.clone());
             txn.failure.push(first);
         }
         self.call(Phase::Joining, Request::Txn(txn));
     }
 
-    fn own(&self) -> RangeRequest {
+    fn own_key_request(&self) -> RangeRequest {
         RangeRequest {
             key: self.key.clone(),
             ..RangeRequest::default()
@@ -272,7 +272,7 @@ impl Place {
     }
 
     /// Returns a read of the first or last key in the queue that was created at or before `max_create_revision`.
-    fn in_queue(&self, sort_order: SortOrder, max_create_revision: i64) -> RangeRequest {
+    fn queue_request(&self, sort_order: SortOrder, max_create_revision: i64) -> RangeRequest {
         RangeRequest {
             key: self.prefix.clone(),
             range_end: prefix_end(&self.prefix),
@@ -292,28 +292,28 @@ impl Place {
         match self.phase {
             // Wait for the response: otherwise the delete could overtake the request that creates the key.
             Phase::Joining if self.session.is_none() => self.next.0 = Next::Leave,
-            Phase::Leaving | Phase::Finding => {}
-            _ => self.go_out(),
+            Phase::Leaving | Phase::FindingOwnKey => {}
+            _ => self.start_leave(),
         }
     }
 
-    fn go_out(&mut self) {
+    fn start_leave(&mut self) {
         if self.phase == Phase::Waiting {
             self.steps.push_back(Step::EndWatch);
         }
-        self.silence.end();
+        self.watchdog.stop();
         if self.session.is_some() {
             // Revoking the lease deletes the key, and no delayed request can create it again.
             self.phase = Phase::Leaving;
-            self.caller.forget();
+            self.caller.cancel();
             self.close_session();
-            if self.phase == Phase::Leaving && !self.session.as_deref().is_some_and(Session::has_begun) {
-                self.is_out();
+            if self.phase == Phase::Leaving && !self.session.as_deref().is_some_and(Session::is_active) {
+                self.finish_leave();
             }
             return;
         }
         if self.token == 0 {
-            return self.call(Phase::Finding, Request::Range(self.own()));
+            return self.call(Phase::FindingOwnKey, Request::Range(self.own_key_request()));
         }
         let deletion = DeleteRangeRequest {
             key: self.key.clone(),
@@ -327,19 +327,19 @@ impl Place {
         self.call(Phase::Leaving, Request::Txn(txn));
     }
 
-    fn is_out(&mut self) {
+    fn finish_leave(&mut self) {
         self.phase = Phase::Out;
         self.steps.push_back(match self.failure.0.take() {
             Some(failure) => Step::Failed(failure),
             None => Step::Left,
         });
-        self.go_in();
+        self.continue_join();
     }
 
     /// Deletes the key, so that it does not block successors, and then reports `failure`.
-    fn go_out_for(&mut self, failure: Failure) {
+    fn leave_with(&mut self, failure: Failure) {
         self.failure.0 = Some(failure);
-        self.go_out();
+        self.start_leave();
     }
 
     /// Reports `failure` without deleting the key, which is already gone or will expire with its lease.
@@ -351,7 +351,7 @@ impl Place {
         // An acquisition that has not been polled yet is no longer true.
         self.steps.retain(|step| !matches!(step, Step::First { .. }));
         self.steps.push_back(Step::Failed(failure));
-        self.is_gone();
+        self.reset();
     }
 
     /// Fails the entry, because its lease has expired or may have.
@@ -362,10 +362,10 @@ impl Place {
     }
 
     /// Resets the entry after its key has disappeared.
-    pub(super) fn is_gone(&mut self) {
+    pub(super) fn reset(&mut self) {
         self.phase = Phase::Out;
-        self.silence.end();
-        self.caller.forget();
+        self.watchdog.stop();
+        self.caller.cancel();
         self.close_session();
     }
 
@@ -375,34 +375,34 @@ impl Place {
         if let Some(session) = self.session.as_deref_mut() {
             // The time matters only for keep-alives.
             session.close(0);
-            self.hear_session();
+            self.drain_session();
         }
     }
 
     /// Processes the outputs of the owned session.
-    fn hear_session(&mut self) {
+    fn drain_session(&mut self) {
         while let Some(output) = self.session.as_deref_mut().and_then(Session::poll) {
             match output {
                 Output::Call(call) => self.steps.push_back(Step::Call(call)),
                 Output::Started { lease } => {
-                    self.take_lease(lease);
-                    self.go_in();
+                    self.set_lease(lease);
+                    self.continue_join();
                 }
-                Output::Failed(failure) => self.has_no_session(failure),
+                Output::Failed(failure) => self.handle_session_end(failure),
                 Output::Ended {
                     reason: EndReason::Expired,
-                } => self.has_no_session(Failure::SessionExpired),
+                } => self.handle_session_end(Failure::SessionExpired),
                 // Outside the queue, the session was closed on purpose.
-                Output::Ended { .. } if self.phase == Phase::Out => self.go_in(),
-                Output::Ended { .. } => self.has_no_session(Failure::SessionExpired),
+                Output::Ended { .. } if self.phase == Phase::Out => self.continue_join(),
+                Output::Ended { .. } => self.handle_session_end(Failure::SessionExpired),
                 _ => {}
             }
         }
     }
 
-    fn has_no_session(&mut self, failure: Failure) {
+    fn handle_session_end(&mut self, failure: Failure) {
         match self.phase {
-            Phase::Leaving => self.is_out(),
+            Phase::Leaving => self.finish_leave(),
             Phase::Out if self.next.0 != Next::Join => {}
             _ => self.fail(failure),
         }
@@ -414,125 +414,125 @@ impl Place {
     pub(super) fn expire(&mut self, now: u64) {
         if let Some(session) = self.session.as_deref_mut() {
             session.expire(now);
-            self.hear_session();
+            self.drain_session();
         }
     }
 
     pub(super) fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         self.expire(now);
-        if let Some(session) = self.session.as_deref_mut().filter(|_| id < OWN_CALLS) {
+        if let Some(session) = self.session.as_deref_mut().filter(|_| id < FIRST_CALL_ID) {
             session.answer(id, answer, now);
-            return self.hear_session();
+            return self.drain_session();
         }
-        match self.caller.answered(id, answer, now) {
-            Some(Ok(response)) => self.take(response, now),
-            Some(Err(error)) => self.is_refused(error),
+        match self.caller.handle_result(id, answer, now) {
+            Some(Ok(response)) => self.handle_response(response, now),
+            Some(Err(error)) => self.handle_error(error),
             None => {}
         }
     }
 
-    fn is_refused(&mut self, error: Error) {
+    fn handle_error(&mut self, error: Error) {
         let left = core::mem::take(&mut self.next.0) == Next::Leave;
         match self.phase {
             // The lease is gone, and so is any key attached to it.
-            Phase::Joining if left && error == Error::LeaseNotFound => self.is_out(),
+            Phase::Joining if left && error == Error::LeaseNotFound => self.finish_leave(),
             _ if error == Error::LeaseNotFound => self.fail(Failure::SessionExpired),
             // The key cannot be deleted, so only report the error.
-            Phase::Leaving | Phase::Finding => self.fail(error.into()),
+            Phase::Leaving | Phase::FindingOwnKey => self.fail(error.into()),
             // Skip the cleanup only if no earlier attempt can have created the key.
             Phase::Joining if !self.caller.is_in_doubt() => self.fail(error.into()),
-            _ => self.go_out_for(error.into()),
+            _ => self.leave_with(error.into()),
         }
     }
 
-    fn take(&mut self, response: Response, now: u64) {
+    fn handle_response(&mut self, response: Response, now: u64) {
         match (self.phase, response) {
-            (Phase::Joining, Response::Txn(response)) => self.has_joined(&response),
-            (Phase::Saying, Response::Txn(response)) => match self.has_said(&response) {
-                Said::Yes(_) => self.look(),
-                Said::Again => self.say(),
-                Said::Gone => self.fail(Failure::SessionExpired),
+            (Phase::Joining, Response::Txn(response)) => self.handle_join(&response),
+            (Phase::UpdatingValue, Response::Txn(response)) => match self.handle_value_update(&response) {
+                ValueUpdate::Stored(_) => self.read_predecessor(),
+                ValueUpdate::Retry => self.update_value(),
+                ValueUpdate::Gone => self.fail(Failure::SessionExpired),
             },
-            (Phase::Looking, Response::Range(response)) => match response.kvs.first() {
-                Some(before) => {
+            (Phase::ReadingPredecessor, Response::Range(response)) => match response.kvs.first() {
+                Some(predecessor) => {
                     self.phase = Phase::Waiting;
-                    self.silence.begin(now);
+                    self.watchdog.start(now);
                     self.steps.push_back(Step::Watch(WatchCreateRequest {
-                        key: before.key.to_vec(),
+                        key: predecessor.key.to_vec(),
                         start_revision: response.header.revision,
                         filters: Vec::from([WatchFilter::NoPut]),
                         ..WatchCreateRequest::default()
                     }));
                 }
-                None => self.call(Phase::Confirming, Request::Range(self.own())),
+                None => self.call(Phase::Confirming, Request::Range(self.own_key_request())),
             },
             (Phase::Confirming, Response::Range(response)) => {
-                if self.confirm == Confirm::Yes {
+                if self.read_head == ReadHead::Yes {
                     self.revision = response.header.revision;
                 }
                 // The lease may have expired during the wait.
                 match response.kvs.iter().any(|kv| kv.create_revision == self.token) {
-                    true => self.is_now_first(),
+                    true => self.become_first(),
                     false => self.fail(Failure::SessionExpired),
                 }
             }
-            (Phase::Finding, Response::Range(response)) => match response.kvs.first() {
+            (Phase::FindingOwnKey, Response::Range(response)) => match response.kvs.first() {
                 Some(own) => {
                     self.token = own.create_revision;
-                    self.go_out();
+                    self.start_leave();
                 }
-                None => self.is_out(),
+                None => self.finish_leave(),
             },
-            (Phase::Leaving, Response::Txn(_)) => self.is_out(),
+            (Phase::Leaving, Response::Txn(_)) => self.finish_leave(),
             // States saved by the first release may have a plain delete in flight, also after a failed `try_lock`.
             (Phase::Leaving, Response::DeleteRange(_)) => {
-                let locked = core::mem::take(&mut self.impatient);
+                let locked = core::mem::take(&mut self.no_wait);
                 self.failure.0 = locked.then_some(Failure::Locked);
-                self.is_out();
+                self.finish_leave();
             }
             // Ignore a response that does not match the request.
             _ => {}
         }
     }
 
-    fn has_joined(&mut self, response: &TxnResponse) {
+    fn handle_join(&mut self, response: &TxnResponse) {
         self.revision = response.header.revision;
-        let kvs = |place: usize| match response.responses.get(place) {
+        let kvs = |index: usize| match response.responses.get(index) {
             Some(ResponseOp::Range(range)) => range.kvs.as_slice(),
             _ => &[],
         };
         let own = kvs(0).first().filter(|_| !response.succeeded);
         self.token = own.map_or(self.revision, |own| own.create_revision);
-        self.changed.0 = own.map_or(0, |own| self.since(own.mod_revision));
+        self.changed.0 = own.map_or(0, |own| self.stored_mod_revision(own.mod_revision));
         if core::mem::take(&mut self.next.0) == Next::Leave {
-            return self.go_out();
+            return self.start_leave();
         }
         let differs = own.is_some_and(|own| *own.value != *self.value);
         let first = kvs(1).first().is_none_or(|first| first.create_revision == self.token);
-        match self.confirm {
-            Confirm::Yes if first => self.is_now_first(),
-            Confirm::Yes if self.impatient => self.go_out_for(Failure::Locked),
-            _ if differs => self.say(),
-            _ => self.look(),
+        match self.read_head {
+            ReadHead::Yes if first => self.become_first(),
+            ReadHead::Yes if self.no_wait => self.leave_with(Failure::Locked),
+            _ if differs => self.update_value(),
+            _ => self.read_predecessor(),
         }
     }
 
-    fn is_now_first(&mut self) {
+    fn become_first(&mut self) {
         self.phase = Phase::First;
-        self.silence.end();
-        self.impatient = false;
+        self.watchdog.stop();
+        self.no_wait = false;
         let (token, revision) = (self.token, self.revision);
         self.steps.push_back(Step::First { token, revision });
     }
 
     /// Converts a mod revision to the form stored in `changed`.
-    fn since(&self, revision: i64) -> i64 {
+    fn stored_mod_revision(&self, revision: i64) -> i64 {
         if revision == self.token { 0 } else { revision }
     }
 
-    fn say(&mut self) {
+    fn update_value(&mut self) {
         let txn = self.put_if_own();
-        self.call(Phase::Saying, Request::Txn(txn));
+        self.call(Phase::UpdatingValue, Request::Txn(txn));
     }
 
     pub(super) fn set_value(&mut self, value: &[u8]) {
@@ -551,15 +551,15 @@ impl Place {
         TxnRequest {
             compare: Vec::from([self.created_at(self.token), unchanged]),
             success: Vec::from([RequestOp::Put(self.put(&self.value))]),
-            failure: Vec::from([RequestOp::Range(self.own())]),
+            failure: Vec::from([RequestOp::Range(self.own_key_request())]),
         }
     }
 
     /// Handles the response to [`put_if_own`](Self::put_if_own).
-    pub(super) fn has_said(&mut self, response: &TxnResponse) -> Said {
+    pub(super) fn handle_value_update(&mut self, response: &TxnResponse) -> ValueUpdate {
         if response.succeeded {
             self.changed.0 = response.header.revision;
-            return Said::Yes(response.header.revision);
+            return ValueUpdate::Stored(response.header.revision);
         }
         let own = match response.responses.first() {
             Some(ResponseOp::Range(range)) => range.kvs.first(),
@@ -567,13 +567,13 @@ impl Place {
         };
         let changed = own
             .filter(|own| own.create_revision == self.token)
-            .map(|own| self.since(own.mod_revision));
+            .map(|own| self.stored_mod_revision(own.mod_revision));
         match changed {
             Some(changed) if changed != *self.changed => {
                 self.changed.0 = changed;
-                Said::Again
+                ValueUpdate::Retry
             }
-            _ => Said::Gone,
+            _ => ValueUpdate::Gone,
         }
     }
 
@@ -586,9 +586,9 @@ impl Place {
         }
     }
 
-    fn look(&mut self) {
-        let before = self.in_queue(SortOrder::Descend, self.token.saturating_sub(1));
-        self.call(Phase::Looking, Request::Range(before));
+    fn read_predecessor(&mut self) {
+        let predecessor = self.queue_request(SortOrder::Descend, self.token.saturating_sub(1));
+        self.call(Phase::ReadingPredecessor, Request::Range(predecessor));
     }
 
     /// Handles a response from the watch on the predecessor.
@@ -600,24 +600,24 @@ impl Place {
             return self.watch_lost();
         }
         if response.created {
-            self.silence.stands();
+            self.watchdog.reset_backoff();
         }
         if response.events.iter().any(|event| event.kind == EventType::Delete) {
             self.steps.push_back(Step::EndWatch);
             // The predecessor may have been a waiter too, so there may be another one.
-            self.look();
+            self.read_predecessor();
         }
     }
 
     /// Handles a broken watch stream by reading the predecessor again, now or after a backoff.
     pub(super) fn watch_lost(&mut self) {
-        if self.phase == Phase::Waiting && self.silence.is_lost() {
-            self.look();
+        if self.phase == Phase::Waiting && self.watchdog.record_failure() {
+            self.read_predecessor();
         }
     }
 
     pub(super) fn poll(&mut self) -> Option<Step> {
-        self.hear_session();
+        self.drain_session();
         self.steps.pop_front()
     }
 
@@ -625,20 +625,20 @@ impl Place {
         self.expire(now);
         if let Some(session) = self.session.as_deref_mut() {
             session.tick(now);
-            self.hear_session();
+            self.drain_session();
         }
         if let Some(call) = self.caller.due(now) {
             self.steps.push_back(Step::Call(call));
         }
-        if self.phase == Phase::Waiting && self.silence.is_over(now) {
+        if self.phase == Phase::Waiting && self.watchdog.has_expired(now) {
             self.steps.push_back(Step::EndWatch);
-            self.look();
+            self.read_predecessor();
         }
     }
 
     pub(super) fn asked(&self, id: u64) -> Option<&Request> {
         match self.session.as_deref() {
-            Some(session) if id < OWN_CALLS => session.asked(id),
+            Some(session) if id < FIRST_CALL_ID => session.asked(id),
             _ => self.caller.asked(id),
         }
     }
@@ -657,8 +657,8 @@ impl Place {
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
         let session = self.session.as_deref().and_then(Session::next_tick_ms);
-        let look = (self.phase == Phase::Waiting).then(|| self.silence.next_tick_ms());
-        let others = session.into_iter().chain(look);
+        let watch_deadline = (self.phase == Phase::Waiting).then(|| self.watchdog.next_tick_ms());
+        let others = session.into_iter().chain(watch_deadline);
         others.chain(self.caller.next_tick_ms()).min()
     }
 }

@@ -43,7 +43,7 @@ enum Phase {
     Granting,
     Alive,
     Revoking,
-    Over,
+    Ended,
 }
 
 /// A lease that is kept alive, with three keep-alives per TTL. It emits [`Output::Started`] when it has the lease, and
@@ -57,14 +57,14 @@ pub struct Session {
     lease: i64,
     ttl_ms: u64,
     /// The time at which the latest request was sent.
-    asked: u64,
+    sent_at: u64,
     /// The send time of the last acknowledged request. The lease lasts at least one TTL from then.
-    heard: u64,
+    renewed_at: u64,
     caller: Caller,
     outputs: VecDeque<Output>,
     /// Whether the send time of the request in flight is unknown.
     #[cfg_attr(feature = "serde", serde(default))]
-    untimed: Added<bool>,
+    sent_at_unknown: Added<bool>,
 }
 
 impl Session {
@@ -75,23 +75,23 @@ impl Session {
             config,
             phase: Phase::New,
             ttl_ms: 0,
-            asked: 0,
-            heard: 0,
+            sent_at: 0,
+            renewed_at: 0,
             caller: Caller::default(),
             outputs: VecDeque::new(),
-            untimed: Added::default(),
+            sent_at_unknown: Added::default(),
         }
     }
 
     /// Requests the lease when the current time is unknown.
-    pub(super) fn begin(&mut self) {
+    pub(super) fn start_untimed(&mut self) {
         self.start(0);
-        self.untimed.0 = true;
+        self.sent_at_unknown.0 = true;
     }
 
     /// Returns whether the session has a lease or is requesting one.
-    pub(super) fn has_begun(&self) -> bool {
-        !matches!(self.phase, Phase::New | Phase::Over)
+    pub(super) fn is_active(&self) -> bool {
+        !matches!(self.phase, Phase::New | Phase::Ended)
     }
 
     pub(super) fn is_alive(&self) -> bool {
@@ -100,7 +100,7 @@ impl Session {
 
     /// Requests a lease, unless the session has one or is requesting one. An ended session gets a new lease.
     pub fn start(&mut self, now: u64) {
-        if self.has_begun() {
+        if self.is_active() {
             return;
         }
         let request = LeaseGrantRequest {
@@ -117,24 +117,24 @@ impl Session {
                 let request = LeaseRevokeRequest { id: self.lease };
                 self.call(Phase::Revoking, Request::LeaseRevoke(request), now);
             }
-            Phase::Over | Phase::Revoking => {}
+            Phase::Ended | Phase::Revoking => {}
             Phase::New | Phase::Granting => self.end(EndReason::Closed),
         }
     }
 
     fn call(&mut self, phase: Phase, request: Request, now: u64) {
-        (self.phase, self.asked, self.untimed.0) = (phase, now, false);
+        (self.phase, self.sent_at, self.sent_at_unknown.0) = (phase, now, false);
         let call = self.caller.call(request);
         self.outputs.push_back(Output::Call(call));
     }
 
     fn end(&mut self, reason: EndReason) {
-        self.is_over(Output::Ended { reason });
+        self.finish(Output::Ended { reason });
     }
 
-    fn is_over(&mut self, output: Output) {
-        self.phase = Phase::Over;
-        self.caller.forget();
+    fn finish(&mut self, output: Output) {
+        self.phase = Phase::Ended;
+        self.caller.cancel();
         self.outputs.push_back(output);
     }
 
@@ -145,26 +145,26 @@ impl Session {
         let answer = match self.phase {
             Phase::Alive => self
                 .caller
-                .answered_unless(id, answer, now, |error| error == Error::LeaseNotFound),
-            _ => self.caller.answered(id, answer, now),
+                .handle_result_with(id, answer, now, |error| error == Error::LeaseNotFound),
+            _ => self.caller.handle_result(id, answer, now),
         };
         if let Some(answer) = answer {
-            self.take(answer, now);
+            self.handle_response(answer, now);
         }
         // After a pause, the driver may read its sockets before it calls `tick`.
         self.expire(now);
     }
 
-    fn take(&mut self, answer: Result<Response, Error>, now: u64) {
+    fn handle_response(&mut self, answer: Result<Response, Error>, now: u64) {
         match (self.phase, answer) {
-            (Phase::Granting, Ok(Response::LeaseGrant(granted))) if self.untimed.0 => {
+            (Phase::Granting, Ok(Response::LeaseGrant(granted))) if self.sent_at_unknown.0 => {
                 self.lease = granted.id;
                 // The start of the TTL is unknown, so renew the lease before relying on it.
                 self.keep_alive(Phase::Granting, now);
             }
             (Phase::Granting, Ok(Response::LeaseGrant(granted))) => {
                 self.phase = Phase::Alive;
-                (self.lease, self.heard) = (granted.id, self.asked);
+                (self.lease, self.renewed_at) = (granted.id, self.sent_at);
                 self.ttl_ms = granted.ttl.unsigned_abs().saturating_mul(1_000);
                 self.outputs.push_back(Output::Started { lease: self.lease });
             }
@@ -174,18 +174,18 @@ impl Session {
                 self.keep_alive(Phase::Granting, now);
             }
             (Phase::Granting, Ok(Response::LeaseKeepAlive(kept))) if kept.ttl > 0 => {
-                (self.phase, self.heard) = (Phase::Alive, self.asked);
+                (self.phase, self.renewed_at) = (Phase::Alive, self.sent_at);
                 self.ttl_ms = kept.ttl.unsigned_abs().saturating_mul(1_000);
                 self.outputs.push_back(Output::Started { lease: self.lease });
             }
             (Phase::Granting, Ok(Response::LeaseKeepAlive(_))) => self.end(EndReason::Expired),
             (Phase::Alive, Ok(Response::LeaseKeepAlive(kept))) => match kept.ttl > 0 {
-                true => self.heard = self.asked,
+                true => self.renewed_at = self.sent_at,
                 false => self.end(EndReason::Expired),
             },
             (Phase::Alive, Err(Error::LeaseNotFound)) => self.end(EndReason::Expired),
             (Phase::Revoking, Ok(_) | Err(Error::LeaseNotFound)) => self.end(EndReason::Closed),
-            (_, Err(error)) => self.is_over(Output::Failed(error.into())),
+            (_, Err(error)) => self.finish(Output::Failed(error.into())),
             (_, Ok(_)) => {}
         }
     }
@@ -206,7 +206,7 @@ impl Session {
     pub fn tick(&mut self, now: u64) {
         self.expire(now);
         if let Some(call) = self.caller.due(now) {
-            (self.asked, self.untimed.0) = (now, false);
+            (self.sent_at, self.sent_at_unknown.0) = (now, false);
             self.outputs.push_back(Output::Call(call));
         } else if self.phase == Phase::Alive && now >= self.next_keep_alive() {
             self.keep_alive(Phase::Alive, now);
@@ -214,7 +214,7 @@ impl Session {
     }
 
     fn next_keep_alive(&self) -> u64 {
-        self.asked.saturating_add((self.ttl_ms / 3).max(1))
+        self.sent_at.saturating_add((self.ttl_ms / 3).max(1))
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
@@ -237,7 +237,7 @@ impl Session {
         self.caller.asked(id)
     }
 
-    /// Returns the lease ID, or 0 if there is none yet.
+    /// Returns the lease ID. Before the first grant, this is the configured ID, which is 0 by default.
     pub fn lease(&self) -> i64 {
         self.lease
     }
@@ -246,7 +246,7 @@ impl Session {
     /// can expire, because the TTL is counted from when the last acknowledged keep-alive was sent.
     pub fn valid_until_ms(&self) -> u64 {
         let margin = self.config.margin_ms.min(self.ttl_ms / 2);
-        self.heard.saturating_add(self.ttl_ms - margin)
+        self.renewed_at.saturating_add(self.ttl_ms - margin)
     }
 
     /// Returns whether the holder may rely on the lease at `now`.

@@ -130,14 +130,14 @@ impl Snowflake {
                 "expected time_bits of at least 1, worker_bits of at most 16, and at most 64 bits in total",
             ));
         }
-        if u64::from(worker) > most(config.worker_bits) {
+        if u64::from(worker) > max_value(config.worker_bits) {
             return Err(IdError::Config("the worker number does not fit into worker_bits"));
         }
         Ok(Self {
             config,
             worker,
             last_ms: after_ms,
-            sequence: most(config.sequence_bits),
+            sequence: max_value(config.sequence_bits),
             clock_ms: 0,
         })
     }
@@ -155,12 +155,12 @@ impl Snowflake {
         let out_of_range = IdError::TimeOutOfRange(unix_ms);
         let (time, sequence) = match unix_ms > self.last_ms {
             true => (unix_ms, 0),
-            false if self.sequence < most(config.sequence_bits) => (self.last_ms, self.sequence + 1),
+            false if self.sequence < max_value(config.sequence_bits) => (self.last_ms, self.sequence + 1),
             false => (self.last_ms.checked_add(1).ok_or(out_of_range)?, 0),
         };
         let since = time
             .checked_sub(config.epoch_ms)
-            .filter(|since| *since <= most(config.time_bits))
+            .filter(|since| *since <= max_value(config.time_bits))
             .ok_or(out_of_range)?;
         let credit = if config.when_behind == WhenBehind::Borrow {
             config.tolerance_ms
@@ -188,13 +188,13 @@ impl Snowflake {
         let time = upper.unbounded_shr(config.worker_bits).saturating_add(config.epoch_ms);
         (
             time,
-            (upper & most(config.worker_bits)) as u32,
-            id & most(config.sequence_bits),
+            (upper & max_value(config.worker_bits)) as u32,
+            id & max_value(config.sequence_bits),
         )
     }
 }
 
 /// Returns the largest number that fits in `bits` bits.
-pub(super) fn most(bits: u32) -> u64 {
+pub(super) fn max_value(bits: u32) -> u64 {
     !u64::MAX.unbounded_shl(bits)
 }

@@ -77,14 +77,14 @@ pub struct Stm {
     isolation: Isolation,
     reads: BTreeMap<Vec<u8>, Option<KeyValue>>,
     /// The values that a failed commit prefetched for the next attempt.
-    fetched: BTreeMap<Vec<u8>, Option<KeyValue>>,
-    fetched_at: i64,
+    prefetched: BTreeMap<Vec<u8>, Option<KeyValue>>,
+    prefetched_at: i64,
     /// The revision of the first read; 0 before it.
     revision: i64,
     /// The buffered writes: a value with its lease, or `None` for a deletion.
     writes: BTreeMap<Vec<u8>, Option<(Vec<u8>, i64)>>,
     /// The key being fetched.
-    asked: Option<Vec<u8>>,
+    pending_key: Option<Vec<u8>>,
     committing: bool,
     caller: Caller,
     outputs: VecDeque<Output>,
@@ -98,11 +98,11 @@ impl Stm {
         Self {
             isolation,
             reads: BTreeMap::new(),
-            fetched: BTreeMap::new(),
-            fetched_at: 0,
+            prefetched: BTreeMap::new(),
+            prefetched_at: 0,
             revision: 0,
             writes: BTreeMap::new(),
-            asked: None,
+            pending_key: None,
             committing: false,
             caller: Caller::default(),
             outputs: VecDeque::new(),
@@ -118,18 +118,18 @@ impl Stm {
         if self.ranges.is_deleted(key) || (self.ranges.is_read(key) && !self.reads.contains_key(key)) {
             return Read::Value(None);
         }
-        if self.revision == 0 && !self.fetched.is_empty() {
-            self.revision = self.fetched_at;
+        if self.revision == 0 && !self.prefetched.is_empty() {
+            self.revision = self.prefetched_at;
         }
-        if let Some(fetched) = self.fetched.remove(key) {
-            self.reads.insert(key.into(), fetched);
+        if let Some(prefetched) = self.prefetched.remove(key) {
+            self.reads.insert(key.into(), prefetched);
         }
         if let Some(read) = self.reads.get(key) {
             return Read::Value(read.as_ref().map(|kv| kv.value.to_vec()));
         }
-        if self.asked.as_deref() != Some(key) {
-            (self.asked, self.ranges.asked) = (Some(key.into()), None);
-            self.ask(key, &[]);
+        if self.pending_key.as_deref() != Some(key) {
+            (self.pending_key, self.ranges.pending) = (Some(key.into()), None);
+            self.fetch(key, &[]);
         }
         Read::Asked
     }
@@ -140,11 +140,11 @@ impl Stm {
     pub fn read_range(&mut self, key: &[u8], range_end: &[u8]) -> Option<Vec<(Vec<u8>, Vec<u8>)>> {
         let range = (key.to_vec(), range_end.to_vec());
         if !self.ranges.read.iter().any(|(known, _)| *known == range) {
-            if self.ranges.asked.as_ref() != Some(&range) {
+            if self.ranges.pending.as_ref() != Some(&range) {
                 // The prefetched values may be from another revision.
-                self.fetched.clear();
-                (self.asked, self.ranges.asked) = (None, Some(range));
-                self.ask(key, range_end);
+                self.prefetched.clear();
+                (self.pending_key, self.ranges.pending) = (None, Some(range));
+                self.fetch(key, range_end);
             }
             return None;
         }
@@ -161,7 +161,7 @@ impl Stm {
         )
     }
 
-    fn ask(&mut self, key: &[u8], range_end: &[u8]) {
+    fn fetch(&mut self, key: &[u8], range_end: &[u8]) {
         let request = RangeRequest {
             key: key.into(),
             range_end: range_end.into(),
@@ -240,7 +240,7 @@ impl Stm {
             }),
         };
         // On a conflict, fetch the read set in the same request, which saves the next attempt's round trips.
-        let again = |key: &Vec<u8>| {
+        let prefetch = |key: &Vec<u8>| {
             RequestOp::Range(RangeRequest {
                 key: key.clone(),
                 ..RangeRequest::default()
@@ -253,7 +253,7 @@ impl Stm {
                 .deletions(&self.writes)
                 .chain(self.writes.iter().map(write))
                 .collect(),
-            failure: self.reads.keys().map(again).collect(),
+            failure: self.reads.keys().map(prefetch).collect(),
         };
         self.committing = true;
         let call = self.caller.call(Request::Txn(txn));
@@ -269,17 +269,17 @@ impl Stm {
         };
         if self.committing && is_in_doubt && self.caller.asked(id).is_some() {
             // A retry could conflict with the commit's own writes.
-            self.begin_again();
+            self.reset();
             return self.outputs.push_back(Output::Unknown);
         }
-        match self.caller.answered(id, answer, now) {
+        match self.caller.handle_result(id, answer, now) {
             Some(Ok(Response::Range(response))) => {
                 if self.revision == 0 {
                     self.revision = response.header.revision;
                 }
-                if let Some(key) = self.asked.take() {
+                if let Some(key) = self.pending_key.take() {
                     self.reads.insert(key, response.kvs.into_iter().next());
-                } else if let Some(range) = self.ranges.asked.take() {
+                } else if let Some(range) = self.ranges.pending.take() {
                     let revision = if self.is_serializable() {
                         self.revision
                     } else {
@@ -293,41 +293,41 @@ impl Stm {
                 self.outputs.push_back(Output::Answered);
             }
             Some(Ok(Response::Txn(response))) if response.succeeded => {
-                self.begin_again();
+                self.reset();
                 let revision = response.header.revision;
                 self.outputs.push_back(Output::Committed { revision });
             }
             Some(Ok(Response::Txn(response))) => {
                 let keys: Vec<Vec<u8>> = self.reads.keys().cloned().collect();
-                self.begin_again();
+                self.reset();
                 let found = response.responses.into_iter().map(|response| match response {
                     ResponseOp::Range(range) => range.kvs.into_iter().next(),
                     _ => None,
                 });
-                self.fetched = keys.into_iter().zip(found).collect();
-                self.fetched_at = response.header.revision;
+                self.prefetched = keys.into_iter().zip(found).collect();
+                self.prefetched_at = response.header.revision;
                 self.outputs.push_back(Output::Conflict);
             }
             // The revision of the first read has been compacted.
             Some(Err(Error::Compacted)) => {
-                self.begin_again();
+                self.reset();
                 self.outputs.push_back(Output::Conflict);
             }
             Some(Err(error)) => {
-                self.begin_again();
+                self.reset();
                 self.outputs.push_back(Output::Failed(error.into()));
             }
             _ => {}
         }
     }
 
-    fn begin_again(&mut self) {
+    fn reset(&mut self) {
         *self = Self {
             caller: core::mem::take(&mut self.caller),
             outputs: core::mem::take(&mut self.outputs),
             ..Self::new(self.isolation)
         };
-        self.caller.forget();
+        self.caller.cancel();
     }
 
     /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.

@@ -17,7 +17,7 @@ pub(super) struct Ranges {
     /// The ranges read, each with the revision that it was read at.
     pub(super) read: Vec<(Range, i64)>,
     pub(super) deleted: Vec<Range>,
-    pub(super) asked: Option<Range>,
+    pub(super) pending: Option<Range>,
 }
 
 impl Ranges {

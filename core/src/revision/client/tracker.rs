@@ -60,7 +60,7 @@ enum Phase {
     Checking,
     /// Disconnected. Holds the time of the next attempt.
     Down(u64),
-    Over,
+    Failed,
 }
 
 /// A watch that resumes after reconnects without missing or repeating events. It remembers each key's mod revision, so
@@ -81,34 +81,34 @@ pub struct WatchTracker {
     known: BTreeMap<Arc<[u8]>, i64>,
     /// The events of a fragmented response that is still incomplete.
     fragments: Vec<Event>,
-    heard: u64,
+    last_activity: u64,
     /// The time at which the reported state was last known to be current.
     as_of: u64,
     /// The send time of the pending progress request, if any.
-    asked: Option<u64>,
+    progress_requested_at: Option<u64>,
     /// The backoff before the last attempt, in milliseconds.
-    wait: u64,
+    backoff_ms: u64,
     caller: Caller,
     outputs: VecDeque<Output>,
     /// The revision of a progress notification that is not confirmed yet; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
-    claimed: Added<i64>,
+    unconfirmed: Added<i64>,
     /// Whether the pending progress request is the second one, sent to confirm the first.
     #[cfg_attr(feature = "serde", serde(default))]
-    doubted: Added<bool>,
+    is_confirming: Added<bool>,
     /// The first revision skipped only because of the last progress notification; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
     quiet_from: Added<i64>,
     /// A cluster revision that the watch has not reached yet, and the time since which it is overdue; otherwise 0.
     #[cfg_attr(feature = "serde", serde(default))]
-    owed: Added<(i64, u64)>,
+    lag: Added<(i64, u64)>,
     /// Whether the last watch was closed because it timed out.
     #[cfg_attr(feature = "serde", serde(default))]
-    was_silent: Added<bool>,
+    timed_out: Added<bool>,
 }
 
-const FIRST_WAIT: u64 = 50;
-const LONGEST_WAIT: u64 = 5_000;
+const MIN_BACKOFF_MS: u64 = 50;
+const MAX_BACKOFF_MS: u64 = 5_000;
 
 impl WatchTracker {
     /// Creates a tracker, which starts by listing its range: the first [`Changed`](Output::Changed) has all existing
@@ -121,17 +121,17 @@ impl WatchTracker {
             cluster: 0,
             known: BTreeMap::new(),
             fragments: Vec::new(),
-            heard: 0,
+            last_activity: 0,
             as_of: 0,
-            asked: None,
-            wait: 0,
+            progress_requested_at: None,
+            backoff_ms: 0,
             caller: Caller::default(),
             outputs: VecDeque::new(),
-            claimed: Added::default(),
-            doubted: Added::default(),
+            unconfirmed: Added::default(),
+            is_confirming: Added::default(),
             quiet_from: Added::default(),
-            owed: Added::default(),
-            was_silent: Added::default(),
+            lag: Added::default(),
+            timed_out: Added::default(),
         };
         tracker.relist(RelistReason::Start);
         tracker
@@ -139,8 +139,8 @@ impl WatchTracker {
 
     fn relist(&mut self, reason: RelistReason) {
         self.phase = Phase::Listing;
-        self.begin_anew();
-        self.owed.0 = (0, 0);
+        self.reset_stream();
+        self.lag.0 = (0, 0);
         let request = RangeRequest {
             key: self.config.key.clone(),
             range_end: self.config.range_end.clone(),
@@ -153,7 +153,7 @@ impl WatchTracker {
 
     fn open(&mut self) {
         self.phase = Phase::Opening;
-        self.begin_anew();
+        self.reset_stream();
         self.outputs.push_back(Output::Watch(WatchCreateRequest {
             key: self.config.key.clone(),
             range_end: self.config.range_end.clone(),
@@ -172,55 +172,57 @@ impl WatchTracker {
     }
 
     /// Discards the partial state of the previous watch.
-    fn begin_anew(&mut self) {
+    fn reset_stream(&mut self) {
         self.fragments.clear();
-        self.asked = None;
-        (self.claimed.0, self.doubted.0) = (0, false);
+        self.progress_requested_at = None;
+        (self.unconfirmed.0, self.is_confirming.0) = (0, false);
     }
 
     fn fail(&mut self, failure: Failure) {
-        self.phase = Phase::Over;
-        self.caller.forget();
+        self.phase = Phase::Failed;
+        self.caller.cancel();
         self.outputs.push_back(Output::Failed(failure));
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
-        match self.caller.answered(id, answer, now) {
+        match self.caller.handle_result(id, answer, now) {
             Some(Ok(Response::Range(listed))) if self.phase == Phase::Listing => {
-                (self.heard, self.as_of) = (now, now);
-                self.take_list(listed);
+                (self.last_activity, self.as_of) = (now, now);
+                self.handle_listing(listed);
                 self.open();
             }
-            Some(Ok(Response::Range(checked))) if self.phase == Phase::Checking => self.take_check(checked.header, now),
-            Some(Ok(Response::Range(compared))) if self.phase == Phase::Live => self.compare(compared.header, now),
+            Some(Ok(Response::Range(checked))) if self.phase == Phase::Checking => {
+                self.handle_check(checked.header, now);
+            }
+            Some(Ok(Response::Range(compared))) if self.phase == Phase::Live => self.handle_probe(compared.header, now),
             Some(Err(error)) => self.fail(error.into()),
             _ => {}
         }
     }
 
     /// Emits the diff between the reported state and a listing.
-    fn take_list(&mut self, listed: RangeResponse) {
-        let (revision, told) = (listed.header.revision, self.next - 1);
+    fn handle_listing(&mut self, listed: RangeResponse) {
+        let (revision, reported) = (listed.header.revision, self.next - 1);
         let other = core::mem::replace(&mut self.cluster, listed.header.cluster_id) != self.cluster;
-        let restarted = self.next != 0 && (revision < told || other);
+        let restarted = self.next != 0 && (revision < reported || other);
         if restarted {
             self.outputs.push_back(Output::Restarted {
-                from: told,
+                from: reported,
                 to: revision,
             });
         }
-        let mut gone = core::mem::take(&mut self.known);
+        let mut removed = core::mem::take(&mut self.known);
         let mut events = Vec::new();
         for kv in listed.kvs {
-            let before = gone.remove(&kv.key);
+            let before = removed.remove(&kv.key);
             self.known.insert(kv.key.clone(), kv.mod_revision);
             if before != Some(kv.mod_revision) || restarted {
                 events.push(event(EventType::Put, kv));
             }
         }
         events.sort_by_key(|event| event.kv.mod_revision);
-        let deleted = gone.into_keys().map(|key| KeyValue {
+        let deleted = removed.into_keys().map(|key| KeyValue {
             key,
             mod_revision: revision,
             ..KeyValue::default()
@@ -239,29 +241,29 @@ impl WatchTracker {
         if !matches!(self.phase, Phase::Opening | Phase::Live) {
             return;
         }
-        (self.heard, self.asked) = (now, None);
+        (self.last_activity, self.progress_requested_at) = (now, None);
         let revision = response.header.revision;
         if response.canceled {
-            return self.ended(response, now);
+            return self.handle_cancel(response, now);
         }
         if response.created {
             self.phase = Phase::Live;
             // A proxy does not report a cluster ID.
             if response.header.cluster_id != 0 && response.header.cluster_id != self.cluster {
-                return self.give_up(RelistReason::OtherCluster);
+                return self.close_and_relist(RelistReason::OtherCluster);
             }
             // A watch that starts after the server's revision stays silent, possibly forever.
             if revision != 0 && revision < self.next - 1 {
                 return self.check();
             }
             // If the watch is still behind the cluster, give the new stream a full timeout.
-            self.owed.0 = match self.owed.0.0 >= self.next {
-                true => (self.owed.0.0, now),
+            self.lag.0 = match self.lag.0.0 >= self.next {
+                true => (self.lag.0.0, now),
                 false => (0, 0),
             };
-            self.wait = 0;
-            if core::mem::take(&mut self.was_silent.0) {
-                self.prove(now);
+            self.backoff_ms = 0;
+            if core::mem::take(&mut self.timed_out.0) {
+                self.probe_if_stale(now);
             }
             return;
         }
@@ -271,11 +273,11 @@ impl WatchTracker {
         }
         let events = core::mem::take(&mut self.fragments);
         if events.is_empty() {
-            return self.take_progress(revision, now);
+            return self.handle_progress(revision, now);
         }
         self.as_of = now;
         for events in events.chunk_by(|a, b| a.kv.mod_revision == b.kv.mod_revision) {
-            self.take_revision(events);
+            self.handle_revision(events);
             if self.phase != Phase::Live {
                 // The tracker is relisting, and the diff covers the remaining events.
                 return;
@@ -287,30 +289,30 @@ impl WatchTracker {
     ///
     /// Before 3.4.25 and 3.5.8, a notification can overtake events (etcd-io/etcd#15220). So the tracker requests a
     /// second one, and only then trusts the first.
-    fn take_progress(&mut self, revision: i64, now: u64) {
-        let is_second = core::mem::take(&mut self.doubted.0);
+    fn handle_progress(&mut self, revision: i64, now: u64) {
+        let is_second = core::mem::take(&mut self.is_confirming.0);
         if revision < self.next {
-            return self.prove(now);
+            return self.probe_if_stale(now);
         }
         self.as_of = now;
-        let believed = core::mem::replace(&mut self.claimed.0, revision).min(revision);
-        if believed >= self.next {
+        let confirmed = core::mem::replace(&mut self.unconfirmed.0, revision).min(revision);
+        if confirmed >= self.next {
             self.quiet_from.0 = self.next;
-            self.next = believed.saturating_add(1);
-            self.outputs.push_back(Output::Progress { revision: believed });
+            self.next = confirmed.saturating_add(1);
+            self.outputs.push_back(Output::Progress { revision: confirmed });
         }
         if revision < self.next {
-            self.claimed.0 = 0;
+            self.unconfirmed.0 = 0;
         } else if !is_second && self.config.progress_ms.is_some() {
-            self.doubted.0 = true;
+            self.is_confirming.0 = true;
             self.request_progress(now);
         }
     }
 
     /// Sends a progress request, without extending the timeout of one that is pending.
-    pub(super) fn hurry(&mut self, now: u64) {
+    pub(super) fn force_progress(&mut self, now: u64) {
         if self.is_live() {
-            self.request_progress(self.asked.unwrap_or(now));
+            self.request_progress(self.progress_requested_at.unwrap_or(now));
         }
     }
 
@@ -324,28 +326,28 @@ impl WatchTracker {
     }
 
     fn request_progress(&mut self, now: u64) {
-        self.asked = Some(now);
+        self.progress_requested_at = Some(now);
         self.outputs.push_back(Output::RequestProgress);
     }
 
     /// Reads the cluster's revision if the watch has not advanced for a long time. A partitioned member still creates
     /// watches, and reports no changes forever.
-    fn prove(&mut self, now: u64) {
+    fn probe_if_stale(&mut self, now: u64) {
         let trusted_until = self.as_of.saturating_add(self.config.patience_ms);
-        let is_known = self.caller.is_asking() || self.owed_until() != u64::MAX;
-        if self.phase == Phase::Live && now >= trusted_until && !is_known {
-            self.read();
+        let is_probing = self.caller.is_pending() || self.lag_deadline() != u64::MAX;
+        if self.phase == Phase::Live && now >= trusted_until && !is_probing {
+            self.send_probe();
         }
     }
 
-    fn take_revision(&mut self, events: &[Event]) {
+    fn handle_revision(&mut self, events: &[Event]) {
         let Some(revision) = events.first().map(|event| event.kv.mod_revision) else {
             return;
         };
         if revision < self.next {
             // Either a duplicate from before the reconnect, or an event that contradicts a progress notification.
             if self.quiet_from.0 != 0 && revision >= self.quiet_from.0 && self.phase == Phase::Live {
-                self.give_up(RelistReason::Behind);
+                self.close_and_relist(RelistReason::Behind);
             }
             return;
         }
@@ -364,7 +366,7 @@ impl WatchTracker {
     }
 
     /// Sends the probe. A linearizable read reflects all earlier commits, whichever member serves it.
-    fn read(&mut self) {
+    fn send_probe(&mut self) {
         let call = self.caller.call(self.probe());
         self.outputs.push_back(Output::Call(call));
     }
@@ -373,60 +375,60 @@ impl WatchTracker {
     fn check(&mut self) {
         self.phase = Phase::Checking;
         self.outputs.push_back(Output::EndWatch);
-        self.read();
+        self.send_probe();
     }
 
     /// Handles a probe's response on a live watch, to distinguish an idle cluster from a partitioned member.
-    fn compare(&mut self, header: ResponseHeader, now: u64) {
+    fn handle_probe(&mut self, header: ResponseHeader, now: u64) {
         if header.cluster_id != self.cluster {
-            self.give_up(RelistReason::OtherCluster);
+            self.close_and_relist(RelistReason::OtherCluster);
         } else if header.revision < self.next - 1 {
-            self.give_up(RelistReason::Behind);
+            self.close_and_relist(RelistReason::Behind);
         } else if header.revision < self.next {
             self.as_of = now;
         } else {
-            self.owed.0 = (header.revision, now);
+            self.lag.0 = (header.revision, now);
             self.request_progress(now);
         }
     }
 
     /// Returns the deadline for a lagging watch to reach the cluster's revision, or `u64::MAX` if it is not lagging.
-    fn owed_until(&self) -> u64 {
-        let (revision, since) = *self.owed;
+    fn lag_deadline(&self) -> u64 {
+        let (revision, since) = *self.lag;
         match revision >= self.next {
             true => since.saturating_add(self.config.patience_ms),
             false => u64::MAX,
         }
     }
 
-    fn take_check(&mut self, header: ResponseHeader, now: u64) {
+    fn handle_check(&mut self, header: ResponseHeader, now: u64) {
         if header.cluster_id != self.cluster {
             self.relist(RelistReason::OtherCluster);
         } else if header.revision < self.next - 1 {
             self.relist(RelistReason::Behind);
         } else {
             // Retry with backoff. If the watch keeps lagging, its deadline passes and the tracker relists.
-            if self.owed.0.0 < self.next {
-                self.owed.0 = (header.revision, now);
+            if self.lag.0.0 < self.next {
+                self.lag.0 = (header.revision, now);
             }
             self.phase = Phase::Opening;
             self.watch_lost(now);
         }
     }
 
-    fn give_up(&mut self, reason: RelistReason) {
+    fn close_and_relist(&mut self, reason: RelistReason) {
         self.outputs.push_back(Output::EndWatch);
         self.relist(reason);
     }
 
-    fn ended(&mut self, response: &WatchResponse, now: u64) {
+    fn handle_cancel(&mut self, response: &WatchResponse, now: u64) {
         let compacted = response.cancel_reason == alloc::format!("{}", Error::Compacted);
         if response.compact_revision != 0 || compacted {
-            return self.give_up(RelistReason::Compacted);
+            return self.close_and_relist(RelistReason::Compacted);
         }
         // Errors such as "no leader" are temporary, or specific to one member.
-        let passes = Error::from_grpc(0, &response.cancel_reason).class() != ErrorClass::Final;
-        if response.cancel_reason.is_empty() || passes {
+        let is_retryable = Error::from_grpc(0, &response.cancel_reason).class() != ErrorClass::Final;
+        if response.cancel_reason.is_empty() || is_retryable {
             self.outputs.push_back(Output::EndWatch);
             return self.watch_lost(now);
         }
@@ -436,14 +438,14 @@ impl WatchTracker {
     /// Call this when the watch stream breaks or cannot be opened.
     pub fn watch_lost(&mut self, now: u64) {
         if matches!(self.phase, Phase::Opening | Phase::Live) {
-            self.wait = match self.wait {
+            self.backoff_ms = match self.backoff_ms {
                 // The first retry is almost immediate.
-                0 => FIRST_WAIT,
-                wait => (wait * 2).min(LONGEST_WAIT),
+                0 => MIN_BACKOFF_MS,
+                backoff_ms => (backoff_ms * 2).min(MAX_BACKOFF_MS),
             };
             // Drop watch requests that were not polled yet: their events would be ignored while the tracker is down.
             self.outputs.retain(|output| !matches!(output, Output::Watch(_)));
-            self.phase = Phase::Down(now.saturating_add(self.wait));
+            self.phase = Phase::Down(now.saturating_add(self.backoff_ms));
         }
     }
 
@@ -452,46 +454,48 @@ impl WatchTracker {
         if let Some(call) = self.caller.due(now) {
             self.outputs.push_back(Output::Call(call));
         }
-        match (self.phase, self.asked, self.config.progress_ms) {
+        match (self.phase, self.progress_requested_at, self.config.progress_ms) {
             (Phase::Down(at), ..) if at <= now => {
-                self.heard = now;
-                match self.owed_until() <= now {
+                self.last_activity = now;
+                match self.lag_deadline() <= now {
                     true => self.relist(RelistReason::Behind),
                     false => self.open(),
                 }
             }
-            (Phase::Live, ..) if self.owed_until() <= now => {
-                self.give_up(RelistReason::Behind);
+            (Phase::Live, ..) if self.lag_deadline() <= now => {
+                self.close_and_relist(RelistReason::Behind);
             }
-            (Phase::Opening, ..) if now >= self.silent_until() => self.silence(now),
-            (Phase::Live, Some(asked), _) if now >= asked.saturating_add(self.config.patience_ms) => self.silence(now),
-            (Phase::Live, None, Some(every)) if now >= self.heard.saturating_add(every) => {
+            (Phase::Opening, ..) if now >= self.response_deadline() => self.time_out(now),
+            (Phase::Live, Some(requested_at), _) if now >= requested_at.saturating_add(self.config.patience_ms) => {
+                self.time_out(now);
+            }
+            (Phase::Live, None, Some(every)) if now >= self.last_activity.saturating_add(every) => {
                 self.request_progress(now);
             }
             _ => {}
         }
     }
 
-    fn silent_until(&self) -> u64 {
-        self.heard.saturating_add(self.config.patience_ms)
+    fn response_deadline(&self) -> u64 {
+        self.last_activity.saturating_add(self.config.patience_ms)
     }
 
-    fn silence(&mut self, now: u64) {
-        (self.heard, self.was_silent.0) = (now, true);
+    fn time_out(&mut self, now: u64) {
+        (self.last_activity, self.timed_out.0) = (now, true);
         self.outputs.push_back(Output::EndWatch);
         self.watch_lost(now);
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
-        let next = match (self.phase, self.asked, self.config.progress_ms) {
+        let next = match (self.phase, self.progress_requested_at, self.config.progress_ms) {
             (Phase::Down(at), ..) => Some(at),
-            (Phase::Opening, ..) => Some(self.silent_until()),
-            (Phase::Live, Some(asked), _) => {
-                let silent_until = asked.saturating_add(self.config.patience_ms);
-                Some(silent_until.min(self.owed_until()))
+            (Phase::Opening, ..) => Some(self.response_deadline()),
+            (Phase::Live, Some(requested_at), _) => {
+                let response_deadline = requested_at.saturating_add(self.config.patience_ms);
+                Some(response_deadline.min(self.lag_deadline()))
             }
-            (Phase::Live, None, Some(every)) => Some(self.heard.saturating_add(every).min(self.owed_until())),
+            (Phase::Live, None, Some(every)) => Some(self.last_activity.saturating_add(every).min(self.lag_deadline())),
             _ => None,
         };
         next.into_iter().chain(self.caller.next_tick_ms()).min()

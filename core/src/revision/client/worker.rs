@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use super::call::{CallFailure, Caller};
 use super::output::{Failure, Output};
 use super::session::{Session, SessionConfig};
-use super::snowflake::{IdError, Snowflake, SnowflakeConfig, most};
+use super::snowflake::{IdError, Snowflake, SnowflakeConfig, max_value};
 use crate::hash::pinned;
 use crate::revision::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest};
 use crate::revision::{Request, RequestOp, Response, ResponseOp, TxnRequest, TxnResponse, prefix_end};
@@ -25,7 +25,7 @@ const ROUND_TRIP_MS: u64 = 10;
 enum Phase {
     Idle,
     /// Waiting for the lease, or for the list of taken numbers.
-    Looking,
+    Listing,
     Claiming(u32),
     /// Holding the number, with no timestamps reserved yet.
     Claimed,
@@ -114,9 +114,9 @@ impl Worker {
     /// monotonic clock, both in milliseconds.
     pub fn claim(&mut self, unix_ms: u64, now: u64) {
         if self.phase == Phase::Idle {
-            (self.phase, self.clock) = (Phase::Looking, (unix_ms, now));
+            (self.phase, self.clock) = (Phase::Listing, (unix_ms, now));
             self.session.start(now);
-            self.follow_session();
+            self.drain_session();
         }
     }
 
@@ -150,7 +150,7 @@ impl Worker {
         let id = ids.next_id(unix_ms)?;
         self.clock = (unix_ms, now);
         if ids.last_ms() > self.reserved_ms {
-            if !self.caller.is_asking() {
+            if !self.caller.is_pending() {
                 self.reserve(now);
             }
             return Err(IdError::Wait(ROUND_TRIP_MS));
@@ -163,18 +163,18 @@ impl Worker {
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         if !Caller::is_odd(id) {
             self.session.answer(id, answer, now);
-            return self.follow_session();
+            return self.drain_session();
         }
         self.session.expire(now);
-        self.follow_session();
-        let Some(answer) = self.caller.answered(id, answer, now) else {
+        self.drain_session();
+        let Some(answer) = self.caller.handle_result(id, answer, now) else {
             return;
         };
         match (self.phase.clone(), answer) {
             (Phase::Leaving(last), _) => self.leave(last, now),
             (_, Err(error)) => self.leave(Output::Failed(error.into()), now),
-            (Phase::Looking, Ok(Response::Range(taken))) => self.choose(&taken.kvs, now),
-            (Phase::Claiming(number), Ok(Response::Txn(found))) => self.take(number, &found, now),
+            (Phase::Listing, Ok(Response::Range(taken))) => self.choose(&taken.kvs, now),
+            (Phase::Claiming(number), Ok(Response::Txn(found))) => self.handle_claim(number, &found, now),
             (Phase::Claimed | Phase::Held, Ok(Response::Txn(done))) if done.succeeded => {
                 self.reserved_ms = self.wanted_ms;
                 if core::mem::replace(&mut self.phase, Phase::Held) == Phase::Claimed {
@@ -189,7 +189,7 @@ impl Worker {
     /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
         self.session.tick(now);
-        self.follow_session();
+        self.drain_session();
         self.outputs.extend(self.caller.due(now).map(Output::Call));
         if self.phase == Phase::Held && now >= self.reserves_at {
             self.reserve(now);
@@ -230,13 +230,13 @@ impl Worker {
         crate::hash::of_text(self)
     }
 
-    fn follow_session(&mut self) {
+    fn drain_session(&mut self) {
         while let Some(output) = self.session.poll() {
             match output {
                 Output::Call(_) => self.outputs.push_back(output),
-                Output::Started { .. } => self.look(),
+                Output::Started { .. } => self.list_numbers(),
                 end => {
-                    self.caller.forget();
+                    self.caller.cancel();
                     self.outputs
                         .push_back(match (core::mem::replace(&mut self.phase, Phase::Idle), end) {
                             (Phase::Leaving(last), _) | (_, last @ Output::Failed(_)) => last,
@@ -249,13 +249,13 @@ impl Worker {
 
     fn leave(&mut self, last: Output, now: u64) {
         self.phase = Phase::Leaving(last);
-        self.caller.forget();
+        self.caller.cancel();
         self.session.close(now);
-        self.follow_session();
+        self.drain_session();
     }
 
-    fn look(&mut self) {
-        self.phase = Phase::Looking;
+    fn list_numbers(&mut self) {
+        self.phase = Phase::Listing;
         let key = self.key("number", "");
         self.call(Request::Range(RangeRequest {
             range_end: prefix_end(&key),
@@ -267,7 +267,7 @@ impl Worker {
 
     fn choose(&mut self, taken: &[KeyValue], now: u64) {
         let taken: BTreeSet<&[u8]> = taken.iter().map(|kv| &*kv.key).collect();
-        let mut numbers = 0..=most(self.ids.config.worker_bits) as u32;
+        let mut numbers = 0..=max_value(self.ids.config.worker_bits) as u32;
         let Some(number) = numbers.find(|number| !taken.contains(&*self.key("number", number))) else {
             return self.leave(Output::Failed(Failure::NoNumber), now);
         };
@@ -291,12 +291,12 @@ impl Worker {
         }));
     }
 
-    fn take(&mut self, number: u32, found: &TxnResponse, now: u64) {
+    fn handle_claim(&mut self, number: u32, found: &TxnResponse, now: u64) {
         let [.., ResponseOp::Range(holder), ResponseOp::Range(until)] = &found.responses[..] else {
-            return self.look();
+            return self.list_numbers();
         };
         let Some(own) = holder.kvs.first().filter(|kv| kv.lease == self.session.lease()) else {
-            return self.look();
+            return self.list_numbers();
         };
         let until = until
             .kvs

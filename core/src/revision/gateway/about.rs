@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::fields::Fields;
-use super::refusal::Refusal;
+use super::status::ErrorStatus;
 use super::text::Served;
 use crate::revision::{HashKvRequest, Store};
 
@@ -20,7 +20,7 @@ pub struct About {
 }
 
 impl About {
-    pub(super) fn alone(store: &Store, url: &str) -> Self {
+    pub(super) fn standalone(store: &Store, url: &str) -> Self {
         let leader = store.config().member_id;
         Self {
             members: Vec::from([(leader, url.into())]),
@@ -34,16 +34,16 @@ impl About {
         Served::of(self.answer(store, path, body), store.config().profile)
     }
 
-    pub(super) fn answer(&self, store: &Store, path: &str, body: &[u8]) -> Result<String, Refusal> {
+    pub(super) fn answer(&self, store: &Store, path: &str, body: &[u8]) -> Result<String, ErrorStatus> {
         let (profile, header) = (store.config().profile, store.header());
         let answer = Fields::answer(header);
         let member = |field| match Fields::read(body)?.get::<u64>(field)? {
             id if self.members.iter().any(|(known, _)| *known == id) => Ok(id),
-            _ if field == "ID" => Err(Refusal::new(5, "etcdserver: member not found")),
-            _ => Err(Refusal::new(9, "etcdserver: bad leader transferee")),
+            _ if field == "ID" => Err(ErrorStatus::new(5, "etcdserver: member not found")),
+            _ => Err(ErrorStatus::new(9, "etcdserver: bad leader transferee")),
         };
-        let fixed = || {
-            Refusal::new(
+        let unsupported = || {
+            ErrorStatus::new(
                 12,
                 format!("{path}: this cluster's membership and version cannot be changed"),
             )
@@ -53,18 +53,18 @@ impl About {
                 .with_text("etcdserver", profile.version())
                 .with("etcdcluster", &format!("3.{}.0", profile.minor())),
             "/health" => {
-                let is_led = self.members.iter().any(|(id, _)| *id == self.leader);
-                Fields::default().with("health", &format!("{is_led}"))
+                let has_leader = self.members.iter().any(|(id, _)| *id == self.leader);
+                Fields::default().with("health", &format!("{has_leader}"))
             }
             "cluster/member/list" => answer.with_all("members", self.members.iter().map(describe)),
             "cluster/member/promote" => {
                 member("ID")?;
-                return Err(Refusal::new(9, "etcdserver: can only promote a learner member"));
+                return Err(ErrorStatus::new(9, "etcdserver: can only promote a learner member"));
             }
-            "cluster/member/remove" | "cluster/member/update" => return member("ID").and(Err(fixed())),
+            "cluster/member/remove" | "cluster/member/update" => return member("ID").and(Err(unsupported())),
             "maintenance/transfer-leadership" if member("targetID")? == self.leader => Fields::default(),
-            "cluster/member/add" | "maintenance/transfer-leadership" => return Err(fixed()),
-            "maintenance/downgrade" if profile.minor() >= 5 => return Err(fixed()),
+            "cluster/member/add" | "maintenance/transfer-leadership" => return Err(unsupported()),
+            "maintenance/downgrade" if profile.minor() >= 5 => return Err(unsupported()),
             "maintenance/status" => {
                 let size = store.snapshot().len() as u64;
                 answer
@@ -76,8 +76,8 @@ impl About {
                     .with("raftIndex", &header.revision)
                     .with("raftAppliedIndex", &header.revision)
             }
-            "maintenance/alarm" => match Fields::read(body)?.word("action", &["GET", "ACTIVATE", "DEACTIVATE"])? {
-                1 => return Err(Refusal::new(12, "an in-memory store does not support alarms")),
+            "maintenance/alarm" => match Fields::read(body)?.variant("action", &["GET", "ACTIVATE", "DEACTIVATE"])? {
+                1 => return Err(ErrorStatus::new(12, "an in-memory store does not support alarms")),
                 _ if profile.minor() < 5 => Fields::default(),
                 _ => answer,
             },
@@ -85,7 +85,7 @@ impl About {
             "maintenance/defragment" => Fields::default(),
             "maintenance/hash" => answer.with("hash", &store.hash_kv(&HashKvRequest::default())?.hash),
             "maintenance/snapshot" => return Ok(super::text::streamed(&answer.with("blob", &store.snapshot()).text())),
-            _ => return Err(Refusal::not_found()),
+            _ => return Err(ErrorStatus::not_found()),
         };
         Ok(answer.text())
     }

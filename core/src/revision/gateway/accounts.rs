@@ -7,12 +7,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::fields::Fields;
-use super::refusal::Refusal;
+use super::status::ErrorStatus;
 use crate::revision::auth::ROOT;
 use crate::revision::{Auth, AuthError, Error, PermissionType};
 
 const KINDS: [PermissionType; 3] = [PermissionType::Read, PermissionType::Write, PermissionType::ReadWrite];
-const WORDS: [&str; 3] = ["READ", "WRITE", "READWRITE"];
+const KIND_NAMES: [&str; 3] = ["READ", "WRITE", "READWRITE"];
 
 #[derive(Clone, Default)]
 pub(super) struct Accounts {
@@ -49,11 +49,17 @@ impl Accounts {
     }
 
     /// Serves a path relative to `/v3/auth/`, adding the response fields to `answer`.
-    pub(super) fn serve(&mut self, path: &str, token: &str, asked: &Fields, answer: Fields) -> Result<Fields, Refusal> {
-        let (name, role): (String, String) = (asked.get("name")?, asked.get("role")?);
+    pub(super) fn serve(
+        &mut self,
+        path: &str,
+        token: &str,
+        fields: &Fields,
+        answer: Fields,
+    ) -> Result<Fields, ErrorStatus> {
+        let (name, role): (String, String) = (fields.get("name")?, fields.get("role")?);
         match path {
             "authenticate" => {
-                return Ok(answer.with("token", &self.authenticate(&name, &asked.get::<String>("password")?)?));
+                return Ok(answer.with("token", &self.authenticate(&name, &fields.get::<String>("password")?)?));
             }
             "user/get" if self.user(token)? == Some(&name) => {}
             "role/get" if self.user(token)?.is_some_and(|user| self.has_role(user, &role)) => {}
@@ -80,7 +86,7 @@ impl Accounts {
             }
             "enable" => self.enable().map(|()| answer)?,
             _ => {
-                self.change(path, &name, &role, asked)?;
+                self.change(path, &name, &role, fields)?;
                 self.changes += 1;
                 answer
             }
@@ -95,29 +101,29 @@ impl Accounts {
         }
     }
 
-    fn enable(&mut self) -> Result<(), Refusal> {
+    fn enable(&mut self) -> Result<(), ErrorStatus> {
         if !self.auth.users.contains_key(ROOT) {
-            return Err(Refusal::new(9, "etcdserver: root user does not exist"));
+            return Err(ErrorStatus::new(9, "etcdserver: root user does not exist"));
         }
         self.enabled = self.has_role(ROOT, ROOT);
         self.enabled
             .then_some(())
-            .ok_or_else(|| Refusal::new(9, "etcdserver: root user does not have root role"))
+            .ok_or_else(|| ErrorStatus::new(9, "etcdserver: root user does not have root role"))
     }
 
-    fn change(&mut self, path: &str, name: &str, role: &str, asked: &Fields) -> Result<(), Refusal> {
-        let range = |of: &Fields| Ok::<[Vec<u8>; 2], Refusal>([of.get("key")?, of.get("range_end")?]);
-        let password = (asked.get("password")?, self.changes);
+    fn change(&mut self, path: &str, name: &str, role: &str, fields: &Fields) -> Result<(), ErrorStatus> {
+        let range = |of: &Fields| Ok::<[Vec<u8>; 2], ErrorStatus>([of.get("key")?, of.get("range_end")?]);
+        let password = (fields.get("password")?, self.changes);
         match (path, name, role) {
             ("user/delete", ROOT, _) | ("role/delete", _, ROOT) | ("user/revoke", ROOT, ROOT) if self.enabled => {
                 return Err(AuthError::InvalidAuthMgmt.into());
             }
             ("user/add", "", _) => return Err(Error::UserEmpty.into()),
-            ("role/add", "", _) => return Err(Refusal::new(3, "etcdserver: role name is empty")),
+            ("role/add", "", _) => return Err(ErrorStatus::new(3, "etcdserver: role name is empty")),
             ("disable", ..) => self.enabled = false,
             ("user/add", ..) => {
                 self.auth.add_user(name)?;
-                if asked
+                if fields
                     .within("options")
                     .is_none_or(|options| *options.raw("no_password") != true)
                 {
@@ -129,23 +135,23 @@ impl Accounts {
                 self.auth.delete_user(name)?;
                 self.passwords.remove(name);
             }
-            ("user/grant", ..) => self.auth.grant_role(&asked.get::<String>("user")?, role)?,
+            ("user/grant", ..) => self.auth.grant_role(&fields.get::<String>("user")?, role)?,
             ("user/revoke", ..) => self.auth.revoke_role(name, role)?,
             ("role/add", ..) => self.auth.add_role(name)?,
             ("role/delete", ..) => self.auth.delete_role(role)?,
             ("role/grant", ..) => {
-                let given = asked
+                let given = fields
                     .within("perm")
-                    .ok_or_else(|| Refusal::new(3, "etcdserver: permission not given"))?;
+                    .ok_or_else(|| ErrorStatus::new(3, "etcdserver: permission not given"))?;
                 let [key, end] = range(&given)?;
                 self.auth
-                    .grant_permission(name, KINDS[given.word("permType", &WORDS)?], &key, &end)?;
+                    .grant_permission(name, KINDS[given.variant("permType", &KIND_NAMES)?], &key, &end)?;
             }
             ("role/revoke", ..) => {
-                let [key, end] = range(asked)?;
+                let [key, end] = range(fields)?;
                 self.auth.revoke_permission(role, &key, &end)?;
             }
-            _ => return Err(Refusal::not_found()),
+            _ => return Err(ErrorStatus::not_found()),
         }
         Ok(())
     }
@@ -169,13 +175,13 @@ fn permission(kind: PermissionType, key: &[u8], end: Option<&[u8]>) -> Fields {
         Some(end) => end,
     };
     // `READ` is the default value, which is omitted.
-    let word = if kind == PermissionType::Read {
+    let variant = if kind == PermissionType::Read {
         ""
     } else {
-        WORDS[kind as usize]
+        KIND_NAMES[kind as usize]
     };
     Fields::default()
-        .with_text("permType", word)
+        .with_text("permType", variant)
         .with("key", &key.to_vec())
         .with("range_end", &range_end.to_vec())
 }

@@ -31,12 +31,12 @@ impl Fields {
         json::deserialize(self.raw(name).clone()).map_err(|error| InvalidMessage::of(&error))
     }
 
-    /// Returns the index in `words` of an enum field, which may be a name or a number.
-    pub(super) fn word(&self, name: &str, words: &[&str]) -> Result<usize, InvalidMessage> {
+    /// Returns the index in `variants` of an enum field, which may be a name or a number.
+    pub(super) fn variant(&self, name: &str, variants: &[&str]) -> Result<usize, InvalidMessage> {
         let value = self.raw(name);
-        let found = (0..words.len()).find(|place| value.is_null() || *value == words[*place] || *value == *place);
+        let found = (0..variants.len()).find(|index| value.is_null() || *value == variants[*index] || *value == *index);
         found.ok_or_else(|| InvalidMessage {
-            reason: alloc::format!("{name} must be one of {words:?}, found {value}"),
+            reason: alloc::format!("{name} must be one of {variants:?}, found {value}"),
         })
     }
 

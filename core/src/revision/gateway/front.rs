@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 
 use super::http::{self, Body, Head, Piece, Reader};
 use super::limits::MAX_TEXT;
-use super::refusal::Refusal;
 use super::service::{Service, Step};
+use super::status::ErrorStatus;
 use super::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch};
 use crate::revision::client::Output;
 use crate::revision::{Ask, Error, Profile, Reply, Request};
@@ -51,7 +51,7 @@ struct Exchange {
     body: Body,
     is_read: bool,
     /// Whether a chunked response has started.
-    streams: bool,
+    is_streaming: bool,
     /// The calls that await a reply, by stream.
     calls: BTreeMap<u32, Pending>,
     watch: Option<u32>,
@@ -62,7 +62,7 @@ struct Exchange {
 enum Pending {
     Request(Request),
     Other,
-    OfService(u64),
+    ServiceCall(u64),
 }
 
 impl Front {
@@ -78,7 +78,7 @@ impl Front {
     pub fn received(&mut self, bytes: &[u8]) {
         if !self.is_closed {
             self.reader.feed(bytes);
-            self.go_on();
+            self.advance();
         }
     }
 
@@ -90,7 +90,7 @@ impl Front {
             Some(service) => service.abandon(),
             None => self.end(),
         }
-        self.go_on();
+        self.advance();
     }
 
     /// Handles a reply on a stream opened by [`FrontOutput::Ask`].
@@ -102,15 +102,15 @@ impl Front {
                 .as_mut()
                 .and_then(|service| service.client.as_mut());
             match (client, reply) {
-                (Some(client), Reply::News(news)) => client.watched(&news, now),
+                (Some(client), Reply::News(response)) => client.watched(&response, now),
                 (Some(client), _) => client.watch_lost(now),
-                (None, Reply::News(news)) => self.line(&news.to_json()),
+                (None, Reply::News(response)) => self.line(&response.to_json()),
                 (None, _) => self.finish(Err(Error::NoLeader.into())),
             }
         } else if let Some(pending) = self.exchange.calls.remove(&stream) {
-            self.answered(pending, reply, now);
+            self.handle_reply(pending, reply, now);
         }
-        self.go_on();
+        self.advance();
     }
 
     /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
@@ -123,7 +123,7 @@ impl Front {
         {
             client.tick(now);
         }
-        self.go_on();
+        self.advance();
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
@@ -141,7 +141,7 @@ impl Front {
         self.is_closed && self.exchange.service.is_none() && self.outputs.is_empty()
     }
 
-    fn go_on(&mut self) {
+    fn advance(&mut self) {
         loop {
             while let Some(step) = self.exchange.service.as_mut().and_then(|service| service.poll()) {
                 self.serve(step);
@@ -149,14 +149,14 @@ impl Front {
             match self.read() {
                 Ok(true) => {}
                 Ok(false) => return,
-                Err(refusal) => self.finish(Err(refusal)),
+                Err(status) => self.finish(Err(status)),
             }
         }
     }
 
     /// Processes the next piece of the request, and returns whether there was one. A pipelined request waits until the
     /// current one has its response.
-    fn read(&mut self) -> Result<bool, Refusal> {
+    fn read(&mut self) -> Result<bool, ErrorStatus> {
         if self.is_closed {
             return Ok(false);
         }
@@ -171,7 +171,7 @@ impl Front {
         let piece = self
             .reader
             .next()
-            .map_err(|error| Refusal::new(3, alloc::format!("{error}")))?;
+            .map_err(|error| ErrorStatus::new(3, alloc::format!("{error}")))?;
         match piece {
             None => return Ok(false),
             Some(Piece::Head(head)) => {
@@ -185,7 +185,7 @@ impl Front {
                     .body
                     .objects(data)
                     .into_iter()
-                    .try_for_each(|message| self.take(message))?;
+                    .try_for_each(|message| self.dispatch(message))?;
             }
             Some(Piece::Data(data)) => self.exchange.body.bytes.extend_from_slice(data),
             Some(Piece::End) => {
@@ -193,20 +193,20 @@ impl Front {
                 let body = core::mem::take(&mut self.exchange.body).bytes;
                 match is_stream && body.trim_ascii().is_empty() {
                     true => self.end_if_answered(),
-                    false => self.take(body)?,
+                    false => self.dispatch(body)?,
                 }
             }
         }
         Ok(true)
     }
 
-    fn take(&mut self, body: Vec<u8>) -> Result<(), Refusal> {
+    fn dispatch(&mut self, body: Vec<u8>) -> Result<(), ErrorStatus> {
         let path = self.exchange.head.path.clone();
         if path.starts_with("/v3/") && !self.exchange.head.is_post {
-            return Err(Refusal::new(12, "Method Not Allowed"));
+            return Err(ErrorStatus::new(12, "Method Not Allowed"));
         } else if path == WATCH {
-            self.ask_of_watches(read_watch(&body)?);
-        } else if Service::takes(&path) {
+            self.send_watch_message(read_watch(&body)?);
+        } else if Service::handles(&path) {
             self.exchange.service = Some(Box::new(Service::new(&path, &body)?));
         } else if let Some(request) = read_request(&path, &body)? {
             self.call(Pending::Request(request.clone()), Ask::Call(request));
@@ -218,10 +218,10 @@ impl Front {
 
     fn serve(&mut self, step: Step) {
         match step {
-            Step::Drive(Output::Call(call)) => self.call(Pending::OfService(call.id), Ask::Call(call.request)),
+            Step::Drive(Output::Call(call)) => self.call(Pending::ServiceCall(call.id), Ask::Call(call.request)),
             Step::Drive(Output::Watch(request)) => {
                 self.end_watch();
-                self.ask_of_watches(Ask::Watch(request));
+                self.send_watch_message(Ask::Watch(request));
             }
             Step::Drive(Output::EndWatch) => self.end_watch(),
             Step::Drive(_) => {}
@@ -230,7 +230,7 @@ impl Front {
         }
     }
 
-    fn answered(&mut self, pending: Pending, reply: Reply, now: u64) {
+    fn handle_reply(&mut self, pending: Pending, reply: Reply, now: u64) {
         let answer = match reply {
             Reply::Other { status, body } => return self.respond(&Served { status, body }),
             Reply::Answer(answer) => answer,
@@ -238,7 +238,7 @@ impl Front {
             Reply::Lost | Reply::News(_) => Err(Error::TimeoutDueToConnectionLost),
         };
         match (pending, answer, &mut self.exchange.service) {
-            (Pending::OfService(id), answer, Some(service)) => service.answer(id, answer, now),
+            (Pending::ServiceCall(id), answer, Some(service)) => service.answer(id, answer, now),
             (Pending::Request(request @ Request::LeaseKeepAlive(_)), Ok(response), _) => {
                 self.line(&request.write_answer(&response, self.profile));
                 self.end_if_answered();
@@ -246,7 +246,7 @@ impl Front {
             (Pending::Request(request), Ok(response), _) => {
                 self.finish(Ok(request.write_answer(&response, self.profile)));
             }
-            (_, answer, _) => self.finish(answer.map(|response| response.to_json()).map_err(Refusal::from)),
+            (_, answer, _) => self.finish(answer.map(|response| response.to_json()).map_err(ErrorStatus::from)),
         }
     }
 
@@ -266,7 +266,7 @@ impl Front {
         self.ask(stream, ask);
     }
 
-    fn ask_of_watches(&mut self, ask: Ask) {
+    fn send_watch_message(&mut self, ask: Ask) {
         let stream = self.exchange.watch.unwrap_or_else(|| self.open());
         self.exchange.watch = Some(stream);
         self.ask(stream, ask);
@@ -285,7 +285,7 @@ impl Front {
     }
 
     fn line(&mut self, line: &str) {
-        if !core::mem::replace(&mut self.exchange.streams, true) {
+        if !core::mem::replace(&mut self.exchange.is_streaming, true) {
             self.send(http::response(200, None));
         }
         self.send(http::chunk(line));
@@ -297,12 +297,12 @@ impl Front {
         }
     }
 
-    fn finish(&mut self, answer: Result<String, Refusal>) {
+    fn finish(&mut self, answer: Result<String, ErrorStatus>) {
         self.respond(&Served::of(answer, self.profile));
     }
 
     fn respond(&mut self, Served { status, body }: &Served) {
-        if self.exchange.streams {
+        if self.exchange.is_streaming {
             if *status != 200 {
                 self.line(&format!("{{\"error\":{body}}}"));
             }

@@ -217,7 +217,7 @@ pub(super) struct Body {
     /// The bytes that do not form a complete object yet.
     pub(super) bytes: Vec<u8>,
     depth: usize,
-    in_text: bool,
+    in_string: bool,
     escaped: bool,
 }
 
@@ -229,8 +229,8 @@ impl Body {
             self.bytes.push(byte);
             match byte {
                 _ if self.escaped => self.escaped = false,
-                b'"' => self.in_text = !self.in_text,
-                _ if self.in_text => self.escaped = byte == b'\\',
+                b'"' => self.in_string = !self.in_string,
+                _ if self.in_string => self.escaped = byte == b'\\',
                 b'{' => self.depth += 1,
                 b'}' if self.depth > 1 => self.depth -= 1,
                 b'}' => objects.push(core::mem::take(self).bytes),

@@ -2,18 +2,18 @@
 
 use alloc::vec::Vec;
 
-use super::refusal::Refusal;
+use super::status::ErrorStatus;
 use crate::revision::{DeleteRangeRequest, Error, PutRequest, RangeRequest, Request, RequestOp, TxnRequest};
 
 /// The maximum size of a log entry in bytes (`--max-request-bytes`), and an entry's overhead around its request.
 const MAX_ENTRY: usize = 3 << 19;
-const AROUND: usize = 18;
+const ENTRY_OVERHEAD: usize = 18;
 /// The maximum size of a gRPC message: `MAX_ENTRY` plus `grpcOverheadBytes`.
 const MAX_MESSAGE: usize = MAX_ENTRY + (512 << 10);
 /// The maximum size of a JSON request: enough for the largest message in base64, plus whitespace.
 pub(super) const MAX_TEXT: usize = 4 * MAX_MESSAGE;
 
-pub(super) fn check(request: &Request) -> Result<(), Refusal> {
+pub(super) fn check(request: &Request) -> Result<(), ErrorStatus> {
     let reads = |txn: &TxnRequest| {
         txn.success
             .iter()
@@ -29,9 +29,9 @@ pub(super) fn check(request: &Request) -> Result<(), Refusal> {
     };
     if size > MAX_MESSAGE {
         let message = alloc::format!("grpc: received message larger than max ({size} vs. {MAX_MESSAGE})");
-        return Err(Refusal::new(8, message));
+        return Err(ErrorStatus::new(8, message));
     }
-    match is_logged && size + AROUND > MAX_ENTRY {
+    match is_logged && size + ENTRY_OVERHEAD > MAX_ENTRY {
         true => Err(Error::RequestTooLarge.into()),
         false => Ok(()),
     }

@@ -19,10 +19,10 @@ mod front;
 mod http;
 mod layers;
 mod limits;
-mod refusal;
 mod server;
 mod service;
 mod standalone;
+mod status;
 mod text;
 mod upstream;
 

@@ -45,7 +45,7 @@ pub enum Output {
 /// connections are ignored.
 #[derive(Clone, Debug)]
 pub struct Gateway {
-    back: Back,
+    backend: Backend,
     fronts: BTreeMap<LinkId, Front>,
     /// The next tick of each front that has a timer.
     timers: BTreeSet<(u64, LinkId)>,
@@ -53,7 +53,7 @@ pub struct Gateway {
 }
 
 #[derive(Clone, Debug)]
-enum Back {
+enum Backend {
     Store(Box<Standalone>),
     Proxy(Box<Upstream>),
 }
@@ -65,13 +65,13 @@ pub(super) struct Sockets {
 }
 
 impl Sockets {
-    fn name(&mut self) -> LinkId {
+    fn next_link(&mut self) -> LinkId {
         self.last = self.last.wrapping_add(1);
         self.last
     }
 
     pub(super) fn connect(&mut self, member: u32) -> LinkId {
-        let link = self.name();
+        let link = self.next_link();
         self.outputs.push_back(Output::Connect { link, member });
         link
     }
@@ -80,8 +80,8 @@ impl Sockets {
         match self.outputs.back_mut() {
             Some(Output::Send {
                 link: last,
-                bytes: before,
-            }) if *last == link => before.extend(bytes),
+                bytes: pending,
+            }) if *last == link => pending.extend(bytes),
             _ => self.outputs.push_back(Output::Send { link, bytes }),
         }
     }
@@ -90,17 +90,17 @@ impl Sockets {
 impl Gateway {
     /// Creates a gateway that serves a store as a single-member cluster. `url` is the client URL that it advertises.
     pub fn of_store(store: Store, url: &str) -> Self {
-        Self::before(Back::Store(Box::new(Standalone::new(store, url))))
+        Self::with_backend(Backend::Store(Box::new(Standalone::new(store, url))))
     }
 
     /// Creates a gateway that forwards requests to a cluster through a proxy.
     pub fn of_proxy(proxy: Proxy) -> Self {
-        Self::before(Back::Proxy(Box::new(Upstream::new(proxy))))
+        Self::with_backend(Backend::Proxy(Box::new(Upstream::new(proxy))))
     }
 
-    fn before(back: Back) -> Self {
+    fn with_backend(backend: Backend) -> Self {
         Self {
-            back,
+            backend,
             fronts: BTreeMap::new(),
             timers: BTreeSet::new(),
             sockets: Sockets::default(),
@@ -110,7 +110,7 @@ impl Gateway {
     /// Call this when a client connects. Returns the ID of the connection.
     pub fn accept(&mut self) -> LinkId {
         let (link, profile) = (
-            self.sockets.name(),
+            self.sockets.next_link(),
             self.store().map_or(Profile::Latest, |store| store.config().profile),
         );
         self.fronts.insert(link, Front::new(profile));
@@ -119,7 +119,7 @@ impl Gateway {
 
     /// Call this when a connection to a member is established.
     pub fn connected(&mut self, link: LinkId) {
-        if let Back::Proxy(upstream) = &mut self.back {
+        if let Backend::Proxy(upstream) = &mut self.backend {
             upstream.connected(link, &mut self.sockets);
         }
     }
@@ -127,41 +127,41 @@ impl Gateway {
     /// Handles bytes read from a connection, split at any point. A malformed request gets an error response, and its
     /// connection is closed.
     pub fn received(&mut self, link: LinkId, bytes: &[u8], now: u64) {
-        if let Back::Proxy(upstream) = &mut self.back {
+        if let Backend::Proxy(upstream) = &mut self.backend {
             upstream.received(link, bytes, now, &mut self.sockets);
         }
-        self.tell(link, now, |front| front.received(bytes));
-        self.settle(now);
+        self.drive_front(link, now, |front| front.received(bytes));
+        self.drain_backend(now);
     }
 
     /// Call this when a connection closes or cannot be established.
     pub fn closed(&mut self, link: LinkId, now: u64) {
-        if let Back::Proxy(upstream) = &mut self.back {
+        if let Backend::Proxy(upstream) = &mut self.backend {
             upstream.closed(link, now);
         }
-        self.tell(link, now, Front::closed);
-        self.settle(now);
+        self.drive_front(link, now, Front::closed);
+        self.drain_backend(now);
     }
 
     /// Advances the clock to `now`, in milliseconds of any monotonic clock, and handles the timers that are due.
     pub fn tick(&mut self, now: u64) {
-        match &mut self.back {
-            Back::Store(alone) => alone.store.tick(now),
-            Back::Proxy(upstream) => upstream.proxy.tick(now),
+        match &mut self.backend {
+            Backend::Store(standalone) => standalone.store.tick(now),
+            Backend::Proxy(upstream) => upstream.proxy.tick(now),
         }
         for (_, link) in self.timers.range(..=(now, LinkId::MAX)).copied().collect::<Vec<_>>() {
-            self.tell(link, now, |front| front.tick(now));
+            self.drive_front(link, now, |front| front.tick(now));
         }
-        self.settle(now);
+        self.drain_backend(now);
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
-        let back = match &self.back {
-            Back::Store(alone) => alone.store.next_tick_ms(),
-            Back::Proxy(upstream) => upstream.proxy.next_tick_ms(),
+        let backend = match &self.backend {
+            Backend::Store(standalone) => standalone.store.next_tick_ms(),
+            Backend::Proxy(upstream) => upstream.proxy.next_tick_ms(),
         };
-        back.into_iter().chain(self.timers.first().map(|(at, _)| *at)).min()
+        backend.into_iter().chain(self.timers.first().map(|(at, _)| *at)).min()
     }
 
     /// Returns the next output, or `None` if there is none.
@@ -171,15 +171,15 @@ impl Gateway {
 
     /// Returns the store being served, or `None` for a proxy.
     pub fn store(&self) -> Option<&Store> {
-        match &self.back {
-            Back::Store(alone) => Some(&alone.store),
-            Back::Proxy(_) => None,
+        match &self.backend {
+            Backend::Store(standalone) => Some(&standalone.store),
+            Backend::Proxy(_) => None,
         }
     }
 
     /// Passes an input to a front and processes its outputs. The backend's stream IDs combine the link ID with the
     /// front's stream number.
-    fn tell(&mut self, link: LinkId, now: u64, input: impl FnOnce(&mut Front)) {
+    fn drive_front(&mut self, link: LinkId, now: u64, input: impl FnOnce(&mut Front)) {
         let Some(front) = self.fronts.get_mut(&link) else {
             return;
         };
@@ -187,16 +187,16 @@ impl Gateway {
             self.timers.remove(&(at, link));
         }
         input(front);
-        let name = |stream: u32| u64::from(link) << 32 | u64::from(stream);
+        let stream_id = |stream: u32| u64::from(link) << 32 | u64::from(stream);
         while let Some(output) = front.poll() {
-            match (output, &mut self.back) {
+            match (output, &mut self.backend) {
                 (FrontOutput::Send(bytes), _) => self.sockets.send(link, bytes),
                 (FrontOutput::Close, _) => self.sockets.outputs.push_back(Output::Close { link }),
-                (FrontOutput::Ask { stream, token, ask }, Back::Proxy(upstream)) => {
-                    upstream.proxy.ask(name(stream), &token, ask, now);
+                (FrontOutput::Ask { stream, token, ask }, Backend::Proxy(upstream)) => {
+                    upstream.proxy.ask(stream_id(stream), &token, ask, now);
                 }
-                (FrontOutput::Ask { stream, token, ask }, Back::Store(alone)) => {
-                    if let Some(reply) = alone.ask(name(stream), &token, &ask, now) {
+                (FrontOutput::Ask { stream, token, ask }, Backend::Store(standalone)) => {
+                    if let Some(reply) = standalone.ask(stream_id(stream), &token, &ask, now) {
                         front.reply(stream, reply, now);
                     }
                 }
@@ -208,12 +208,12 @@ impl Gateway {
         }
     }
 
-    fn settle(&mut self, now: u64) {
-        while let Some((stream, reply)) = match &mut self.back {
-            Back::Store(alone) => alone.poll(),
-            Back::Proxy(upstream) => upstream.poll(&mut self.sockets),
+    fn drain_backend(&mut self, now: u64) {
+        while let Some((stream, reply)) = match &mut self.backend {
+            Backend::Store(standalone) => standalone.poll(),
+            Backend::Proxy(upstream) => upstream.poll(&mut self.sockets),
         } {
-            self.tell((stream >> 32) as LinkId, now, |front| {
+            self.drive_front((stream >> 32) as LinkId, now, |front| {
                 front.reply(stream as u32, reply, now);
             });
         }

@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::fields::Fields;
-use super::refusal::Refusal;
+use super::status::ErrorStatus;
 use super::text::streamed;
 use crate::revision::client::{Call, CallFailure, Client, Election, LeaderKey, Mutex, Observer, Output};
 use crate::revision::{DeleteRangeRequest, LeaseGrantRequest, RangeRequest, Request, Response, ResponseHeader};
@@ -17,7 +17,7 @@ pub(super) enum Step {
     /// An IO action of the recipe, for the front end to perform.
     Drive(Output),
     Line(String),
-    Done(Result<String, Refusal>),
+    Done(Result<String, ErrorStatus>),
 }
 
 #[derive(Clone, Debug)]
@@ -32,29 +32,29 @@ pub(super) struct Service {
 }
 
 impl Service {
-    pub(super) fn takes(path: &str) -> bool {
+    pub(super) fn handles(path: &str) -> bool {
         path.starts_with("/v3/lock/") || path.starts_with("/v3/election/")
     }
 
-    pub(super) fn new(path: &str, body: &[u8]) -> Result<Self, Refusal> {
-        let asked = Fields::read(body)?;
-        let value: Vec<u8> = asked.get("value")?;
+    pub(super) fn new(path: &str, body: &[u8]) -> Result<Self, ErrorStatus> {
+        let fields = Fields::read(body)?;
+        let value: Vec<u8> = fields.get("value")?;
         let mut service = Self {
-            name: asked.get("name")?,
+            name: fields.get("name")?,
             value: (path != "/v3/lock/lock").then(|| value.clone()),
             client: None,
             next: None,
             header: ResponseHeader::default(),
         };
         match path {
-            "/v3/lock/lock" | "/v3/election/campaign" => match asked.get("lease")? {
+            "/v3/lock/lock" | "/v3/election/campaign" => match fields.get("lease")? {
                 // Without a lease, the server grants one that is never kept alive.
                 0 => service.call(Request::LeaseGrant(LeaseGrantRequest { ttl: 60, id: 0 })),
                 lease => service.queue(lease),
             },
             "/v3/lock/unlock" => {
                 service.call(Request::DeleteRange(DeleteRangeRequest {
-                    key: asked.get("key")?,
+                    key: fields.get("key")?,
                     ..Default::default()
                 }));
             }
@@ -71,16 +71,16 @@ impl Service {
             }
             "/v3/election/observe" => service.client = Some(Observer::new(&service.name).into()),
             "/v3/election/proclaim" | "/v3/election/resign" => {
-                let leader: Option<LeaderKey> = asked.get("leader")?;
+                let leader: Option<LeaderKey> = fields.get("leader")?;
                 let mut election =
-                    Election::resume(leader.ok_or_else(|| Refusal::new(2, "\"leader\" field must be provided"))?);
+                    Election::resume(leader.ok_or_else(|| ErrorStatus::new(2, "\"leader\" field must be provided"))?);
                 match path.ends_with("resign") {
                     true => election.resign(),
                     false => election.proclaim(&value),
                 }
                 service.client = Some(election.into());
             }
-            _ => return Err(Refusal::not_found()),
+            _ => return Err(ErrorStatus::not_found()),
         }
         Ok(service)
     }
@@ -120,14 +120,16 @@ impl Service {
             // The recipe would wait for a new auth token, which only the client can get.
             (_, Err(error)) if error.class() == crate::revision::ErrorClass::NeedsToken => Err(error.into()),
             // In etcd this error passes through an embedded client, which loses its gRPC code.
-            (Some(_), Err(error @ crate::revision::Error::LeaseNotFound)) => Err(Refusal::new(2, error.to_string())),
+            (Some(_), Err(error @ crate::revision::Error::LeaseNotFound)) => {
+                Err(ErrorStatus::new(2, error.to_string()))
+            }
             (Some(client), answer) => return client.answer(id, answer.map_err(CallFailure::Refused), now),
             (None, Ok(Response::LeaseGrant(lease))) => return self.queue(lease.id),
             (None, Ok(Response::Range(found))) => match found.kvs.first() {
                 Some(kv) => Ok(done.with("kv", kv)),
-                None => Err(Refusal::new(2, "election: no leader")),
+                None => Err(ErrorStatus::new(2, "election: no leader")),
             },
-            (None, answer) => answer.map(|_| done).map_err(Refusal::from),
+            (None, answer) => answer.map(|_| done).map_err(ErrorStatus::from),
         };
         self.next = Some(Step::Done(done.map(|done| done.text())));
     }
@@ -153,8 +155,8 @@ impl Service {
                 let line = at(self.header.revision.max(kv.mod_revision)).with("kv", &kv);
                 return Some(Step::Line(streamed(&line.text())));
             }
-            (Output::NotLeader, _) => Err(Refusal::new(2, "election: not leader")),
-            (Output::Failed(failure), _) => Err(Refusal::new(2, failure.to_string())),
+            (Output::NotLeader, _) => Err(ErrorStatus::new(2, "election: not leader")),
+            (Output::Failed(failure), _) => Err(ErrorStatus::new(2, failure.to_string())),
             (output, _) => return Some(Step::Drive(output)),
         };
         Some(Step::Done(done.map(|done| done.text())))

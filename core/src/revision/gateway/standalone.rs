@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use super::about::About;
 use super::accounts::Accounts;
 use super::fields::Fields;
-use super::refusal::Refusal;
+use super::status::ErrorStatus;
 use super::text::Served;
 use crate::revision::{Ask, Error, LeaseRevokeRequest, Output, Reply, Store, StreamId, WatchResponse};
 
@@ -18,7 +18,7 @@ pub(super) struct Standalone {
 
 impl Standalone {
     pub(super) fn new(store: Store, url: &str) -> Self {
-        let about = About::alone(&store, url);
+        let about = About::standalone(&store, url);
         Self {
             store,
             about,
@@ -46,7 +46,7 @@ impl Standalone {
                 ..WatchResponse::default()
             })),
             _ => {
-                self.store.ask_of_watches(stream, ask);
+                self.store.handle_watch_message(stream, ask);
                 None
             }
         }
@@ -62,9 +62,9 @@ impl Standalone {
             .map_err(|_| Error::PermissionDenied)
     }
 
-    fn other(&mut self, token: &str, path: &str, body: &[u8]) -> Result<String, Refusal> {
+    fn other(&mut self, token: &str, path: &str, body: &[u8]) -> Result<String, ErrorStatus> {
         match path.strip_prefix("/v3/auth/") {
-            Some("status") if self.store.config.profile.minor() < 5 => Err(Refusal::not_found()),
+            Some("status") if self.store.config.profile.minor() < 5 => Err(ErrorStatus::not_found()),
             Some(path) => Ok(self
                 .accounts
                 .serve(path, token, &Fields::read(body)?, Fields::answer(self.store.header()))?

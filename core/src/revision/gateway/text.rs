@@ -17,7 +17,7 @@ use serde_json::Value;
 use super::about::About;
 use super::fields::Fields;
 use super::limits;
-use super::refusal::Refusal;
+use super::status::ErrorStatus;
 use crate::revision::client::{Call, CallFailure};
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::message::{Compare, WatchCreateRequest, WatchResponse};
@@ -113,7 +113,7 @@ pub(super) fn streamed(message: &str) -> String {
 }
 
 /// Parses a key-value or lease request and checks its size. Returns `None` for other paths.
-pub(super) fn read_request(path: &str, body: &[u8]) -> Result<Option<Request>, Refusal> {
+pub(super) fn read_request(path: &str, body: &[u8]) -> Result<Option<Request>, ErrorStatus> {
     if body.len() > limits::MAX_TEXT {
         return Err(Error::RequestTooLarge.into());
     }
@@ -172,13 +172,13 @@ impl Store {
         Served::of(self.answer_text(&canonical(path), body, now), self.config.profile)
     }
 
-    fn answer_text(&mut self, path: &str, body: &[u8], now: u64) -> Result<String, Refusal> {
+    fn answer_text(&mut self, path: &str, body: &[u8], now: u64) -> Result<String, ErrorStatus> {
         let Some(request) = read_request(path, body)? else {
-            return About::alone(self, "http://localhost:2379").answer(self, path, body);
+            return About::standalone(self, "http://localhost:2379").answer(self, path, body);
         };
         let response = self.apply(&request, now)?;
         if matches!(response, Response::LeaseGrant(_)) {
-            self.stand_alone();
+            self.mark_standalone();
         }
         Ok(request.write_answer(&response, self.config.profile))
     }
@@ -189,10 +189,10 @@ impl Store {
     /// # Errors
     /// [`InvalidMessage`].
     pub fn serve_watch(&mut self, stream: StreamId, body: &[u8]) -> Result<(), InvalidMessage> {
-        read_watch(body).map(|ask| self.ask_of_watches(stream, &ask))
+        read_watch(body).map(|ask| self.handle_watch_message(stream, &ask))
     }
 
-    pub(super) fn ask_of_watches(&mut self, stream: StreamId, ask: &Ask) {
+    pub(super) fn handle_watch_message(&mut self, stream: StreamId, ask: &Ask) {
         match ask {
             Ask::Watch(request) => self.watch(stream, request),
             Ask::Cancel(id) => _ = self.cancel_watch(stream, *id),
@@ -233,11 +233,11 @@ impl Request {
     pub(super) fn write_answer(&self, response: &Response, profile: Profile) -> String {
         match (self, response, profile) {
             (Self::LeaseKeepAlive(_), ..) => streamed(&response.to_json()),
-            (Self::HashKv(asked), Response::HashKv(found), Profile::V3_6 | Profile::V3_7) => {
-                let revision = if asked.revision == 0 {
+            (Self::HashKv(request), Response::HashKv(found), Profile::V3_6 | Profile::V3_7) => {
+                let revision = if request.revision == 0 {
                     found.header.revision
                 } else {
-                    asked.revision
+                    request.revision
                 };
                 let answer = Fields::answer(found.header).with("hash", &found.hash);
                 answer

@@ -17,7 +17,7 @@ const MAX_IDLE: usize = 64;
 pub(super) struct Upstream {
     pub(super) proxy: Proxy,
     links: BTreeMap<LinkId, Link>,
-    of_stream: BTreeMap<StreamId, LinkId>,
+    by_stream: BTreeMap<StreamId, LinkId>,
     idle: BTreeSet<(u32, LinkId)>,
 }
 
@@ -38,7 +38,7 @@ impl Upstream {
         Self {
             proxy,
             links: BTreeMap::new(),
-            of_stream: BTreeMap::new(),
+            by_stream: BTreeMap::new(),
             idle: BTreeSet::new(),
         }
     }
@@ -53,7 +53,7 @@ impl Upstream {
                     ask: Ask::Close,
                     ..
                 } => {
-                    if let Some(&link) = self.of_stream.get(&stream) {
+                    if let Some(&link) = self.by_stream.get(&stream) {
                         self.remove(link);
                         sockets.outputs.push_back(Output::Close { link });
                     }
@@ -69,7 +69,7 @@ impl Upstream {
     }
 
     fn send(&mut self, member: u32, stream: StreamId, token: &str, ask: Ask, sockets: &mut Sockets) {
-        let known = self.of_stream.get(&stream).copied();
+        let known = self.by_stream.get(&stream).copied();
         let on_stream = |path, line: &str| match known {
             Some(_) => http::chunk(line),
             None => [http::request(path, token, None), http::chunk(line)].concat(),
@@ -90,7 +90,7 @@ impl Upstream {
         };
         let id = known.or_else(idle).unwrap_or_else(|| sockets.connect(member));
         self.idle.remove(&(member, id));
-        self.of_stream.insert(stream, id);
+        self.by_stream.insert(stream, id);
         let link = self.links.entry(id).or_insert_with(|| Link {
             member,
             unsent: Some(Vec::new()),
@@ -110,7 +110,7 @@ impl Upstream {
     }
 
     pub(super) fn received(&mut self, id: LinkId, bytes: &[u8], now: u64, sockets: &mut Sockets) {
-        if !self.read(id, bytes, now).is_ok_and(|stays| stays) {
+        if !self.read(id, bytes, now).is_ok_and(|keep_open| keep_open) {
             self.closed(id, now);
             sockets.outputs.push_back(Output::Close { link: id });
         }
@@ -145,7 +145,7 @@ impl Upstream {
                         reply(ask, link.head.status, &core::mem::take(&mut link.body).bytes),
                         now,
                     );
-                    self.of_stream.remove(stream);
+                    self.by_stream.remove(stream);
                     link.carries = None;
                     self.idle.insert((link.member, id));
                     return Ok(!link.head.closes && self.idle.len() <= MAX_IDLE && link.reader.unread() == 0);
@@ -171,14 +171,14 @@ impl Upstream {
         let link = self.links.remove(&id)?;
         self.idle.remove(&(link.member, id));
         if let Some((stream, _)) = &link.carries {
-            self.of_stream.remove(stream);
+            self.by_stream.remove(stream);
         }
         Some(link)
     }
 }
 
 fn reply(ask: &Ask, status: u16, body: &[u8]) -> Reply {
-    let as_it_is = || Reply::Other {
+    let verbatim = || Reply::Other {
         status,
         body: String::from_utf8_lossy(body).into(),
     };
@@ -187,9 +187,9 @@ fn reply(ask: &Ask, status: u16, body: &[u8]) -> Reply {
         Ask::Call(request) => match request.read_result(body) {
             Ok(answer) => Reply::Answer(answer),
             // The member's etcd version does not have this path.
-            Err(_) if status == 404 => as_it_is(),
+            Err(_) if status == 404 => verbatim(),
             Err(_) => Reply::Lost,
         },
-        _ => as_it_is(),
+        _ => verbatim(),
     }
 }

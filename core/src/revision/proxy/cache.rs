@@ -9,8 +9,8 @@ use crate::revision::range::contains;
 use crate::revision::{RangeRequest, RangeResponse, Request, RequestOp};
 
 /// The maximum number of cached responses, and the maximum size of each in bytes.
-const ANSWERS: usize = 1_024;
-const BYTES: usize = 64 << 10;
+const MAX_ENTRIES: usize = 1_024;
+const MAX_ENTRY_BYTES: usize = 64 << 10;
 
 #[pinned("Cache entries written")]
 #[derive(Clone, Debug, Default)]
@@ -44,9 +44,9 @@ impl Cache {
             .iter()
             .map(|kv| kv.key.len() + kv.value.len() + 64)
             .sum();
-        if bytes + entry.request.key.len() <= BYTES && entry.response.header.revision >= self.written {
+        if bytes + entry.request.key.len() <= MAX_ENTRY_BYTES && entry.response.header.revision >= self.written {
             self.entries.push_front(entry);
-            self.entries.truncate(ANSWERS);
+            self.entries.truncate(MAX_ENTRIES);
         }
     }
 

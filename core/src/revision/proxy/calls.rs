@@ -17,7 +17,7 @@ pub(super) struct Calls {
     /// The pending calls on each upstream stream, oldest first.
     waiting: BTreeMap<StreamId, VecDeque<Call>>,
     /// The shared keep-alive stream of each auth token.
-    keeping: BTreeMap<String, StreamId>,
+    keep_alive_streams: BTreeMap<String, StreamId>,
 }
 
 #[pinned("Call client ask tries since")]
@@ -38,7 +38,7 @@ impl Call {
         }
     }
 
-    fn can_be_repeated(&self) -> bool {
+    fn is_idempotent(&self) -> bool {
         use Request::{HashKv, LeaseKeepAlive, LeaseLeases, LeaseTimeToLive, Range};
         matches!(
             self.ask,
@@ -53,7 +53,7 @@ impl Proxy {
             && request.serializable
             && let Some(known) = self.cache.get(token, request, self.now)
         {
-            return self.tell(client, Reply::Answer(Ok(Response::Range(known.clone()))));
+            return self.send_reply(client, Reply::Answer(Ok(Response::Range(known.clone()))));
         }
         let since = self.header.revision;
         self.forward(
@@ -68,33 +68,33 @@ impl Proxy {
     }
 
     fn forward(&mut self, token: &str, mut call: Call) {
-        let shared = call.lease().and(self.calls.keeping.get(token)).copied();
+        let shared = call.lease().and(self.calls.keep_alive_streams.get(token)).copied();
         let stream = shared.unwrap_or_else(|| self.open(token, None));
         if call.lease().is_some() {
-            self.calls.keeping.insert(token.into(), stream);
+            self.calls.keep_alive_streams.insert(token.into(), stream);
         }
         call.tries += 1;
         self.send(stream, call.ask.clone());
         let waiting = self.calls.waiting.entry(stream).or_default();
         waiting.push_back(call);
         if waiting.len() == 1 {
-            self.wait(stream, self.config.timeout_ms);
+            self.set_timeout(stream, self.config.timeout_ms);
         }
     }
 
-    pub(super) fn answered(&mut self, stream: StreamId, reply: Reply) {
+    pub(super) fn handle_call_reply(&mut self, stream: StreamId, reply: Reply) {
         let (Some(upstream), Some(mut waiting)) = (self.upstreams.get(&stream), self.calls.waiting.remove(&stream))
         else {
             return;
         };
         let token = upstream.token.clone();
-        let is_shared = self.calls.keeping.get(&token) == Some(&stream);
+        let is_shared = self.calls.keep_alive_streams.get(&token) == Some(&stream);
         if let (true, Reply::Answer(Ok(Response::LeaseKeepAlive(kept)))) = (is_shared, &reply) {
-            let place = waiting.iter().position(|call| call.lease() == Some(kept.id));
-            if let Some(call) = place.and_then(|place| waiting.remove(place)) {
-                self.tell(call.client, reply);
+            let index = waiting.iter().position(|call| call.lease() == Some(kept.id));
+            if let Some(call) = index.and_then(|index| waiting.remove(index)) {
+                self.send_reply(call.client, reply);
             }
-            self.wait(
+            self.set_timeout(
                 stream,
                 if waiting.is_empty() {
                     IDLE_MS
@@ -112,14 +112,14 @@ impl Proxy {
             Reply::Lost | Reply::News(_) => Some(Error::TimeoutDueToConnectionLost),
         };
         if failure.is_some() && !waiting.is_empty() {
-            self.turn_from(stream);
+            self.fail_over(stream);
         }
         if is_shared {
-            self.calls.keeping.remove(&token);
+            self.calls.keep_alive_streams.remove(&token);
         }
         match is_shared || reply == Reply::Lost {
             true => self.close(stream),
-            false => self.forget(stream),
+            false => self.remove_upstream(stream),
         }
         let Some(failure) = failure else {
             if let Some(call) = waiting.pop_front() {
@@ -129,7 +129,7 @@ impl Proxy {
             return waiting.into_iter().for_each(|call| self.forward(&token, call));
         };
         for call in waiting {
-            match (call.can_be_repeated() || reply == Reply::Unreachable) && call.tries < self.config.members {
+            match (call.is_idempotent() || reply == Reply::Unreachable) && call.tries < self.config.members {
                 true => self.forward(&token, call),
                 false => self.finish(&token, call, Reply::Answer(Err(failure))),
             }
@@ -139,14 +139,14 @@ impl Proxy {
     fn finish(&mut self, token: &str, call: Call, reply: Reply) {
         if let Ask::Call(request) = call.ask {
             if let Reply::Answer(Ok(response)) = &reply {
-                self.learn(token, &request, response, call.since);
+                self.observe_response(token, &request, response, call.since);
             }
             self.cache.invalidate(&request, self.header.revision);
         }
-        self.tell(call.client, reply);
+        self.send_reply(call.client, reply);
     }
 
-    fn learn(&mut self, token: &str, request: &Request, response: &Response, since: i64) {
+    fn observe_response(&mut self, token: &str, request: &Request, response: &Response, since: i64) {
         let header = response.header();
         match (request, response) {
             (Request::Range(request), Response::Range(response)) if request.serializable => self.cache.put(Entry {
@@ -157,10 +157,10 @@ impl Proxy {
             }),
             // These are linearizable, so a lower revision means that the history was replaced.
             (Request::Range(_) | Request::Put(_) | Request::DeleteRange(_), _) if header.revision < since => {
-                self.begin_anew();
+                self.reset_history();
             }
             _ => {}
         }
-        self.note(header);
+        self.observe_header(header);
     }
 }

@@ -6,21 +6,21 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Proxy;
-use super::watchers::Name;
+use super::watchers::WatchKey;
 use crate::hash::pinned;
 use crate::revision::{Ask, Event, ResponseHeader, StreamId, WatchCreateRequest, WatchResponse};
 
 /// The number of events that a feed keeps for watches that join late.
 const WINDOW: usize = 1_000;
 /// The delay in milliseconds before a feed tries the next member, per consecutive failure.
-const AGAIN_MS: u64 = 100;
+const RETRY_MS: u64 = 100;
 
 #[pinned("Feeds all of")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Feeds {
     pub(super) all: BTreeMap<u64, Feed>,
     /// The feed IDs of each subject, oldest first.
-    of: BTreeMap<Subject, BTreeSet<u64>>,
+    by_subject: BTreeMap<Subject, BTreeSet<u64>>,
 }
 
 /// The auth token and key range that watches must have in common to share a feed.
@@ -39,7 +39,7 @@ enum Phase {
     Opening,
     Live,
     /// A progress request is pending.
-    Asked,
+    Probing,
 }
 
 #[pinned("Feed subject stream phase watchers window from next created reached claim opened_at failures")]
@@ -48,7 +48,7 @@ pub(super) struct Feed {
     subject: Subject,
     stream: StreamId,
     phase: Phase,
-    watchers: BTreeSet<Name>,
+    watchers: BTreeSet<WatchKey>,
     /// All events with revisions in `from..next`. For a feed that starts at the current revision, both are 0 until the
     /// member reports that revision.
     pub(super) window: VecDeque<Event>,
@@ -59,7 +59,7 @@ pub(super) struct Feed {
     /// A revision that the cluster is known to have reached.
     reached: i64,
     /// The revision and time of a progress notification that is not trusted yet.
-    claim: Option<(i64, u64)>,
+    unconfirmed_progress: Option<(i64, u64)>,
     /// The value of `next` when the stream was opened. Earlier events are duplicates.
     opened_at: i64,
     failures: u32,
@@ -74,7 +74,7 @@ impl Feed {
         }
     }
 
-    fn take(&mut self, events: &[Event]) {
+    fn append(&mut self, events: &[Event]) {
         self.window.extend(events.iter().cloned());
         if let Some(last) = events.last() {
             self.reached = self.reached.max(last.kv.mod_revision);
@@ -95,10 +95,10 @@ impl Feed {
 
 impl Proxy {
     /// Attaches a watch that starts at revision `start` to a suitable feed, creating one if needed.
-    pub(super) fn join(&mut self, name: Name, subject: &Subject, start: i64) {
+    pub(super) fn join(&mut self, name: WatchKey, subject: &Subject, start: i64) {
         let id = self
             .find_feed(subject, start, u64::MAX)
-            .unwrap_or_else(|| self.make_feed(subject, start));
+            .unwrap_or_else(|| self.create_feed(subject, start));
         self.feeds
             .all
             .entry(id)
@@ -116,11 +116,16 @@ impl Proxy {
                 .get(id)
                 .is_some_and(|feed| feed.serves(start, self.header.revision))
         };
-        self.feeds.of.get(subject)?.range(..older_than).copied().find(serves)
+        self.feeds
+            .by_subject
+            .get(subject)?
+            .range(..older_than)
+            .copied()
+            .find(serves)
     }
 
-    fn make_feed(&mut self, subject: &Subject, start: i64) -> u64 {
-        let id = self.number();
+    fn create_feed(&mut self, subject: &Subject, start: i64) -> u64 {
+        let id = self.next_id();
         let feed = Feed {
             subject: subject.clone(),
             stream: self.open(&subject.token, Some(id)),
@@ -131,12 +136,12 @@ impl Proxy {
             next: start,
             created: None,
             reached: 0,
-            claim: None,
+            unconfirmed_progress: None,
             opened_at: start,
             failures: 0,
         };
         self.feeds.all.insert(id, feed);
-        self.feeds.of.entry(subject.clone()).or_default().insert(id);
+        self.feeds.by_subject.entry(subject.clone()).or_default().insert(id);
         self.open_feed(id);
         id
     }
@@ -145,7 +150,7 @@ impl Proxy {
         let Some(feed) = self.feeds.all.get_mut(&id) else {
             return;
         };
-        (feed.phase, feed.claim, feed.opened_at) = (Phase::Opening, None, feed.next);
+        (feed.phase, feed.unconfirmed_progress, feed.opened_at) = (Phase::Opening, None, feed.next);
         let request = WatchCreateRequest {
             key: feed.subject.key.clone(),
             range_end: feed.subject.range_end.clone(),
@@ -157,10 +162,10 @@ impl Proxy {
         };
         let stream = feed.stream;
         self.send(stream, Ask::Watch(request));
-        self.wait(stream, self.config.timeout_ms);
+        self.set_timeout(stream, self.config.timeout_ms);
     }
 
-    pub(super) fn leave(&mut self, id: u64, name: Name) {
+    pub(super) fn leave(&mut self, id: u64, name: WatchKey) {
         if self
             .feeds
             .all
@@ -175,25 +180,25 @@ impl Proxy {
         let feed = self.feeds.all.remove(&id)?;
         if self
             .feeds
-            .of
+            .by_subject
             .get_mut(&feed.subject)
             .is_some_and(|ids| ids.remove(&id) && ids.is_empty())
         {
-            self.feeds.of.remove(&feed.subject);
+            self.feeds.by_subject.remove(&feed.subject);
         }
         self.close(feed.stream);
         Some(feed)
     }
 
-    pub(super) fn fed(&mut self, id: u64, mut news: WatchResponse) {
-        if news.canceled {
-            return self.dissolve(id, Some(&news));
+    pub(super) fn handle_feed_response(&mut self, id: u64, mut response: WatchResponse) {
+        if response.canceled {
+            return self.reassign_watches(id, Some(&response));
         }
         let Some(feed) = self.feeds.all.get_mut(&id) else {
             return;
         };
-        let (header, is_progress) = (news.header, !news.created && news.events.is_empty());
-        if news.created {
+        let (header, is_progress) = (response.header, !response.created && response.events.is_empty());
+        if response.created {
             // This member may just be lagging. If all members are, the history was replaced.
             if feed.created.is_some_and(|first| first.cluster_id != header.cluster_id) || header.revision < feed.reached
             {
@@ -207,20 +212,23 @@ impl Proxy {
         } else if is_progress {
             // Before 3.4.25 and 3.5.8, progress can overtake events (etcd-io/etcd#15220). Trust it only after the
             // events have had time to arrive.
-            if let Some((revision, _)) = feed.claim.take_if(|(_, at)| self.now - *at >= self.config.timeout_ms) {
+            if let Some((revision, _)) = feed
+                .unconfirmed_progress
+                .take_if(|(_, at)| self.now - *at >= self.config.timeout_ms)
+            {
                 feed.next = feed.next.max(revision.saturating_add(1));
             }
-            feed.claim.get_or_insert((header.revision, self.now));
+            feed.unconfirmed_progress.get_or_insert((header.revision, self.now));
         }
-        news.events.retain(|event| event.kv.mod_revision >= feed.opened_at);
-        feed.take(&news.events);
+        response.events.retain(|event| event.kv.mod_revision >= feed.opened_at);
+        feed.append(&response.events);
         (feed.phase, feed.failures) = (Phase::Live, 0);
         let (stream, watchers) = (feed.stream, feed.watchers.clone());
-        self.wait(stream, self.config.timeout_ms);
-        self.note(header);
+        self.set_timeout(stream, self.config.timeout_ms);
+        self.observe_header(header);
         for name in watchers {
             match is_progress {
-                true => self.tell_progress(name, &news),
+                true => self.forward_progress(name, &response),
                 false => self.serve(name),
             }
         }
@@ -232,19 +240,20 @@ impl Proxy {
             .get(&id)
             .is_some_and(|feed| self.find_feed(&feed.subject, feed.next, id).is_some())
         {
-            self.dissolve(id, None);
+            self.reassign_watches(id, None);
         }
     }
 
-    /// Removes a feed and moves its watches to other feeds, except those that the member's cancellation, `verdict`,
-    /// applies to.
-    fn dissolve(&mut self, id: u64, verdict: Option<&WatchResponse>) {
+    /// Removes a feed and moves its watches to other feeds, except those that the member's `cancellation` applies to.
+    fn reassign_watches(&mut self, id: u64, cancellation: Option<&WatchResponse>) {
         let Some(feed) = self.remove_feed(id) else { return };
         for &name in &feed.watchers {
             let next = self.watcher(name).map_or(0, |watcher| watcher.next.max(feed.next));
-            match verdict {
-                Some(news) if news.compact_revision <= 0 || next <= news.compact_revision.max(feed.next) => {
-                    self.end_watch(name, news.clone());
+            match cancellation {
+                Some(response)
+                    if response.compact_revision <= 0 || next <= response.compact_revision.max(feed.next) =>
+                {
+                    self.end_watch(name, response.clone());
                 }
                 _ => self.join(name, &feed.subject, next),
             }
@@ -253,14 +262,14 @@ impl Proxy {
 
     pub(super) fn probe(&mut self, id: u64) {
         if let Some(feed) = self.feeds.all.get_mut(&id).filter(|feed| feed.phase == Phase::Live) {
-            feed.phase = Phase::Asked;
+            feed.phase = Phase::Probing;
             let stream = feed.stream;
             self.send(stream, Ask::Progress);
-            self.wait(stream, self.config.timeout_ms);
+            self.set_timeout(stream, self.config.timeout_ms);
         }
     }
 
-    pub(super) fn feed_is_quiet(&mut self, id: u64) {
+    pub(super) fn handle_feed_timeout(&mut self, id: u64) {
         match self.feeds.all.get(&id).map(|feed| feed.phase) {
             Some(Phase::Down) => self.open_feed(id),
             Some(Phase::Live) => self.probe(id),
@@ -275,10 +284,10 @@ impl Proxy {
         };
         (feed.phase, feed.failures) = (Phase::Down, feed.failures + 1);
         let (lost, failures, token) = (feed.stream, feed.failures, feed.subject.token.clone());
-        self.turn_from(lost);
+        self.fail_over(lost);
         if failures > self.config.members.saturating_mul(2) {
             for (stream, _) in self.remove_feed(id).into_iter().flat_map(|feed| feed.watchers) {
-                self.lose_client(stream);
+                self.disconnect_client(stream);
             }
             // Later responses may come from a different history.
             self.header = ResponseHeader::default();
@@ -286,7 +295,7 @@ impl Proxy {
         }
         self.close(lost);
         let stream = self.open(&token, Some(id));
-        self.wait(stream, AGAIN_MS * u64::from(failures));
+        self.set_timeout(stream, RETRY_MS * u64::from(failures));
         self.feeds.all.entry(id).and_modify(|feed| feed.stream = stream);
     }
 }

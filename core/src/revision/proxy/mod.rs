@@ -92,7 +92,7 @@ pub struct Proxy {
     member: u32,
     /// The header with the highest revision seen so far.
     header: ResponseHeader,
-    last_number: u64,
+    last_id: u64,
     upstreams: BTreeMap<StreamId, Upstream>,
     /// The deadline of each upstream stream.
     deadlines: BTreeSet<(u64, StreamId)>,
@@ -124,7 +124,7 @@ impl Proxy {
             now: 0,
             member: 0,
             header: ResponseHeader::default(),
-            last_number: 0,
+            last_id: 0,
             upstreams: BTreeMap::new(),
             deadlines: BTreeSet::new(),
             calls: calls::Calls::default(),
@@ -145,9 +145,9 @@ impl Proxy {
             Ask::Watch(request) => self.watch(stream, token, request),
             Ask::Cancel(id) => self.cancel(stream, id),
             Ask::Progress => self.request_progress(stream),
-            Ask::Close => self.forget_client(stream),
+            Ask::Close => self.remove_client(stream),
         }
-        self.make_watches();
+        self.create_watches();
     }
 
     /// Handles a member's message on a stream opened by [`Output::Ask`]. Messages on closed streams are ignored.
@@ -155,11 +155,11 @@ impl Proxy {
         self.now = self.now.max(now);
         match (self.upstreams.get(&stream).map(|upstream| upstream.feed), reply) {
             (None, _) => {}
-            (Some(None), reply) => self.answered(stream, reply),
-            (Some(Some(feed)), Reply::News(news)) => self.fed(feed, news),
+            (Some(None), reply) => self.handle_call_reply(stream, reply),
+            (Some(Some(feed)), Reply::News(response)) => self.handle_feed_response(feed, response),
             (Some(Some(feed)), _) => self.feed_lost(feed),
         }
-        self.make_watches();
+        self.create_watches();
     }
 
     /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
@@ -168,8 +168,8 @@ impl Proxy {
         let due = self.deadlines.range(..=(self.now, StreamId::MAX));
         for (_, stream) in due.copied().collect::<Vec<_>>() {
             match self.upstreams.get(&stream).map(|upstream| upstream.feed) {
-                Some(Some(feed)) => self.feed_is_quiet(feed),
-                Some(None) => self.answered(stream, Reply::Lost),
+                Some(Some(feed)) => self.handle_feed_timeout(feed),
+                Some(None) => self.handle_call_reply(stream, Reply::Lost),
                 None => {}
             }
         }
@@ -195,13 +195,13 @@ impl Proxy {
         crate::hash::of_text(self)
     }
 
-    fn number(&mut self) -> u64 {
-        self.last_number += 1;
-        self.last_number
+    fn next_id(&mut self) -> u64 {
+        self.last_id += 1;
+        self.last_id
     }
 
     fn open(&mut self, token: &str, feed: Option<u64>) -> StreamId {
-        let (stream, member, token) = (self.number(), self.member, token.into());
+        let (stream, member, token) = (self.next_id(), self.member, token.into());
         self.upstreams.insert(
             stream,
             Upstream {
@@ -211,11 +211,11 @@ impl Proxy {
                 feed,
             },
         );
-        self.wait(stream, self.config.timeout_ms);
+        self.set_timeout(stream, self.config.timeout_ms);
         stream
     }
 
-    fn wait(&mut self, stream: StreamId, milliseconds: u64) {
+    fn set_timeout(&mut self, stream: StreamId, milliseconds: u64) {
         if let Some(upstream) = self.upstreams.get_mut(&stream) {
             self.deadlines.remove(&(upstream.deadline, stream));
             upstream.deadline = self.now.saturating_add(milliseconds.max(1));
@@ -234,11 +234,11 @@ impl Proxy {
         }
     }
 
-    fn tell(&mut self, stream: StreamId, reply: Reply) {
+    fn send_reply(&mut self, stream: StreamId, reply: Reply) {
         self.outputs.push_back(Output::Reply { stream, reply });
     }
 
-    fn forget(&mut self, stream: StreamId) {
+    fn remove_upstream(&mut self, stream: StreamId) {
         if let Some(upstream) = self.upstreams.remove(&stream) {
             self.deadlines.remove(&(upstream.deadline, stream));
         }
@@ -246,11 +246,11 @@ impl Proxy {
 
     fn close(&mut self, stream: StreamId) {
         self.send(stream, Ask::Close);
-        self.forget(stream);
+        self.remove_upstream(stream);
     }
 
     /// Fails over from the member of `stream`. If several of its streams fail, only the first causes a failover.
-    fn turn_from(&mut self, stream: StreamId) {
+    fn fail_over(&mut self, stream: StreamId) {
         if self
             .upstreams
             .get(&stream)
@@ -260,16 +260,16 @@ impl Proxy {
         }
     }
 
-    fn note(&mut self, header: ResponseHeader) {
+    fn observe_header(&mut self, header: ResponseHeader) {
         if header.revision >= self.header.revision {
             self.header = header;
         }
     }
 
     /// Disconnects all watch clients and clears the cache, after the cluster was restored or replaced.
-    fn begin_anew(&mut self) {
+    fn reset_history(&mut self) {
         while let Some(&stream) = self.clients.keys().next() {
-            self.lose_client(stream);
+            self.disconnect_client(stream);
         }
         (self.header, self.cache) = Default::default();
     }

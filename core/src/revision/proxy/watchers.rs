@@ -11,7 +11,7 @@ use crate::revision::{
 };
 
 /// A client's stream ID, and the ID of a watch on that stream.
-pub(super) type Name = (StreamId, i64);
+pub(super) type WatchKey = (StreamId, i64);
 
 #[pinned("Client watchers next_id queue unconfirmed asks_progress")]
 #[derive(Clone, Debug, Default)]
@@ -21,7 +21,7 @@ pub(super) struct Client {
     /// Watches that wait for the previous one to be confirmed: clients match confirmations to requests by order.
     queue: alloc::collections::VecDeque<(Subject, WatchCreateRequest)>,
     unconfirmed: Option<i64>,
-    asks_progress: bool,
+    progress_requested: bool,
 }
 
 #[pinned("Watcher request feed next progress")]
@@ -36,7 +36,7 @@ pub(super) struct Watcher {
 }
 
 impl Watcher {
-    fn sees(&self, event: &Event) -> Option<Event> {
+    fn filter_event(&self, event: &Event) -> Option<Event> {
         let filter = match event.kind {
             EventType::Put => WatchFilter::NoPut,
             EventType::Delete => WatchFilter::NoDelete,
@@ -48,7 +48,7 @@ impl Watcher {
 }
 
 impl Proxy {
-    pub(super) fn watcher(&mut self, (stream, id): Name) -> Option<&mut Watcher> {
+    pub(super) fn watcher(&mut self, (stream, id): WatchKey) -> Option<&mut Watcher> {
         self.clients.get_mut(&stream)?.watchers.get_mut(&id)
     }
 
@@ -67,7 +67,7 @@ impl Proxy {
     }
 
     /// Creates the next queued watch of each ready client.
-    pub(super) fn make_watches(&mut self) {
+    pub(super) fn create_watches(&mut self) {
         while let Some(stream) = self.ready.pop() {
             let Some(client) = self
                 .clients
@@ -87,11 +87,11 @@ impl Proxy {
                 client.next_id = id + 1;
             } else if client.watchers.contains_key(&id) {
                 let cancel_reason = "mvcc: duplicate watch ID provided on the WatchStream".into();
-                self.refuse(
+                self.reject(
                     stream,
                     WatchResponse {
                         cancel_reason,
-                        ..self.news(-1)
+                        ..self.watch_response(-1)
                     },
                 );
                 continue;
@@ -110,7 +110,7 @@ impl Proxy {
         }
     }
 
-    fn news(&self, watch_id: i64) -> WatchResponse {
+    fn watch_response(&self, watch_id: i64) -> WatchResponse {
         WatchResponse {
             header: self.header,
             watch_id,
@@ -118,21 +118,21 @@ impl Proxy {
         }
     }
 
-    fn refuse(&mut self, stream: StreamId, news: WatchResponse) {
-        self.tell(
+    fn reject(&mut self, stream: StreamId, response: WatchResponse) {
+        self.send_reply(
             stream,
             Reply::News(WatchResponse {
                 watch_id: -1,
                 created: true,
                 canceled: true,
-                ..news
+                ..response
             }),
         );
         self.ready.push(stream);
     }
 
     /// Sends a watch its confirmation, if that is pending, and the new events of its feed.
-    pub(super) fn serve(&mut self, (stream, id): Name) {
+    pub(super) fn serve(&mut self, (stream, id): WatchKey) {
         let Some(client) = self.clients.get_mut(&stream) else {
             return;
         };
@@ -149,7 +149,7 @@ impl Proxy {
             feed.window
                 .partition_point(|event| event.kv.mod_revision < watcher.next)..,
         );
-        let events: Vec<Event> = new.clone().filter_map(|event| watcher.sees(event)).collect();
+        let events: Vec<Event> = new.clone().filter_map(|event| watcher.filter_event(event)).collect();
         if let Some(last) = new.last() {
             watcher.next = last.kv.mod_revision.saturating_add(1);
         }
@@ -158,22 +158,22 @@ impl Proxy {
             ..self.header
         };
         if client.unconfirmed.take_if(|unconfirmed| *unconfirmed == id).is_some() {
-            self.tell(
+            self.send_reply(
                 stream,
                 Reply::News(WatchResponse {
                     created: true,
-                    ..self.news(id)
+                    ..self.watch_response(id)
                 }),
             );
             self.ready.push(stream);
         }
         if !events.is_empty() {
-            self.tell(
+            self.send_reply(
                 stream,
                 Reply::News(WatchResponse {
                     header,
                     events,
-                    ..self.news(id)
+                    ..self.watch_response(id)
                 }),
             );
         }
@@ -183,7 +183,7 @@ impl Proxy {
         let Some(client) = self.clients.get_mut(&stream) else {
             return;
         };
-        client.asks_progress = true;
+        client.progress_requested = true;
         let waiting = client.watchers.values().filter(|watcher| watcher.progress.is_none());
         for feed in waiting.map(|watcher| watcher.feed).collect::<Vec<_>>() {
             self.probe(feed);
@@ -191,11 +191,11 @@ impl Proxy {
     }
 
     /// Forwards a feed's progress notification to a watch. A stream's progress is the minimum over its watches.
-    pub(super) fn tell_progress(&mut self, (stream, id): Name, news: &WatchResponse) {
+    pub(super) fn forward_progress(&mut self, (stream, id): WatchKey, response: &WatchResponse) {
         let Some(client) = self.clients.get_mut(&stream) else {
             return;
         };
-        let revision = news.header.revision;
+        let revision = response.header.revision;
         let Some(watcher) = client
             .watchers
             .get_mut(&id)
@@ -203,43 +203,43 @@ impl Proxy {
         else {
             return;
         };
-        watcher.progress = client.asks_progress.then_some(revision);
-        let is_notified = news.watch_id != -1 && watcher.request.progress_notify;
+        watcher.progress = client.progress_requested.then_some(revision);
+        let is_notified = response.watch_id != -1 && watcher.request.progress_notify;
         let least = client
             .watchers
             .values()
             .rev()
             .try_fold(revision, |least, watcher| Some(least.min(watcher.progress?)));
         if let Some(revision) = least {
-            client.asks_progress = false;
+            client.progress_requested = false;
             client.watchers.values_mut().for_each(|watcher| watcher.progress = None);
             let header = ResponseHeader {
                 revision,
-                ..news.header
+                ..response.header
             };
-            self.tell(
+            self.send_reply(
                 stream,
                 Reply::News(WatchResponse {
                     header,
-                    ..self.news(-1)
+                    ..self.watch_response(-1)
                 }),
             );
         } else if is_notified {
-            self.tell(
+            self.send_reply(
                 stream,
                 Reply::News(WatchResponse {
                     watch_id: id,
-                    ..news.clone()
+                    ..response.clone()
                 }),
             );
         }
     }
 
     pub(super) fn cancel(&mut self, stream: StreamId, id: i64) {
-        self.end_watch((stream, id), self.news(id));
+        self.end_watch((stream, id), self.watch_response(id));
     }
 
-    pub(super) fn end_watch(&mut self, (stream, id): Name, news: WatchResponse) {
+    pub(super) fn end_watch(&mut self, (stream, id): WatchKey, response: WatchResponse) {
         let Some(client) = self.clients.get_mut(&stream) else {
             return;
         };
@@ -247,21 +247,21 @@ impl Proxy {
             return;
         };
         match client.unconfirmed.take_if(|unconfirmed| *unconfirmed == id) {
-            Some(_) => self.refuse(stream, news),
-            None => self.tell(
+            Some(_) => self.reject(stream, response),
+            None => self.send_reply(
                 stream,
                 Reply::News(WatchResponse {
                     watch_id: id,
                     created: false,
                     canceled: true,
-                    ..news
+                    ..response
                 }),
             ),
         }
         self.leave(watcher.feed, (stream, id));
     }
 
-    pub(super) fn forget_client(&mut self, stream: StreamId) {
+    pub(super) fn remove_client(&mut self, stream: StreamId) {
         for (id, watcher) in self
             .clients
             .remove(&stream)
@@ -272,10 +272,10 @@ impl Proxy {
         }
     }
 
-    pub(super) fn lose_client(&mut self, stream: StreamId) {
+    pub(super) fn disconnect_client(&mut self, stream: StreamId) {
         if self.clients.contains_key(&stream) {
-            self.forget_client(stream);
-            self.tell(stream, Reply::Lost);
+            self.remove_client(stream);
+            self.send_reply(stream, Reply::Lost);
         }
     }
 }

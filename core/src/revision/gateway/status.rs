@@ -9,12 +9,12 @@ use crate::revision::{AuthError, Error, Profile};
 
 /// A gRPC error status.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Refusal {
+pub(super) struct ErrorStatus {
     code: u32,
     pub(super) message: String,
 }
 
-impl Refusal {
+impl ErrorStatus {
     pub(super) fn new(code: u32, message: impl Into<String>) -> Self {
         let message = message.into();
         Self { code, message }
@@ -52,19 +52,19 @@ impl Refusal {
     }
 }
 
-impl From<Error> for Refusal {
+impl From<Error> for ErrorStatus {
     fn from(error: Error) -> Self {
         Self::new(error.grpc_code(), error.to_string())
     }
 }
 
-impl From<InvalidMessage> for Refusal {
+impl From<InvalidMessage> for ErrorStatus {
     fn from(error: InvalidMessage) -> Self {
         Self::new(3, error.to_string())
     }
 }
 
-impl From<AuthError> for Refusal {
+impl From<AuthError> for ErrorStatus {
     fn from(error: AuthError) -> Self {
         let code = match error {
             AuthError::PermissionDenied => 7,
@@ -76,7 +76,7 @@ impl From<AuthError> for Refusal {
 }
 
 impl Served {
-    pub(super) fn of(answer: Result<String, Refusal>, profile: Profile) -> Self {
-        answer.map_or_else(|refusal| refusal.served(profile), |body| Self { status: 200, body })
+    pub(super) fn of(answer: Result<String, ErrorStatus>, profile: Profile) -> Self {
+        answer.map_or_else(|status| status.served(profile), |body| Self { status: 200, body })
     }
 }

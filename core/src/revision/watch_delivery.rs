@@ -21,7 +21,7 @@ impl Store {
             // An empty key means the smallest possible key, not all keys.
             request.key.push(0);
         }
-        let refused = match End::new(&request.range_end) {
+        let rejection = match End::new(&request.range_end) {
             _ if request.start_revision < 0 && self.config.profile != Profile::V3_4 => {
                 Some(Error::Compacted.to_string())
             }
@@ -31,8 +31,8 @@ impl Store {
             }
             _ => None,
         };
-        if let Some(cancel_reason) = refused {
-            return self.answer(
+        if let Some(cancel_reason) = rejection {
+            return self.emit(
                 stream,
                 WatchResponse {
                     watch_id: -1,
@@ -56,7 +56,7 @@ impl Store {
             // Events that are still pending for other watches precede this watch's start.
             self.watches.set_synced(watch);
         }
-        self.answer(
+        self.emit(
             stream,
             WatchResponse {
                 created: true,
@@ -71,7 +71,7 @@ impl Store {
             return false;
         };
         self.watches.remove(watch);
-        self.answer(
+        self.emit(
             stream,
             WatchResponse {
                 canceled: true,
@@ -86,10 +86,10 @@ impl Store {
         for watch in self.watches.of_stream(stream) {
             self.watches.remove(watch);
         }
-        self.watches.forget_stream(stream);
+        self.watches.remove_stream(stream);
         self.progress.remove(&stream);
-        let of_others = |output: &Output| !matches!(output, Output::News { stream: of, .. } if *of == stream);
-        self.outputs.retain(of_others);
+        let is_other_stream = |output: &Output| !matches!(output, Output::News { stream: of, .. } if *of == stream);
+        self.outputs.retain(is_other_stream);
     }
 
     /// Pauses a stream, for backpressure. Its watches keep their positions, and cost nothing until
@@ -97,7 +97,7 @@ impl Store {
     pub fn pause_stream(&mut self, stream: StreamId) {
         self.watches.paused.insert(stream);
         for watch in self.watches.of_stream(stream) {
-            self.watches.set_behind(watch, self.told + 1);
+            self.watches.set_unsynced(watch, self.notified + 1);
         }
     }
 
@@ -120,20 +120,20 @@ impl Store {
             if let Some(output) = self.outputs.pop_front() {
                 return Some(output);
             }
-            if self.told < self.revision {
-                self.tell();
-            } else if let Some(watch) = self.watches.next_behind() {
+            if self.notified < self.revision {
+                self.notify_synced();
+            } else if let Some(watch) = self.watches.next_unsynced() {
                 self.catch_up(watch);
             } else {
                 let stream = self.progress.pop_first()?;
                 let watches = self.watches.of_stream(stream);
-                let nobody = watches.is_empty() && self.config.profile != Profile::V3_4;
-                if !nobody
+                let has_no_watches = watches.is_empty() && self.config.profile != Profile::V3_4;
+                if !has_no_watches
                     && watches
                         .iter()
                         .all(|watch| self.watches.get(*watch).is_at(self.revision))
                 {
-                    self.answer(stream, self.watch_response(-1));
+                    self.emit(stream, self.watch_response(-1));
                 }
             }
         }
@@ -154,19 +154,19 @@ impl Store {
         }
     }
 
-    pub(super) fn answer(&mut self, stream: StreamId, response: WatchResponse) {
+    pub(super) fn emit(&mut self, stream: StreamId, response: WatchResponse) {
         self.outputs.push_back(Output::News { stream, response });
     }
 
     /// Sends the synced watches the next revision that has events for any of them.
-    fn tell(&mut self) {
+    fn notify_synced(&mut self) {
         // Pairs of watch and version, in log order for each watch.
-        let mut news: Vec<(Slot, Slot)> = Vec::new();
+        let mut matches: Vec<(Slot, Slot)> = Vec::new();
         let mut found = Vec::new();
-        let (from, mut until) = (self.history.position(self.told + 1), self.revision);
+        let (from, mut until) = (self.history.position(self.notified + 1), self.revision);
         for version in self.history.log_from(from) {
             let change = self.history.get(version);
-            if !news.is_empty() && change.main > until {
+            if !matches.is_empty() && change.main > until {
                 break;
             }
             let (key, watches) = (self.keys.get(change.key), self.watches.synced_ever);
@@ -181,14 +181,14 @@ impl Store {
             found.retain(|watch| change.main >= self.watches.get(*watch).next);
             if !found.is_empty() {
                 until = change.main;
-                news.extend(found.iter().map(|watch| (*watch, version)));
+                matches.extend(found.iter().map(|watch| (*watch, version)));
             }
         }
-        self.told = until;
-        news.sort_by_key(|(watch, _)| *watch);
-        for of_one in news.chunk_by(|a, b| a.0 == b.0) {
-            let watch = of_one[0].0;
-            let events: Vec<Event> = of_one
+        self.notified = until;
+        matches.sort_by_key(|(watch, _)| *watch);
+        for of_watch in matches.chunk_by(|a, b| a.0 == b.0) {
+            let watch = of_watch[0].0;
+            let events: Vec<Event> = of_watch
                 .iter()
                 .filter_map(|(_, version)| self.event(watch, *version))
                 .collect();
@@ -196,7 +196,7 @@ impl Store {
                 revision: until,
                 ..self.header()
             };
-            self.tell_one(watch, header, events);
+            self.send_events(watch, header, events);
             self.watches.get_mut(watch).next = until + 1;
         }
     }
@@ -209,7 +209,7 @@ impl Store {
             return None;
         }
         // The previous value is read at the preceding revision, unless that has been compacted.
-        let known = watch.prev_kv && change.main > self.compacted && change.create != change.main;
+        let wants_prev = watch.prev_kv && change.main > self.compacted && change.create != change.main;
         let before = || self.history.at(&self.keys, change.key, change.main - 1);
         Some(Event {
             kind: if deletion { EventType::Delete } else { EventType::Put },
@@ -221,7 +221,7 @@ impl Store {
                 },
                 false => self.key_value(version),
             },
-            prev_kv: if known {
+            prev_kv: if wants_prev {
                 before().map(|before| self.key_value(before))
             } else {
                 None
@@ -229,13 +229,13 @@ impl Store {
         })
     }
 
-    fn tell_one(&mut self, watch: Slot, header: ResponseHeader, events: Vec<Event>) {
+    fn send_events(&mut self, watch: Slot, header: ResponseHeader, events: Vec<Event>) {
         if events.is_empty() {
             return;
         }
         let now = self.now;
         let watch = self.watches.get_mut(watch);
-        watch.told = now;
+        watch.last_sent_ms = now;
         let (stream, watch_id) = (watch.stream, watch.id);
         let whole = WatchResponse {
             header,
@@ -243,23 +243,23 @@ impl Store {
             events,
             ..WatchResponse::default()
         };
-        let most = if watch.fragment {
+        let max_bytes = if watch.fragment {
             self.config.max_response_bytes
         } else {
             usize::MAX
         };
-        for response in in_parts(whole, most) {
-            self.answer(stream, response);
+        for response in split_into_fragments(whole, max_bytes) {
+            self.emit(stream, response);
         }
     }
 
     /// Sends an unsynced watch the events that it missed, up to one batch.
     fn catch_up(&mut self, watch: Slot) {
-        let wanted = self.watches.get(watch);
-        let (next, stream, watch_id) = (wanted.next, wanted.stream, wanted.id);
+        let watcher = self.watches.get(watch);
+        let (next, stream, watch_id) = (watcher.next, watcher.stream, watcher.id);
         if next < self.compacted {
             self.watches.remove(watch);
-            return self.answer(
+            return self.emit(
                 stream,
                 WatchResponse {
                     watch_id,
@@ -274,7 +274,7 @@ impl Store {
         let mut upto = self.revision;
         for version in self.history.log_from(self.history.position(next)) {
             let change = self.history.get(version);
-            if !contains(&wanted.key, &wanted.range_end, &self.keys.get(change.key).bytes) {
+            if !contains(&watcher.key, &watcher.range_end, &self.keys.get(change.key).bytes) {
                 continue;
             }
             let Some(event) = self.event(watch, version) else {
@@ -289,7 +289,7 @@ impl Store {
             }
             events.push(event);
         }
-        self.tell_one(watch, self.header(), events);
+        self.send_events(watch, self.header(), events);
         self.watches.get_mut(watch).next = next.max(upto + 1);
         if upto == self.revision {
             self.watches.set_synced(watch);
@@ -297,27 +297,27 @@ impl Store {
     }
 
     /// Sends the periodic progress notifications that are due.
-    pub(super) fn notify(&mut self) {
+    pub(super) fn send_progress(&mut self) {
         let every = self.config.progress_notify_ms;
-        while let Some(watch) = self.watches.next_notified(self.now, every) {
+        while let Some(watch) = self.watches.next_progress_due(self.now, every) {
             let watch = self.watches.get_mut(watch);
-            if watch.is_at(self.revision) && self.told == self.revision {
-                watch.told = self.now;
+            if watch.is_at(self.revision) && self.notified == self.revision {
+                watch.last_sent_ms = self.now;
                 let (stream, id) = (watch.stream, watch.id);
-                self.answer(stream, self.watch_response(id));
+                self.emit(stream, self.watch_response(id));
             }
         }
     }
 }
 
-/// Splits a response into fragments of at most `most` bytes. A single event is never split.
-fn in_parts(mut whole: WatchResponse, most: usize) -> Vec<WatchResponse> {
+/// Splits a response into fragments of at most `max_bytes` bytes. A single event is never split.
+fn split_into_fragments(mut whole: WatchResponse, max_bytes: usize) -> Vec<WatchResponse> {
     let size = |kv: &KeyValue| kv.key.len() + kv.value.len() + 32;
     let mut parts: Vec<WatchResponse> = Vec::new();
     let (mut events, mut bytes) = (Vec::new(), 0);
     for event in core::mem::take(&mut whole.events) {
-        let more = size(&event.kv) + event.prev_kv.as_ref().map_or(0, size);
-        if bytes + more > most && !events.is_empty() {
+        let event_bytes = size(&event.kv) + event.prev_kv.as_ref().map_or(0, size);
+        if bytes + event_bytes > max_bytes && !events.is_empty() {
             parts.push(WatchResponse {
                 events: core::mem::take(&mut events),
                 fragment: true,
@@ -326,7 +326,7 @@ fn in_parts(mut whole: WatchResponse, most: usize) -> Vec<WatchResponse> {
             });
             bytes = 0;
         }
-        bytes += more;
+        bytes += event_bytes;
         events.push(event);
     }
     parts.push(WatchResponse { events, ..whole });
