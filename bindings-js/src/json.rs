@@ -1,40 +1,156 @@
-//! What serde says of a value as JSON text, for values that people look at: traces, views of worlds. The host parses it natively.
+//! Writes values such as traces and views of worlds as JSON text, which the host parses natively.
 //!
-//! Fields are in camel case and variants in snake case, as `ts/` has them; a variant with fields is an object that its tag tells
-//! apart. Numbers that a double does not hold exactly are text that ends in `n`, as literals of JavaScript do. The keys of maps are
-//! data and stay as they are.
+//! Fields are in camel case and variants in snake case, as `ts/` declares them. A variant with fields is an object with
+//! a tag field. An integer that a double cannot hold exactly is a string that ends in `n`, like a BigInt literal. The
+//! keys of maps are data and are not converted.
 
-use std::fmt::{self, Display, Write};
+use std::fmt::{Error, Write};
 
-use serde::ser::{
-    self, Error as _, Serialize, SerializeMap, SerializeSeq, SerializeStruct, SerializeStructVariant, SerializeTuple,
-    SerializeTupleStruct, SerializeTupleVariant, Serializer,
-};
+pub(crate) use quorate_bindings::snake_case;
+use quorate_bindings::{Builder, Container, Part, Scalar, Shape, build};
+use serde::Serialize;
 
-/// The largest number from which on neighbours share a double.
-const EXACT: u64 = 1 << 53;
+/// The smallest integer that shares a double with its neighbour.
+const FIRST_INEXACT: u64 = 1 << 53;
 
-/// `value` as JSON. The field `tag` names its variant, if it is one with fields; inside of it that is `kind`.
+/// Returns `value` as JSON. If it is a variant with fields, `tag` is the name of its tag field; nested variants use
+/// `kind`.
 pub(crate) fn text(value: &impl Serialize, tag: &'static str) -> String {
     let mut out = String::new();
-    // Nothing that is written here can fail: text goes to memory, and every type is provided for.
-    let _ = value.serialize(Json { out: &mut out, tag });
+    // Writing to a string does not fail, and neither do the core's types.
+    let _ = build(Json { out: &mut out, tag }, value);
     out
 }
 
-/// `BecameLeader` as a word: `became_leader`.
-pub(crate) fn snake_case(name: &str) -> String {
-    let mut snake = String::with_capacity(name.len() + 4);
-    for character in name.chars() {
-        if character.is_ascii_uppercase() && !snake.is_empty() {
-            snake.push('_');
-        }
-        snake.push(character.to_ascii_lowercase());
-    }
-    snake
+struct Json<'a> {
+    out: &'a mut String,
+    tag: &'static str,
 }
 
-/// `election_elapsed` as the name of a field: `electionElapsed`.
+impl<'a> Json<'a> {
+    fn nested(out: &'a mut String) -> Self {
+        Self { out, tag: "kind" }
+    }
+}
+
+impl<'a> Builder for Json<'a> {
+    type Value = ();
+    type Error = Error;
+    type Container = Open<'a>;
+
+    // Inlined so that a module links the formatting of floats only if it has any.
+    #[inline(always)]
+    fn scalar(self, scalar: Scalar<'_>) -> Result<(), Error> {
+        match scalar {
+            Scalar::Bool(value) => self.out.push_str(if value { "true" } else { "false" }),
+            Scalar::Signed(value) => push_integer(value < 0, value.unsigned_abs(), self.out),
+            Scalar::Unsigned(value) => push_integer(false, value, self.out),
+            Scalar::Float(value) if value.is_finite() => write!(self.out, "{value}")?,
+            Scalar::Float(_) | Scalar::Null => self.out.push_str("null"),
+            Scalar::Text(value) => push_string(value, self.out),
+            Scalar::Bytes(value) => push_bytes(value, self.out),
+        }
+        Ok(())
+    }
+
+    fn unit_variant(self, _: &'static str, variant: &'static str) -> Result<(), Error> {
+        push_string(&snake_case(variant), self.out);
+        Ok(())
+    }
+
+    fn open(self, shape: Shape) -> Open<'a> {
+        let (variant, start, end) = match shape {
+            Shape::List => (None, "[", "]"),
+            Shape::Map | Shape::FlattenedStruct | Shape::Struct(_) => (None, "{", "}"),
+            Shape::NewtypeVariant(variant) => (Some(variant), ",\"value\":", "}"),
+            Shape::TupleVariant(variant) => (Some(variant), ",\"value\":[", "]}"),
+            Shape::StructVariant(variant) => (Some(variant), "", "}"),
+        };
+        if let Some(variant) = variant {
+            let _ = write!(self.out, "{{\"{}\":\"{}\"", self.tag, snake_case(variant));
+        }
+        self.out.push_str(start);
+        Open {
+            out: self.out,
+            end,
+            needs_comma: start.is_empty(),
+            has_field_keys: matches!(shape, Shape::FlattenedStruct),
+        }
+    }
+}
+
+/// A list or an object whose end is not written yet.
+struct Open<'a> {
+    out: &'a mut String,
+    end: &'static str,
+    needs_comma: bool,
+    has_field_keys: bool,
+}
+
+impl Open<'_> {
+    fn comma(&mut self) {
+        if std::mem::replace(&mut self.needs_comma, true) {
+            self.out.push(',');
+        }
+    }
+
+    fn field_name(&mut self, name: &str) {
+        self.comma();
+        self.out.push('"');
+        push_camel_case(name, self.out);
+        self.out.push_str("\":");
+    }
+
+    /// Writes a key, given as JSON. Keys that are not strings are quoted.
+    fn key(&mut self, json: &str) {
+        self.comma();
+        match (json.starts_with('"'), self.has_field_keys) {
+            (true, true) => push_camel_case(json, self.out),
+            (true, false) => self.out.push_str(json),
+            (false, _) => push_string(json, self.out),
+        }
+        self.out.push(':');
+    }
+}
+
+impl Container for Open<'_> {
+    type Value = ();
+    type Error = Error;
+
+    // `part` is a constant in every caller, so one arm remains.
+    #[inline(always)]
+    fn add<T: Serialize + ?Sized>(&mut self, part: Part, value: &T) -> Result<(), Error> {
+        match part {
+            Part::Element => self.comma(),
+            Part::Field(name) => self.field_name(name),
+            Part::Value => {}
+            Part::Key => {
+                let mut key = String::new();
+                return build(Json::nested(&mut key), value).map(|()| self.key(&key));
+            }
+        }
+        build(Json::nested(self.out), value)
+    }
+
+    fn close(self) -> Result<(), Error> {
+        self.out.write_str(self.end)
+    }
+}
+
+fn push_integer(is_negative: bool, magnitude: u64, out: &mut String) {
+    let sign = if is_negative { "-" } else { "" };
+    let _ = match magnitude {
+        0..FIRST_INEXACT if !is_negative => write!(out, "{magnitude}"),
+        0..FIRST_INEXACT => write!(out, "-{magnitude}"),
+        _ => write!(out, "\"{sign}{magnitude}n\""),
+    };
+}
+
+fn push_bytes(bytes: &[u8], out: &mut String) {
+    let _ = build(Json::nested(out), bytes);
+}
+
+/// Appends `election_elapsed` as `electionElapsed`.
 fn push_camel_case(name: &str, out: &mut String) {
     let mut upper = false;
     for character in name.chars() {
@@ -64,324 +180,4 @@ fn push_string(text: &str, out: &mut String) {
         }
     }
     out.push('"');
-}
-
-#[derive(Debug)]
-pub(crate) struct Never;
-
-impl Display for Never {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("not expected")
-    }
-}
-
-impl std::error::Error for Never {}
-
-impl ser::Error for Never {
-    fn custom<T: Display>(_: T) -> Self {
-        Self
-    }
-}
-
-struct Json<'a> {
-    out: &'a mut String,
-    tag: &'static str,
-}
-
-/// A list or an object that is open.
-pub(crate) struct Open<'a> {
-    out: &'a mut String,
-    close: &'static str,
-    first: bool,
-    /// Keys are names of fields.
-    fields: bool,
-}
-
-impl<'a> Json<'a> {
-    fn open(self, open: &str, close: &'static str) -> Open<'a> {
-        self.out.push_str(open);
-        Open {
-            out: self.out,
-            close,
-            first: true,
-            fields: false,
-        }
-    }
-
-    fn variant(self, variant: &str, close: &'static str) -> Open<'a> {
-        let _ = write!(self.out, "{{\"{}\":\"{}\"", self.tag, snake_case(variant));
-        Open {
-            out: self.out,
-            close,
-            first: false,
-            fields: false,
-        }
-    }
-
-    fn shown(self, value: impl Display) -> Result<(), Never> {
-        write!(self.out, "{value}").map_err(Never::custom)
-    }
-}
-
-impl Open<'_> {
-    fn comma(&mut self) {
-        if !self.first {
-            self.out.push(',');
-        }
-        self.first = false;
-    }
-
-    fn element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Never> {
-        self.comma();
-        value.serialize(Json {
-            out: self.out,
-            tag: "kind",
-        })
-    }
-
-    fn field<T: Serialize + ?Sized>(&mut self, name: &str, value: &T) -> Result<(), Never> {
-        self.comma();
-        self.out.push('"');
-        push_camel_case(name, self.out);
-        self.out.push_str("\":");
-        value.serialize(Json {
-            out: self.out,
-            tag: "kind",
-        })
-    }
-
-    fn closed(self) -> Result<(), Never> {
-        self.out.push_str(self.close);
-        Ok(())
-    }
-}
-
-macro_rules! shown {
-    ($($method:ident: $type:ty),+ $(,)?) => {
-        $(fn $method(self, value: $type) -> Result<(), Never> {
-            self.shown(value)
-        })+
-    };
-}
-
-impl<'a> Serializer for Json<'a> {
-    type Ok = ();
-    type Error = Never;
-    type SerializeSeq = Open<'a>;
-    type SerializeTuple = Open<'a>;
-    type SerializeTupleStruct = Open<'a>;
-    type SerializeTupleVariant = Open<'a>;
-    type SerializeMap = Open<'a>;
-    type SerializeStruct = Open<'a>;
-    type SerializeStructVariant = Open<'a>;
-
-    shown!(
-        serialize_bool: bool,
-        serialize_i8: i8,
-        serialize_i16: i16,
-        serialize_i32: i32,
-        serialize_u8: u8,
-        serialize_u16: u16,
-        serialize_u32: u32,
-    );
-
-    fn serialize_i64(self, value: i64) -> Result<(), Never> {
-        match value.unsigned_abs() {
-            0..EXACT => self.shown(value),
-            _ => self.shown(format_args!("\"{value}n\"")),
-        }
-    }
-
-    fn serialize_u64(self, value: u64) -> Result<(), Never> {
-        match value {
-            0..EXACT => self.shown(value),
-            _ => self.shown(format_args!("\"{value}n\"")),
-        }
-    }
-
-    fn serialize_f32(self, value: f32) -> Result<(), Never> {
-        self.serialize_f64(value.into())
-    }
-
-    fn serialize_f64(self, value: f64) -> Result<(), Never> {
-        if value.is_finite() {
-            self.shown(value)
-        } else {
-            self.serialize_unit()
-        }
-    }
-
-    fn serialize_char(self, value: char) -> Result<(), Never> {
-        self.serialize_str(value.encode_utf8(&mut [0; 4]))
-    }
-
-    fn serialize_str(self, value: &str) -> Result<(), Never> {
-        push_string(value, self.out);
-        Ok(())
-    }
-
-    fn serialize_bytes(self, value: &[u8]) -> Result<(), Never> {
-        value.serialize(self)
-    }
-
-    fn serialize_none(self) -> Result<(), Never> {
-        self.serialize_unit()
-    }
-
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<(), Never> {
-        value.serialize(self)
-    }
-
-    fn serialize_unit(self) -> Result<(), Never> {
-        self.out.push_str("null");
-        Ok(())
-    }
-
-    fn serialize_unit_struct(self, _: &'static str) -> Result<(), Never> {
-        self.serialize_unit()
-    }
-
-    fn serialize_unit_variant(self, _: &'static str, _: u32, variant: &'static str) -> Result<(), Never> {
-        push_string(&snake_case(variant), self.out);
-        Ok(())
-    }
-
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &'static str, value: &T) -> Result<(), Never> {
-        value.serialize(self)
-    }
-
-    fn serialize_newtype_variant<T: Serialize + ?Sized>(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        value: &T,
-    ) -> Result<(), Never> {
-        let mut open = self.variant(variant, "}");
-        open.field("value", value)?;
-        open.closed()
-    }
-
-    fn serialize_seq(self, _: Option<usize>) -> Result<Open<'a>, Never> {
-        Ok(self.open("[", "]"))
-    }
-
-    fn serialize_tuple(self, _: usize) -> Result<Open<'a>, Never> {
-        Ok(self.open("[", "]"))
-    }
-
-    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<Open<'a>, Never> {
-        Ok(self.open("[", "]"))
-    }
-
-    fn serialize_tuple_variant(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        _: usize,
-    ) -> Result<Open<'a>, Never> {
-        let mut open = self.variant(variant, "]}");
-        open.out.push_str(",\"value\":[");
-        open.first = true;
-        Ok(open)
-    }
-
-    /// A struct that holds another flattened comes as a map too; of that nobody knows the length.
-    fn serialize_map(self, len: Option<usize>) -> Result<Open<'a>, Never> {
-        let mut open = self.open("{", "}");
-        open.fields = len.is_none();
-        Ok(open)
-    }
-
-    fn serialize_struct(self, _: &'static str, _: usize) -> Result<Open<'a>, Never> {
-        Ok(self.open("{", "}"))
-    }
-
-    fn serialize_struct_variant(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        _: usize,
-    ) -> Result<Open<'a>, Never> {
-        Ok(self.variant(variant, "}"))
-    }
-}
-
-macro_rules! elements {
-    ($($trait:ident::$method:ident),+) => {
-        $(impl $trait for Open<'_> {
-            type Ok = ();
-            type Error = Never;
-
-            fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Never> {
-                self.element(value)
-            }
-
-            fn end(self) -> Result<(), Never> {
-                self.closed()
-            }
-        })+
-    };
-}
-
-macro_rules! fields {
-    ($($trait:ident),+) => {
-        $(impl $trait for Open<'_> {
-            type Ok = ();
-            type Error = Never;
-
-            fn serialize_field<T: Serialize + ?Sized>(&mut self, name: &'static str, value: &T) -> Result<(), Never> {
-                self.field(name, value)
-            }
-
-            fn end(self) -> Result<(), Never> {
-                self.closed()
-            }
-        })+
-    };
-}
-
-elements!(
-    SerializeSeq::serialize_element,
-    SerializeTuple::serialize_element,
-    SerializeTupleStruct::serialize_field,
-    SerializeTupleVariant::serialize_field
-);
-fields!(SerializeStruct, SerializeStructVariant);
-
-impl SerializeMap for Open<'_> {
-    type Ok = ();
-    type Error = Never;
-
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Never> {
-        self.comma();
-        let mut text = String::new();
-        key.serialize(Json {
-            out: &mut text,
-            tag: "kind",
-        })?;
-        if text.starts_with('"') {
-            match self.fields {
-                true => push_camel_case(&text, self.out),
-                false => self.out.push_str(&text),
-            }
-        } else {
-            push_string(&text, self.out);
-        }
-        Ok(())
-    }
-
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Never> {
-        self.out.push(':');
-        value.serialize(Json {
-            out: self.out,
-            tag: "kind",
-        })
-    }
-
-    fn end(self) -> Result<(), Never> {
-        self.closed()
-    }
 }

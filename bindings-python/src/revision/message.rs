@@ -2,21 +2,21 @@
 //! their order, that the core's struct has.
 
 use std::collections::HashMap;
-use std::fmt::Display;
 
 use pyo3::exceptions::{PyTypeError, PyValueError};
 use pyo3::prelude::*;
 use pyo3::sync::PyOnceLock;
-use pyo3::types::{PyBytes, PyList, PyString};
+use pyo3::types::{PyList, PyString};
 use pyo3::{IntoPyObjectExt, intern};
+use quorate_bindings::{Builder, Container, Part, Scalar, Shape, build};
 use serde::de::value::{StrDeserializer, StringDeserializer};
 use serde::de::{
     self, DeserializeOwned, DeserializeSeed, Deserializer, IntoDeserializer, MapAccess, SeqAccess, Visitor,
 };
-use serde::ser::{self, Impossible, Serialize, SerializeSeq, SerializeStruct, SerializeStructVariant, Serializer};
+use serde::{Serialize, ser};
 
 use crate::data::{Data, not_bytes};
-use crate::object::snake_case;
+use crate::object::{Built, Failed, scalar, snake_case};
 use crate::record::Record;
 
 /// Where the classes are.
@@ -32,7 +32,7 @@ const WRAPPED: [(&str, &str); 4] = [
 
 /// A message as Python has it.
 pub(super) fn to_python<'py>(py: Python<'py>, message: &impl Serialize) -> PyResult<Bound<'py, PyAny>> {
-    message.serialize(ToPython(py)).map_err(|failed| failed.0)
+    build(ToPython(py), message).map_err(|failed| failed.0)
 }
 
 /// A message that Python gave.
@@ -45,37 +45,6 @@ pub(super) fn word<T: DeserializeOwned>(text: &str) -> PyResult<T> {
     let text: StrDeserializer<'_, Failed> = text.into_deserializer();
     T::deserialize(text).map_err(|failed| failed.0)
 }
-
-#[derive(Debug)]
-struct Failed(PyErr);
-
-impl Display for Failed {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        Display::fmt(&self.0, f)
-    }
-}
-
-impl std::error::Error for Failed {}
-
-impl ser::Error for Failed {
-    fn custom<T: Display>(message: T) -> Self {
-        Self(PyValueError::new_err(message.to_string()))
-    }
-}
-
-impl de::Error for Failed {
-    fn custom<T: Display>(message: T) -> Self {
-        Self(PyValueError::new_err(message.to_string()))
-    }
-}
-
-impl From<PyErr> for Failed {
-    fn from(error: PyErr) -> Self {
-        Self(error)
-    }
-}
-
-type Made<'py> = Result<Bound<'py, PyAny>, Failed>;
 
 /// The class of that name. The first call imports their module.
 fn class(py: Python<'_>, name: &'static str) -> PyResult<&'static Record> {
@@ -98,182 +67,69 @@ fn class(py: Python<'_>, name: &'static str) -> PyResult<&'static Record> {
 #[derive(Clone, Copy)]
 struct ToPython<'py>(Python<'py>);
 
-macro_rules! as_python {
-    ($($method:ident: $type:ty),+ $(,)?) => {
-        $(fn $method(self, value: $type) -> Made<'py> {
-            Ok(value.into_bound_py_any(self.0)?)
-        })+
-    };
-}
-
-impl<'py> Serializer for ToPython<'py> {
-    type Ok = Bound<'py, PyAny>;
+impl<'py> Builder for ToPython<'py> {
+    type Value = Bound<'py, PyAny>;
     type Error = Failed;
-    type SerializeSeq = List<'py>;
-    type SerializeTuple = Impossible<Self::Ok, Failed>;
-    type SerializeTupleStruct = Impossible<Self::Ok, Failed>;
-    type SerializeTupleVariant = Impossible<Self::Ok, Failed>;
-    type SerializeMap = Impossible<Self::Ok, Failed>;
-    type SerializeStruct = Fields<'py>;
-    type SerializeStructVariant = Fields<'py>;
+    type Container = Parts<'py>;
 
-    as_python!(
-        serialize_bool: bool,
-        serialize_i8: i8,
-        serialize_i16: i16,
-        serialize_i32: i32,
-        serialize_i64: i64,
-        serialize_u8: u8,
-        serialize_u16: u16,
-        serialize_u32: u32,
-        serialize_u64: u64,
-        serialize_f32: f32,
-        serialize_f64: f64,
-        serialize_char: char,
-        serialize_str: &str,
-    );
+    const IS_HUMAN_READABLE: bool = false;
 
-    fn is_human_readable(&self) -> bool {
-        false
+    #[inline]
+    fn scalar(self, value: Scalar<'_>) -> Built<'py> {
+        scalar(self.0, value)
     }
 
-    fn serialize_bytes(self, value: &[u8]) -> Made<'py> {
-        Ok(PyBytes::new(self.0, value).into_any())
-    }
-
-    fn serialize_none(self) -> Made<'py> {
-        self.serialize_unit()
-    }
-
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Made<'py> {
-        value.serialize(self)
-    }
-
-    fn serialize_unit(self) -> Made<'py> {
-        Ok(self.0.None().into_bound(self.0))
-    }
-
-    fn serialize_unit_struct(self, _: &'static str) -> Made<'py> {
-        self.serialize_unit()
-    }
-
-    /// What is said without more has a class of its own; other words are words.
-    fn serialize_unit_variant(self, name: &'static str, _: u32, variant: &'static str) -> Made<'py> {
-        match name {
+    /// An output without fields has a class of its own. Other variants become strings.
+    fn unit_variant(self, type_name: &'static str, variant: &'static str) -> Built<'py> {
+        match type_name {
             "Output" => Ok(class(self.0, variant)?.make(self.0, [])?),
-            _ => self.serialize_str(&snake_case(variant)),
+            _ => self.scalar(Scalar::Text(&snake_case(variant))),
         }
     }
 
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, _: &'static str, value: &T) -> Made<'py> {
-        value.serialize(self)
-    }
-
-    /// The value's own class says which it is.
-    fn serialize_newtype_variant<T: Serialize + ?Sized>(
-        self,
-        _: &'static str,
-        _: u32,
-        _: &'static str,
-        value: &T,
-    ) -> Made<'py> {
-        value.serialize(self)
-    }
-
-    fn serialize_seq(self, _: Option<usize>) -> Result<List<'py>, Failed> {
-        Ok(List(self, PyList::empty(self.0)))
-    }
-
-    fn serialize_tuple(self, _: usize) -> Result<Self::SerializeTuple, Failed> {
-        Err(ser::Error::custom("no message has tuples"))
-    }
-
-    fn serialize_tuple_struct(self, name: &'static str, _: usize) -> Result<Self::SerializeTupleStruct, Failed> {
-        Err(ser::Error::custom(name))
-    }
-
-    fn serialize_tuple_variant(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        _: usize,
-    ) -> Result<Self::SerializeTupleVariant, Failed> {
-        Err(ser::Error::custom(variant))
-    }
-
-    fn serialize_map(self, _: Option<usize>) -> Result<Self::SerializeMap, Failed> {
-        Err(ser::Error::custom("no message has maps"))
-    }
-
-    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Fields<'py>, Failed> {
-        Ok(Fields {
-            to: self,
-            name,
-            values: Vec::with_capacity(8),
-        })
-    }
-
-    fn serialize_struct_variant(
-        self,
-        _: &'static str,
-        _: u32,
-        variant: &'static str,
-        len: usize,
-    ) -> Result<Fields<'py>, Failed> {
-        self.serialize_struct(variant, len)
+    #[inline]
+    fn open(self, shape: Shape) -> Parts<'py> {
+        let is_record = matches!(shape, Shape::Struct(_) | Shape::StructVariant(_));
+        Parts {
+            py: self.0,
+            shape,
+            values: Vec::with_capacity(if is_record { 8 } else { 0 }),
+        }
     }
 }
 
-struct List<'py>(ToPython<'py>, Bound<'py, PyList>);
-
-impl<'py> SerializeSeq for List<'py> {
-    type Ok = Bound<'py, PyAny>;
-    type Error = Failed;
-
-    fn serialize_element<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Failed> {
-        Ok(self.1.append(value.serialize(self.0)?)?)
-    }
-
-    fn end(self) -> Made<'py> {
-        Ok(self.1.into_any())
-    }
-}
-
-struct Fields<'py> {
-    to: ToPython<'py>,
-    name: &'static str,
+struct Parts<'py> {
+    py: Python<'py>,
+    shape: Shape,
     values: Vec<Bound<'py, PyAny>>,
 }
 
-impl<'py> Fields<'py> {
-    fn made(self) -> Made<'py> {
-        let py = self.to.0;
-        if matches!(self.name, "RequestOp" | "ResponseOp") {
-            let there = self.values.into_iter().find(|value| !value.is_none());
-            return Ok(there.unwrap_or_else(|| py.None().into_bound(py)));
+impl<'py> Container for Parts<'py> {
+    type Value = Bound<'py, PyAny>;
+    type Error = Failed;
+
+    #[inline]
+    fn add<T: Serialize + ?Sized>(&mut self, _: Part, value: &T) -> Result<(), Failed> {
+        self.values.push(build(ToPython(self.py), value)?);
+        Ok(())
+    }
+
+    fn close(self) -> Built<'py> {
+        let Self { py, shape, values } = self;
+        match shape {
+            Shape::List => Ok(PyList::new(py, values)?.into_any()),
+            // These wrappers only tell which kind their one value is, and so does its class.
+            Shape::NewtypeVariant(_) | Shape::Struct("RequestOp" | "ResponseOp") => Ok(values
+                .into_iter()
+                .find(|value| !value.is_none())
+                .into_bound_py_any(py)?),
+            Shape::Struct(name) | Shape::StructVariant(name) => Ok(class(py, name)?.make_of(py, &values)?),
+            Shape::Map | Shape::FlattenedStruct | Shape::TupleVariant(_) => {
+                Err(ser::Error::custom("etcd's messages have no maps or tuples"))
+            }
         }
-        Ok(class(py, self.name)?.make_of(py, &self.values)?)
     }
 }
-
-macro_rules! fields {
-    ($($trait:ident),+) => { $(impl<'py> $trait for Fields<'py> {
-        type Ok = Bound<'py, PyAny>;
-        type Error = Failed;
-
-        fn serialize_field<T: Serialize + ?Sized>(&mut self, _: &'static str, value: &T) -> Result<(), Failed> {
-            self.values.push(value.serialize(self.to)?);
-            Ok(())
-        }
-
-        fn end(self) -> Made<'py> {
-            self.made()
-        }
-    })+ };
-}
-
-fields!(SerializeStruct, SerializeStructVariant);
 
 // ---- from Python
 
