@@ -7,6 +7,7 @@ use core::mem::MaybeUninit;
 use crate::boundary;
 use crate::error::quorate_status::{self, QUORATE_ERR_INVALID_ARGUMENT, QUORATE_ERR_NULL, QUORATE_OK};
 use crate::handle::{Handle, handle, put};
+use crate::lifecycle::lifecycle;
 
 /// A view of bytes, not ended by NUL. As an argument, `data` may be NULL when `len` is 0.
 #[derive(Clone, Copy)]
@@ -58,7 +59,7 @@ pub(crate) unsafe fn slice<'a, T>(data: *const T, len: usize) -> Result<&'a [T],
 ///
 /// # Safety
 /// `value` is NULL or points to a readable `T` that nobody changes during `'a`.
-pub(crate) unsafe fn needed<'a, T>(value: *const T) -> Result<&'a T, quorate_status> {
+pub(crate) unsafe fn required<'a, T>(value: *const T) -> Result<&'a T, quorate_status> {
     if value.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
@@ -194,6 +195,7 @@ pub struct quorate_buffer {
     pub(crate) bytes: Vec<u8>,
 }
 handle!(quorate_buffer, b"Qbuffer\x01");
+lifecycle!(quorate_buffer: free);
 
 impl quorate_buffer {
     /// Refuses arguments that lie in the buffer itself, which may move while they are appended to it.
@@ -210,13 +212,6 @@ impl quorate_buffer {
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_buffer_new() -> *mut quorate_buffer {
     boundary::guard(|| quorate_buffer { bytes: Vec::new() }.open())
-}
-
-/// Frees the buffer and with it every view of its bytes. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_buffer_free(buffer: *mut quorate_buffer) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_buffer::close(buffer) });
 }
 
 /// What was written since the last clear. The view is valid until the next call that changes the buffer.

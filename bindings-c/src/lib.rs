@@ -45,6 +45,7 @@ pub mod error;
 mod handle;
 #[cfg(feature = "machines")]
 mod json;
+mod lifecycle;
 #[cfg(feature = "machines")]
 mod machine;
 #[cfg(feature = "raft")]

@@ -10,14 +10,14 @@ use quorate::saved::Saved;
 use crate::bytes::{quorate_buffer, slice, text};
 use crate::error::*;
 use crate::handle::{Handle, put};
-use crate::text::{Latest, explain};
+use crate::text::{LastError, write_error};
 
 /// A machine of the core, with what C was handed of it.
 pub(crate) struct Machine<M, V> {
     pub(crate) inner: M,
     /// What the views point to that were handed out.
     pub(crate) views: V,
-    latest: Option<Latest>,
+    last_error: Option<LastError>,
 }
 
 impl<M, V: Default> Machine<M, V> {
@@ -25,13 +25,13 @@ impl<M, V: Default> Machine<M, V> {
         Self {
             inner,
             views: V::default(),
-            latest: None,
+            last_error: None,
         }
     }
 }
 
 /// A handle that holds a [`Machine`] and nothing else.
-pub(crate) trait Driven: Handle {
+pub(crate) trait MachineHandle: Handle {
     type Inner;
     type Views: Default;
 
@@ -42,12 +42,12 @@ pub(crate) trait Driven: Handle {
     fn machine_mut(&mut self) -> &mut Machine<Self::Inner, Self::Views>;
 }
 
-/// Implements [`Driven`] for `struct $handle(Machine<$inner, $views>)`, recognised by a number of its own.
+/// Implements [`MachineHandle`] for `struct $handle(Machine<$inner, $views>)`, recognised by a number of its own.
 macro_rules! machine {
     ($handle:ident($inner:ty, $views:ty), $magic:expr) => {
         crate::handle::handle!($handle, $magic);
 
-        impl crate::machine::Driven for $handle {
+        impl crate::machine::MachineHandle for $handle {
             type Inner = $inner;
             type Views = $views;
 
@@ -101,7 +101,7 @@ impl<E: Coded> Coded for quorate::resp::NotTaken<E> {
 ///
 /// # Safety
 /// `handle` is NULL or writable; `error` is NULL or points to `cap` writable bytes.
-pub(crate) unsafe fn make<H: Driven, E: Coded>(
+pub(crate) unsafe fn make<H: MachineHandle, E: Coded>(
     handle: *mut *mut H,
     (error, cap): (*mut c_char, usize),
     make: impl FnOnce() -> Result<Result<H::Inner, E>, quorate_status>,
@@ -110,7 +110,7 @@ pub(crate) unsafe fn make<H: Driven, E: Coded>(
         return Err(QUORATE_ERR_NULL);
     }
     // SAFETY: the caller's contract.
-    let inner = make()?.map_err(|failed| unsafe { explain(&failed, failed.code(), error, cap) })?;
+    let inner = make()?.map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
     // SAFETY: the caller's contract.
     unsafe { put(handle, H::of(inner).open()) }?;
     Ok(QUORATE_OK)
@@ -120,7 +120,7 @@ pub(crate) unsafe fn make<H: Driven, E: Coded>(
 ///
 /// # Safety
 /// As [`Handle::get`].
-pub(crate) unsafe fn copy<H: Driven<Inner: Clone>>(handle: *const H) -> *mut H {
+pub(crate) unsafe fn copy<H: MachineHandle<Inner: Clone>>(handle: *const H) -> *mut H {
     // SAFETY: the caller's contract.
     match unsafe { H::get(handle) } {
         Ok(handle) => H::of(handle.machine().inner.clone()).open(),
@@ -132,7 +132,7 @@ pub(crate) unsafe fn copy<H: Driven<Inner: Clone>>(handle: *const H) -> *mut H {
 ///
 /// # Safety
 /// As [`Handle::get`], for both.
-pub(crate) unsafe fn save<H: Driven<Inner: Saved>>(
+pub(crate) unsafe fn save<H: MachineHandle<Inner: Saved>>(
     handle: *const H,
     buffer: *mut quorate_buffer,
 ) -> Result<quorate_status, quorate_status> {
@@ -146,7 +146,7 @@ pub(crate) unsafe fn save<H: Driven<Inner: Saved>>(
 ///
 /// # Safety
 /// As [`make`] and [`slice`].
-pub(crate) unsafe fn load<H: Driven<Inner: Saved>>(
+pub(crate) unsafe fn load<H: MachineHandle<Inner: Saved>>(
     (data, len): (*const u8, usize),
     handle: *mut *mut H,
     error: (*mut c_char, usize),
@@ -161,7 +161,7 @@ pub(crate) unsafe fn load<H: Driven<Inner: Saved>>(
 ///
 /// # Safety
 /// As [`Handle::get_mut`].
-pub(crate) unsafe fn tell<H: Driven, E: Coded>(
+pub(crate) unsafe fn try_update<H: MachineHandle, E: Coded>(
     handle: *mut H,
     input: impl FnOnce(&mut H::Inner) -> Result<(), E>,
 ) -> Result<quorate_status, quorate_status> {
@@ -173,20 +173,20 @@ pub(crate) unsafe fn tell<H: Driven, E: Coded>(
 ///
 /// # Safety
 /// As [`Handle::get_mut`].
-pub(crate) unsafe fn call<H: Driven, T, E: Coded>(
+pub(crate) unsafe fn call<H: MachineHandle, T, E: Coded>(
     handle: *mut H,
     input: impl FnOnce(&mut H::Inner) -> Result<T, E>,
 ) -> Result<T, quorate_status> {
     // SAFETY: the caller's contract.
     let machine = unsafe { H::get_mut(handle) }?.machine_mut();
-    input(&mut machine.inner).map_err(|error| machine.latest.insert(Latest::new(&error, error.code())).status)
+    input(&mut machine.inner).map_err(|error| machine.last_error.insert(LastError::new(&error, error.code())).status)
 }
 
 /// The same for a request, whose number is written to `request` unless that is NULL.
 ///
 /// # Safety
 /// As [`Handle::get_mut`]; `request` is NULL or writable.
-pub(crate) unsafe fn submit<H: Driven, E: Coded>(
+pub(crate) unsafe fn submit<H: MachineHandle, E: Coded>(
     handle: *mut H,
     request: *mut u64,
     take: impl FnOnce(&mut H::Inner) -> Result<u64, E>,
@@ -204,7 +204,7 @@ pub(crate) unsafe fn submit<H: Driven, E: Coded>(
 ///
 /// # Safety
 /// As [`Handle::get_mut`].
-pub(crate) unsafe fn change<H: Driven>(
+pub(crate) unsafe fn update<H: MachineHandle>(
     handle: *mut H,
     input: impl FnOnce(&mut H::Inner),
 ) -> Result<quorate_status, quorate_status> {
@@ -219,7 +219,7 @@ pub(crate) unsafe fn change<H: Driven>(
 ///
 /// # Safety
 /// As [`Handle::get_mut`]; `out` is NULL or writable.
-pub(crate) unsafe fn show<H: Driven, T>(
+pub(crate) unsafe fn write_view<H: MachineHandle, T>(
     handle: *mut H,
     out: *mut T,
     say: impl FnOnce(&mut H::Inner, &mut H::Views) -> Option<T>,
@@ -241,7 +241,7 @@ pub(crate) unsafe fn show<H: Driven, T>(
 ///
 /// # Safety
 /// As [`Handle::get`]; `out` is NULL or writable.
-pub(crate) unsafe fn answer<H: Driven, T>(
+pub(crate) unsafe fn write_answer<H: MachineHandle, T>(
     handle: *const H,
     out: *mut T,
     question: impl FnOnce(&H::Inner) -> Option<T>,
@@ -263,7 +263,7 @@ pub(crate) unsafe fn answer<H: Driven, T>(
 ///
 /// # Safety
 /// As [`Handle::get`].
-pub(crate) unsafe fn ask<H: Driven, T: Default>(handle: *const H, question: impl FnOnce(&H::Inner) -> T) -> T {
+pub(crate) unsafe fn query<H: MachineHandle, T: Default>(handle: *const H, question: impl FnOnce(&H::Inner) -> T) -> T {
     // SAFETY: the caller's contract.
     unsafe { H::get(handle) }.map_or_else(|_| T::default(), |handle| question(&handle.machine().inner))
 }
@@ -272,28 +272,31 @@ pub(crate) unsafe fn ask<H: Driven, T: Default>(handle: *const H, question: impl
 ///
 /// # Safety
 /// As [`Handle::get`].
-pub(crate) unsafe fn error_code<H: Driven>(handle: *const H) -> Result<quorate_status, quorate_status> {
+pub(crate) unsafe fn error_code<H: MachineHandle>(handle: *const H) -> Result<quorate_status, quorate_status> {
     // SAFETY: the caller's contract.
     let machine = unsafe { H::get(handle) }?.machine();
-    Ok(machine.latest.as_ref().map_or(QUORATE_OK, |latest| latest.status))
+    Ok(machine
+        .last_error
+        .as_ref()
+        .map_or(QUORATE_OK, |last_error| last_error.status))
 }
 
 /// Writes why it was refused, and gives the length of the whole text.
 ///
 /// # Safety
 /// As [`Handle::get`] and [`text`].
-pub(crate) unsafe fn error<H: Driven>(handle: *const H, buf: *mut c_char, cap: usize) -> usize {
+pub(crate) unsafe fn error<H: MachineHandle>(handle: *const H, buf: *mut c_char, cap: usize) -> usize {
     // SAFETY: the caller's contract.
-    let machine = unsafe { H::get(handle) }.map(Driven::machine);
-    match machine.ok().and_then(|machine| machine.latest.as_ref()) {
+    let machine = unsafe { H::get(handle) }.map(MachineHandle::machine);
+    match machine.ok().and_then(|machine| machine.last_error.as_ref()) {
         // SAFETY: the caller's contract.
-        Some(latest) => unsafe { text(latest, buf, cap) },
+        Some(last_error) => unsafe { text(last_error, buf, cap) },
         None => 0,
     }
 }
 
 /// Hands out a machine whose making cannot fail.
-pub(crate) unsafe fn give<H: Driven>(
+pub(crate) unsafe fn write_handle<H: MachineHandle>(
     handle: *mut *mut H,
     made: impl Into<H::Inner>,
 ) -> Result<quorate_status, quorate_status> {

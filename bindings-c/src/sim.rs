@@ -9,7 +9,8 @@ use crate::boundary;
 use crate::bytes::{slice, text};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
-use crate::text::{c_text, explain, read};
+use crate::lifecycle::lifecycle;
+use crate::text::{c_text, read, write_error};
 
 /// A microsecond: times of a world are whole numbers of it.
 pub const QUORATE_SIM_MICROSECOND: u64 = 1;
@@ -45,11 +46,12 @@ pub struct quorate_sim_world {
     script: CString,
     failures: CString,
     hashes: Vec<quorate_sim_hash>,
-    latest: Option<Error>,
+    last_error: Option<Error>,
     findings: CString,
     to_guest: Vec<u8>,
 }
 handle!(quorate_sim_world, b"Qworld\x00\x01");
+lifecycle!(quorate_sim_world: free);
 
 /// The hash of a world's state at one line of its script.
 #[derive(Clone, Copy)]
@@ -110,14 +112,14 @@ impl quorate_sim_world {
             script: CString::default(),
             failures: CString::default(),
             hashes: Vec::new(),
-            latest: None,
+            last_error: None,
             findings: CString::default(),
             to_guest: Vec::new(),
         }
     }
 
     fn refused(&mut self, error: Error) -> quorate_status {
-        quorate_status::of_code(self.latest.insert(error).code())
+        quorate_status::of_code(self.last_error.insert(error).code())
     }
 
     fn keep(&mut self, report: &Report) -> quorate_sim_report {
@@ -191,18 +193,11 @@ pub unsafe extern "C" fn quorate_sim_world_new(
         }
         let inner = World::from_script(script)
             // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { explain(&failed, failed.code(), error, cap) })?;
+            .map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
         // SAFETY: the caller's contract.
         unsafe { put(world, quorate_sim_world::of(inner).open()) }?;
         Ok(QUORATE_OK)
     })
-}
-
-/// Frees the world and with it every text that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sim_world_free(world: *mut quorate_sim_world) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_sim_world::close(world) });
 }
 
 /// Another world that is the same up to here and knows of no future. Free it with quorate_sim_world_free. NULL on misuse.
@@ -710,7 +705,7 @@ pub unsafe extern "C" fn quorate_sim_world_error(
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
         let world = unsafe { quorate_sim_world::get(world) };
-        match world.ok().and_then(|world| world.latest.as_ref()) {
+        match world.ok().and_then(|world| world.last_error.as_ref()) {
             // SAFETY: the caller's contract.
             Some(error) => unsafe { text(error, buf, cap) },
             None => 0,

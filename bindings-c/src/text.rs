@@ -38,7 +38,7 @@ pub(crate) unsafe fn read<'a>(words: *const c_char) -> Result<&'a str, quorate_s
 ///
 /// # Safety
 /// As [`read`].
-pub(crate) unsafe fn read_some<'a>(words: *const c_char) -> Result<Option<&'a str>, quorate_status> {
+pub(crate) unsafe fn read_optional<'a>(words: *const c_char) -> Result<Option<&'a str>, quorate_status> {
     if words.is_null() {
         return Ok(None);
     }
@@ -50,7 +50,7 @@ pub(crate) unsafe fn read_some<'a>(words: *const c_char) -> Result<Option<&'a st
 ///
 /// # Safety
 /// `buf` is NULL, or points to `cap` writable bytes.
-pub(crate) unsafe fn explain(error: &dyn Display, code: &str, buf: *mut c_char, cap: usize) -> quorate_status {
+pub(crate) unsafe fn write_error(error: &dyn Display, code: &str, buf: *mut c_char, cap: usize) -> quorate_status {
     if !buf.is_null() {
         // SAFETY: the caller's contract.
         if let Ok(mut out) = unsafe { Text::new(buf, cap) } {
@@ -64,12 +64,12 @@ pub(crate) unsafe fn explain(error: &dyn Display, code: &str, buf: *mut c_char, 
 
 /// Why a handle refused its latest input.
 #[derive(Clone, Debug)]
-pub(crate) struct Latest {
+pub(crate) struct LastError {
     pub(crate) status: quorate_status,
     words: String,
 }
 
-impl Latest {
+impl LastError {
     pub(crate) fn new(error: &dyn Display, code: &str) -> Self {
         Self {
             status: quorate_status::of_code(code),
@@ -78,7 +78,7 @@ impl Latest {
     }
 }
 
-impl Display for Latest {
+impl Display for LastError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.words)
     }
@@ -100,7 +100,7 @@ impl Texts {
     }
 
     /// The same; NULL for none.
-    pub(crate) fn keep_some(&mut self, text: Option<&str>) -> *const c_char {
+    pub(crate) fn keep_optional(&mut self, text: Option<&str>) -> *const c_char {
         text.map_or(core::ptr::null(), |text| self.keep(text))
     }
 
@@ -110,12 +110,12 @@ impl Texts {
 }
 
 /// An event of a machine as a word and what goes with it, as a JSON object.
-pub(crate) struct Told {
+pub(crate) struct TraceJson {
     pub(crate) kind: CString,
     pub(crate) json: CString,
 }
 
-impl Told {
+impl TraceJson {
     #[expect(clippy::wildcard_enum_match_arm, reason = "JSON has no further kinds of value")]
     pub(crate) fn of(event: &impl Serialize) -> Self {
         let (kind, mut fields) = match json::value(event) {
@@ -138,8 +138,8 @@ mod tests {
     use quorate::{raft, replication, sentinel};
 
     fn shown(event: &impl Serialize) -> (String, String) {
-        let told = Told::of(event);
-        (told.kind.into_string().unwrap(), told.json.into_string().unwrap())
+        let trace = TraceJson::of(event);
+        (trace.kind.into_string().unwrap(), trace.json.into_string().unwrap())
     }
 
     #[test]

@@ -6,7 +6,6 @@
  *
  * A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
  *     quorate_client_new - Makes a client, which connects when there is something to do.
- *     quorate_client_free - Frees the client and with it every view that it handed out.
  *     quorate_client_poll - The next thing to do.
  *     quorate_client_submit - Takes a command of `count` arguments at `args`, the first of which is its name.
  *     quorate_client_submit_all - Takes `count` commands that are wanted together, all or none.
@@ -29,9 +28,13 @@
  *     quorate_client_tick - The clock reads `now`.
  *     quorate_client_next_tick - When quorate_client_tick has something to do next.
  *     quorate_client_waiting - How many bytes of commands wait for their replies.
- *     quorate_client_error_code - The status of the latest input that was refused, or QUORATE_OK.
- *     quorate_client_error - Writes why it was refused to the `cap` bytes at `buf`, ended by NUL, and returns the
- *         length of the whole text.
+ *
+ * The lifecycle of quorate_client.
+ *     quorate_client_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_client_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK if there
+ *         was none.
+ *     quorate_client_error - Writes the message of the last input that `handle` rejected to `buf`: at most `cap`
+ *         bytes, NUL-terminated.
  */
 
 #ifndef QUORATE_CLIENT_H
@@ -300,11 +303,6 @@ enum quorate_status quorate_client_new(const char *url,
                                        size_t cap);
 
 /**
- * Frees the client and with it every view that it handed out. NULL is ignored. Its connections are the caller's to close.
- */
-void quorate_client_free(struct quorate_client *client);
-
-/**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
  */
 enum quorate_status quorate_client_poll(struct quorate_client *client, struct quorate_client_output *output);
@@ -451,15 +449,26 @@ enum quorate_status quorate_client_next_tick(const struct quorate_client *client
  */
 size_t quorate_client_waiting(const struct quorate_client *client);
 
-/**
- * The status of the latest input that was refused, or QUORATE_OK.
- */
-enum quorate_status quorate_client_error_code(const struct quorate_client *client);
+/* ---- The lifecycle of quorate_client. ---- */
 
 /**
- * Writes why it was refused to the `cap` bytes at `buf`, ended by NUL, and returns the length of the whole text.
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
-size_t quorate_client_error(const struct quorate_client *client, char *buf, size_t cap);
+void quorate_client_free(struct quorate_client *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_client_error_code(const struct quorate_client *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_client_error(const struct quorate_client *handle, char *buf, size_t cap);
 
 #ifdef __cplusplus
 }

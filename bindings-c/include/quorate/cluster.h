@@ -12,8 +12,6 @@
  *
  * Which node serves which slot.
  *     quorate_cluster_map_new - Makes a map of no nodes, which quorate_cluster_map_apply_moved can fill.
- *     quorate_cluster_map_free - Frees the map and with it every view that it handed out.
- *     quorate_cluster_map_clone - A copy of the map.
  *     quorate_cluster_map_node_for_key - The node that serves the slot of a key.
  *     quorate_cluster_map_node_for_slot - The node that serves a slot.
  *     quorate_cluster_map_shard_for_slot - The shard that serves a slot.
@@ -31,12 +29,6 @@
  *     quorate_cluster_node_new - Makes a node that knows nobody: a master without slots.
  *     quorate_cluster_node_restore - Makes a node of its file: the text of the last QUORATE_CLUSTER_NODE_PERSIST,
  *         ended by NUL.
- *     quorate_cluster_node_free - Frees the node and with it every view that it handed out.
- *     quorate_cluster_node_clone - A node in the same state, which goes its own way from here.
- *     quorate_cluster_node_state - Appends all that the node knows to `buffer`, outputs that wait to be polled too:
- *         for moving, showing and branching one that runs, with this version of the library.
- *     quorate_cluster_node_from_state - Makes a node that goes on where the one that quorate_cluster_node_state was
- *         asked of was.
  *     quorate_cluster_node_poll - The next thing to do.
  *     quorate_cluster_node_tick - The clock reads `now`.
  *     quorate_cluster_node_accept - Somebody connected to the bus, from the IP address `peer_ip`, to `own_ip` of this
@@ -57,11 +49,6 @@
  *     quorate_cluster_node_persisted - The file of that ticket is on the disk.
  *     quorate_cluster_node_status - How the node stands.
  *     quorate_cluster_node_map - How the node sees the cluster, as clients would be told.
- *     quorate_cluster_node_state_hash - A hash of everything that the node knows, the same on every platform and in
- *         every language.
- *     quorate_cluster_node_error_code - The status of the call that was refused last, by a rule of the node;
- *         QUORATE_OK if none was.
- *     quorate_cluster_node_error - Writes the same error in words: at most `cap` bytes, ended by NUL.
  *     quorate_cluster_decode_message - Reads one whole message of the cluster bus, `len` bytes, and appends what it
  *         says to `buffer`, as a JSON object in one line: its "header" and its "body".
  *
@@ -71,12 +58,10 @@
  *
  * Which nodes a command goes to, and what becomes of their replies.
  *     quorate_cluster_read_router_new - Makes one that goes by that quorate_cluster_read_policy.
- *     quorate_cluster_read_router_free - Frees it.
  *     quorate_cluster_read_router_measured - Takes in how long the node of that id took to answer, for
  *         QUORATE_CLUSTER_READ_LOWEST_LATENCY.
  *     quorate_cluster_read_router_choose - The node that the next read of a slot goes to, a view of `map`.
  *     quorate_cluster_plan_new - Plans where a command of `count` arguments at `args` goes.
- *     quorate_cluster_plan_free - Frees the plan and with it every view that it handed out.
  *     quorate_cluster_plan_parts - Who gets what: `count` parts.
  *     quorate_cluster_plan_merge - Makes one reply of those of the plan's parts, `count` of them in their order, each
  *         as the bytes of its wire form; `data` is NULL of a node that did not answer.
@@ -90,7 +75,6 @@
  *         source still owns the slot.
  *     quorate_cluster_steps_databases - In how many databases the latest step moves keys; 0 if it is no
  *         QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, and on misuse.
- *     quorate_cluster_steps_free - Frees the steps and with them every view that they handed out.
  *     quorate_cluster_create - Plans a cluster of `count` new nodes, with so many replicas for each primary: hosts
  *         take turns in being given primaries, and replicas go to other hosts than their primary's, as far as there
  *         are some.
@@ -111,11 +95,6 @@
  *
  * Sharded pub/sub across a cluster that changes.
  *     quorate_cluster_subscriptions_new - No subscriptions, and no map.
- *     quorate_cluster_subscriptions_free - Frees the subscriptions and with them every view that they handed out.
- *     quorate_cluster_subscriptions_state - Appends the saved state of the subscriptions to `buffer`, including
- *         outputs that have not been polled.
- *     quorate_cluster_subscriptions_from_state - Restores subscriptions from the `len` bytes at `data`, saved in any
- *         language.
  *     quorate_cluster_subscriptions_poll - The next thing to do.
  *     quorate_cluster_subscriptions_subscribe - Subscribes to `count` channels.
  *     quorate_cluster_subscriptions_unsubscribe - Ends the subscriptions to `count` channels.
@@ -133,12 +112,6 @@
  *
  * The client of a cluster as a machine: commands in, sends and refreshes out, replies in, answers out.
  *     quorate_cluster_router_new - Makes a router that knows nothing but its seeds.
- *     quorate_cluster_router_free - Frees the router and with it every view that it handed out.
- *     quorate_cluster_router_clone - A router in the same state, which goes its own way from here.
- *     quorate_cluster_router_state - Appends all that the router knows to `buffer`, outputs that wait to be polled
- *         too: for moving, showing and branching one that runs, with this release and later ones.
- *     quorate_cluster_router_from_state - Makes a router that goes on where the one that quorate_cluster_router_state
- *         was asked of was.
  *     quorate_cluster_router_poll - The next thing to do.
  *     quorate_cluster_router_submit - Takes a command of `count` arguments at `args`.
  *     quorate_cluster_router_submit_to_slot - Takes a command that goes to whoever serves `slot`, whatever it is: one
@@ -165,11 +138,6 @@
  *         before.
  *     quorate_cluster_router_map - A copy of the map, as far as it is known.
  *     quorate_cluster_router_pending - How many requests are not over.
- *     quorate_cluster_router_state_hash - A hash of everything that the router knows, the same on every platform and
- *         in every language.
- *     quorate_cluster_router_error_code - The status of the call that was refused last, by a rule of the router;
- *         QUORATE_OK if none was.
- *     quorate_cluster_router_error - Writes the same error in words: at most `cap` bytes, ended by NUL.
  *
  * What a router is made with.
  *     quorate_cluster_router_config_init - Fills in the defaults, for a cluster of which `count` nodes at `seeds` are
@@ -201,6 +169,57 @@
  *         to whoever claims it at the highest config epoch, which only quorate_cluster_map_from_nodes tells.
  *     quorate_cluster_map_plurality - Which of several maps clients of Valkey GLIDE's kind would take: the one that
  *         came most often, if it came in a fifth of the answers.
+ *
+ * The lifecycle of quorate_cluster_map.
+ *     quorate_cluster_map_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_cluster_map_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle` is
+ *         NULL or invalid.
+ *
+ * The lifecycle of quorate_cluster_node.
+ *     quorate_cluster_node_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_cluster_node_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle` is
+ *         NULL or invalid.
+ *     quorate_cluster_node_state - Appends the saved state of `handle` to `buffer`, including any outputs that have
+ *         not been polled.
+ *     quorate_cluster_node_from_state - Restores a saved state from the `len` bytes at `data`, and writes the new
+ *         handle to `handle`.
+ *     quorate_cluster_node_state_hash - Returns a hash of the state of `handle`, which is the same on every platform
+ *         and in every language.
+ *     quorate_cluster_node_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK if
+ *         there was none.
+ *     quorate_cluster_node_error - Writes the message of the last input that `handle` rejected to `buf`: at most
+ *         `cap` bytes, NUL-terminated.
+ *
+ * The lifecycle of quorate_cluster_read_router.
+ *     quorate_cluster_read_router_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_cluster_plan.
+ *     quorate_cluster_plan_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_cluster_steps.
+ *     quorate_cluster_steps_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_cluster_subscriptions.
+ *     quorate_cluster_subscriptions_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_cluster_subscriptions_state - Appends the saved state of `handle` to `buffer`, including any outputs
+ *         that have not been polled.
+ *     quorate_cluster_subscriptions_from_state - Restores a saved state from the `len` bytes at `data`, and writes
+ *         the new handle to `handle`.
+ *
+ * The lifecycle of quorate_cluster_router.
+ *     quorate_cluster_router_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_cluster_router_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle`
+ *         is NULL or invalid.
+ *     quorate_cluster_router_state - Appends the saved state of `handle` to `buffer`, including any outputs that have
+ *         not been polled.
+ *     quorate_cluster_router_from_state - Restores a saved state from the `len` bytes at `data`, and writes the new
+ *         handle to `handle`.
+ *     quorate_cluster_router_state_hash - Returns a hash of the state of `handle`, which is the same on every
+ *         platform and in every language.
+ *     quorate_cluster_router_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK
+ *         if there was none.
+ *     quorate_cluster_router_error - Writes the message of the last input that `handle` rejected to `buf`: at most
+ *         `cap` bytes, NUL-terminated.
  */
 
 #ifndef QUORATE_CLUSTER_H
@@ -857,7 +876,7 @@ typedef struct quorate_cluster_read_router quorate_cluster_read_router;
  *             ask_for_map(output.as.refresh.nodes, output.as.refresh.count);         //    quorate_cluster_router_topology
  *             break;
  *         case QUORATE_CLUSTER_ROUTER_DONE:
- *             answer(output.as.done.request, &output.as.done.reply);
+ *             write_answer(output.as.done.request, &output.as.done.reply);
  *             break;
  *         default:
  *             break;
@@ -1829,16 +1848,6 @@ enum quorate_status quorate_cluster_command_info(const struct quorate_bytes *arg
 struct quorate_cluster_map *quorate_cluster_map_new(void);
 
 /**
- * Frees the map and with it every view that it handed out. NULL is ignored.
- */
-void quorate_cluster_map_free(struct quorate_cluster_map *map);
-
-/**
- * A copy of the map. Free it with quorate_cluster_map_free. NULL on misuse.
- */
-struct quorate_cluster_map *quorate_cluster_map_clone(const struct quorate_cluster_map *map);
-
-/**
  * The node that serves the slot of a key. NULL if nobody is known to, or on misuse.
  */
 const struct quorate_cluster_map_node *quorate_cluster_map_node_for_key(const struct quorate_cluster_map *map,
@@ -1921,33 +1930,6 @@ enum quorate_status quorate_cluster_node_restore(const struct quorate_cluster_no
                                                  struct quorate_cluster_node **node,
                                                  char *error,
                                                  size_t cap);
-
-/**
- * Frees the node and with it every view that it handed out. NULL is ignored.
- */
-void quorate_cluster_node_free(struct quorate_cluster_node *node);
-
-/**
- * A node in the same state, which goes its own way from here. Free it with quorate_cluster_node_free. NULL on misuse.
- */
-struct quorate_cluster_node *quorate_cluster_node_clone(const struct quorate_cluster_node *node);
-
-/**
- * Appends all that the node knows to `buffer`, outputs that wait to be polled too: for moving, showing and branching one that runs, with
- * this version of the library. One that comes back after a crash starts by quorate_cluster_node_restore.
- */
-enum quorate_status quorate_cluster_node_state(const struct quorate_cluster_node *node,
-                                               struct quorate_buffer *buffer);
-
-/**
- * Makes a node that goes on where the one that quorate_cluster_node_state was asked of was. Errors as of quorate_sentinel_from_state.
- * Free it with quorate_cluster_node_free.
- */
-enum quorate_status quorate_cluster_node_from_state(const uint8_t *data,
-                                                    size_t len,
-                                                    struct quorate_cluster_node **node,
-                                                    char *error,
-                                                    size_t cap);
 
 /**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing, or when a write must be answered first.
@@ -2050,24 +2032,6 @@ enum quorate_status quorate_cluster_node_status(struct quorate_cluster_node *nod
 struct quorate_cluster_map *quorate_cluster_node_map(const struct quorate_cluster_node *node);
 
 /**
- * A hash of everything that the node knows, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_cluster_node_state_hash(const struct quorate_cluster_node *node);
-
-/**
- * The status of the call that was refused last, by a rule of the node; QUORATE_OK if none was.
- */
-enum quorate_status quorate_cluster_node_error_code(const struct quorate_cluster_node *node);
-
-/**
- * Writes the same error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as snprintf
- * does. 0, and nothing written, when there was none, or on misuse.
- */
-size_t quorate_cluster_node_error(const struct quorate_cluster_node *node,
-                                  char *buf,
-                                  size_t cap);
-
-/**
  * Reads one whole message of the cluster bus, `len` bytes, and appends what it says to `buffer`, as a JSON object in one line: its
  * "header" and its "body". For who watches a cluster.
  *
@@ -2103,11 +2067,6 @@ enum quorate_status quorate_cluster_read_router_new(uint32_t policy,
                                                     struct quorate_cluster_read_router **reads);
 
 /**
- * Frees it. NULL is ignored.
- */
-void quorate_cluster_read_router_free(struct quorate_cluster_read_router *reads);
-
-/**
  * Takes in how long the node of that id took to answer, for QUORATE_CLUSTER_READ_LOWEST_LATENCY.
  */
 enum quorate_status quorate_cluster_read_router_measured(struct quorate_cluster_read_router *reads,
@@ -2138,11 +2097,6 @@ enum quorate_status quorate_cluster_plan_new(const struct quorate_bytes *args,
                                              struct quorate_cluster_plan **plan,
                                              char *error,
                                              size_t cap);
-
-/**
- * Frees the plan and with it every view that it handed out. NULL is ignored.
- */
-void quorate_cluster_plan_free(struct quorate_cluster_plan *plan);
 
 /**
  * Who gets what: `count` parts. Those for one node stand together, and so do their bytes: they can leave in one write.
@@ -2194,11 +2148,6 @@ enum quorate_status quorate_cluster_steps_with_owner_checks(struct quorate_clust
  * In how many databases the latest step moves keys; 0 if it is no QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, and on misuse.
  */
 uint32_t quorate_cluster_steps_databases(const struct quorate_cluster_steps *steps);
-
-/**
- * Frees the steps and with them every view that they handed out. NULL is ignored.
- */
-void quorate_cluster_steps_free(struct quorate_cluster_steps *steps);
 
 /**
  * Plans a cluster of `count` new nodes, with so many replicas for each primary: hosts take turns in being given primaries, and
@@ -2342,30 +2291,6 @@ enum quorate_status quorate_cluster_try_fix(const struct quorate_cluster_node_sl
 struct quorate_cluster_subscriptions *quorate_cluster_subscriptions_new(void);
 
 /**
- * Frees the subscriptions and with them every view that they handed out. NULL is ignored.
- */
-void quorate_cluster_subscriptions_free(struct quorate_cluster_subscriptions *subscriptions);
-
-/**
- * Appends the saved state of the subscriptions to `buffer`, including outputs that have not been polled.
- */
-enum quorate_status quorate_cluster_subscriptions_state(const struct quorate_cluster_subscriptions *subscriptions,
-                                                        struct quorate_buffer *buffer);
-
-/**
- * Restores subscriptions from the `len` bytes at `data`, saved in any language. Free them with
- * quorate_cluster_subscriptions_free.
- *
- * Returns QUORATE_ERR_INVALID_STATE for any other bytes. Unless `error` is NULL, the reason is then written to its `cap` bytes,
- * ended by NUL.
- */
-enum quorate_status quorate_cluster_subscriptions_from_state(const uint8_t *data,
-                                                             size_t len,
-                                                             struct quorate_cluster_subscriptions **subscriptions,
-                                                             char *error,
-                                                             size_t cap);
-
-/**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
  */
 enum quorate_status quorate_cluster_subscriptions_poll(struct quorate_cluster_subscriptions *subscriptions,
@@ -2447,33 +2372,6 @@ enum quorate_status quorate_cluster_router_new(const struct quorate_cluster_rout
                                                struct quorate_cluster_router **router,
                                                char *error,
                                                size_t cap);
-
-/**
- * Frees the router and with it every view that it handed out. NULL is ignored.
- */
-void quorate_cluster_router_free(struct quorate_cluster_router *router);
-
-/**
- * A router in the same state, which goes its own way from here. Free it with quorate_cluster_router_free. NULL on misuse.
- */
-struct quorate_cluster_router *quorate_cluster_router_clone(const struct quorate_cluster_router *router);
-
-/**
- * Appends all that the router knows to `buffer`, outputs that wait to be polled too: for moving, showing and branching one that
- * runs, with this release and later ones.
- */
-enum quorate_status quorate_cluster_router_state(const struct quorate_cluster_router *router,
-                                                 struct quorate_buffer *buffer);
-
-/**
- * Makes a router that goes on where the one that quorate_cluster_router_state was asked of was. Errors as of
- * quorate_sentinel_from_state. Free it with quorate_cluster_router_free.
- */
-enum quorate_status quorate_cluster_router_from_state(const uint8_t *data,
-                                                      size_t len,
-                                                      struct quorate_cluster_router **router,
-                                                      char *error,
-                                                      size_t cap);
 
 /**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
@@ -2623,24 +2521,6 @@ struct quorate_cluster_map *quorate_cluster_router_map(const struct quorate_clus
  * How many requests are not over. 0 on misuse.
  */
 size_t quorate_cluster_router_pending(const struct quorate_cluster_router *router);
-
-/**
- * A hash of everything that the router knows, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_cluster_router_state_hash(const struct quorate_cluster_router *router);
-
-/**
- * The status of the call that was refused last, by a rule of the router; QUORATE_OK if none was.
- */
-enum quorate_status quorate_cluster_router_error_code(const struct quorate_cluster_router *router);
-
-/**
- * Writes the same error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as
- * snprintf does. 0, and nothing written, when there was none, or on misuse.
- */
-size_t quorate_cluster_router_error(const struct quorate_cluster_router *router,
-                                    char *buf,
-                                    size_t cap);
 
 /* ---- What a router is made with. ---- */
 
@@ -2797,6 +2677,185 @@ enum quorate_status quorate_cluster_map_plurality(const struct quorate_cluster_m
                                                   size_t *chosen,
                                                   char *error,
                                                   size_t cap);
+
+/* ---- The lifecycle of quorate_cluster_map. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_cluster_map_free(struct quorate_cluster_map *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_cluster_map_free.
+ */
+struct quorate_cluster_map *quorate_cluster_map_clone(const struct quorate_cluster_map *handle);
+
+/* ---- The lifecycle of quorate_cluster_node. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_cluster_node_free(struct quorate_cluster_node *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_cluster_node_free.
+ */
+struct quorate_cluster_node *quorate_cluster_node_clone(const struct quorate_cluster_node *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_cluster_node_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_cluster_node_state(const struct quorate_cluster_node *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_cluster_node_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_cluster_node_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_cluster_node **handle,
+    char *error,
+    size_t cap);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_cluster_node_state_hash(const struct quorate_cluster_node *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_cluster_node_error_code(const struct quorate_cluster_node *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_cluster_node_error(const struct quorate_cluster_node *handle, char *buf, size_t cap);
+
+/* ---- The lifecycle of quorate_cluster_read_router. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_cluster_read_router_free(struct quorate_cluster_read_router *handle);
+
+/* ---- The lifecycle of quorate_cluster_plan. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_cluster_plan_free(struct quorate_cluster_plan *handle);
+
+/* ---- The lifecycle of quorate_cluster_steps. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_cluster_steps_free(struct quorate_cluster_steps *handle);
+
+/* ---- The lifecycle of quorate_cluster_subscriptions. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_cluster_subscriptions_free(struct quorate_cluster_subscriptions *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_cluster_subscriptions_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_cluster_subscriptions_state(const struct quorate_cluster_subscriptions *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_cluster_subscriptions_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_cluster_subscriptions_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_cluster_subscriptions **handle,
+    char *error,
+    size_t cap);
+
+/* ---- The lifecycle of quorate_cluster_router. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_cluster_router_free(struct quorate_cluster_router *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_cluster_router_free.
+ */
+struct quorate_cluster_router *quorate_cluster_router_clone(const struct quorate_cluster_router *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_cluster_router_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_cluster_router_state(const struct quorate_cluster_router *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_cluster_router_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_cluster_router_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_cluster_router **handle,
+    char *error,
+    size_t cap);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_cluster_router_state_hash(const struct quorate_cluster_router *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_cluster_router_error_code(const struct quorate_cluster_router *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_cluster_router_error(const struct quorate_cluster_router *handle, char *buf, size_t cap);
 
 #ifdef __cplusplus
 }

@@ -946,11 +946,6 @@ uint32_t quorate_version_number(void);
 struct quorate_buffer *quorate_buffer_new(void);
 
 /**
- * Frees the buffer and with it every view of its bytes. NULL is ignored.
- */
-void quorate_buffer_free(struct quorate_buffer *buffer);
-
-/**
  * What was written since the last clear. The view is valid until the next call that changes the buffer.
  */
 enum quorate_status quorate_buffer_bytes(const struct quorate_buffer *buffer, struct quorate_bytes *out);
@@ -967,6 +962,13 @@ enum quorate_status quorate_buffer_clear(struct quorate_buffer *buffer);
  * languages. "unknown_status" if there is no such status. Never NULL, valid for ever.
  */
 const char *quorate_status_str(int32_t status);
+
+/* ---- The lifecycle of quorate_buffer. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_buffer_free(struct quorate_buffer *handle);
 
 #ifdef __cplusplus
 }

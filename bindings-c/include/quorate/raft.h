@@ -12,7 +12,6 @@
  *
  * Who is a member, how that changes, and what a quorum of them says.
  *     quorate_raft_members_new - Makes the membership that `state` names, or that of nobody if it is NULL.
- *     quorate_raft_members_free - Frees the membership and with it every view that it handed out.
  *     quorate_raft_members_clone - The same membership once more.
  *     quorate_raft_members_change - Makes a change, or takes the first step of it.
  *     quorate_raft_members_is_joint - Whether the configuration is joint: both halves of it must agree.
@@ -34,7 +33,6 @@
  * The node.
  *     quorate_raft_node_new - Makes a node.
  *     quorate_raft_node_with_group_id - As quorate_raft_node_new, for a group with an id from 1 to 9,000,000.
- *     quorate_raft_node_free - Frees the node and with it every view that it handed out.
  *     quorate_raft_node_clone - A node in the same state, which goes its own way from here.
  *     quorate_raft_node_state - Appends all that the node knows to `buffer`: outputs that wait to be polled and
  *         tickets that are open, too.
@@ -91,7 +89,6 @@
  *
  * The node as users of etcd's RawNode drive it.
  *     quorate_raft_ready_node_new - Makes a node, as quorate_raft_node_new does.
- *     quorate_raft_ready_node_free - Frees the node and with it every view that it handed out.
  *     quorate_raft_ready_node_clone - A node in the same state, which goes its own way from here.
  *     quorate_raft_ready_node_state - Appends all that the node knows to `buffer`: outputs that wait to be polled and
  *         tickets that are open, too.
@@ -130,7 +127,6 @@
  *
  * Messages, entries and changes as bytes of raftpb and eraftpb.
  *     quorate_raft_decoder_new - Makes a decoder.
- *     quorate_raft_decoder_free - Frees the decoder and with it every view that it handed out.
  *     quorate_raft_decode_message - Reads a message that a member of that quorate_raft_dialect wrote.
  *     quorate_raft_decode_entry - Reads an entry, as quorate_raft_encode_entry wrote it.
  *     quorate_raft_decode_entry_as - Reads an entry that a member of that quorate_raft_dialect stored.
@@ -151,6 +147,18 @@
  *     quorate_raft_encode_hard_state - Appends a hard state to `buffer`, as it may be stored.
  *     quorate_raft_encode_snapshot - Appends a snapshot to `buffer`, as it may be stored.
  *     quorate_raft_encode_conf_change - Appends a change of membership to `buffer`, as an entry holds it.
+ *
+ * The lifecycle of quorate_raft_members.
+ *     quorate_raft_members_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_raft_node.
+ *     quorate_raft_node_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_raft_ready_node.
+ *     quorate_raft_ready_node_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_raft_decoder.
+ *     quorate_raft_decoder_free - Frees `handle`, which invalidates every view that it returned.
  */
 
 #ifndef QUORATE_RAFT_H
@@ -1446,11 +1454,6 @@ enum quorate_status quorate_raft_members_new(const struct quorate_raft_conf_stat
                                              struct quorate_raft_members **members);
 
 /**
- * Frees the membership and with it every view that it handed out. NULL is ignored.
- */
-void quorate_raft_members_free(struct quorate_raft_members *members);
-
-/**
  * The same membership once more. Free it with quorate_raft_members_free. NULL on misuse.
  */
 struct quorate_raft_members *quorate_raft_members_clone(const struct quorate_raft_members *members);
@@ -1556,11 +1559,6 @@ enum quorate_status quorate_raft_node_with_group_id(const struct quorate_raft_co
                                                     struct quorate_raft_node **node,
                                                     char *error,
                                                     size_t cap);
-
-/**
- * Frees the node and with it every view that it handed out. NULL is ignored.
- */
-void quorate_raft_node_free(struct quorate_raft_node *node);
 
 /**
  * A node in the same state, which goes its own way from here. Free it with quorate_raft_node_free. NULL on misuse.
@@ -1874,11 +1872,6 @@ enum quorate_status quorate_raft_ready_node_new(const struct quorate_raft_config
                                                 size_t cap);
 
 /**
- * Frees the node and with it every view that it handed out. NULL is ignored.
- */
-void quorate_raft_ready_node_free(struct quorate_raft_ready_node *node);
-
-/**
  * A node in the same state, which goes its own way from here. Free it with quorate_raft_ready_node_free. NULL on misuse.
  */
 struct quorate_raft_ready_node *quorate_raft_ready_node_clone(const struct quorate_raft_ready_node *node);
@@ -2057,11 +2050,6 @@ size_t quorate_raft_ready_node_error(const struct quorate_raft_ready_node *node,
 struct quorate_raft_decoder *quorate_raft_decoder_new(void);
 
 /**
- * Frees the decoder and with it every view that it handed out. NULL is ignored.
- */
-void quorate_raft_decoder_free(struct quorate_raft_decoder *decoder);
-
-/**
  * Reads a message that a member of that quorate_raft_dialect wrote.
  */
 enum quorate_status quorate_raft_decode_message(struct quorate_raft_decoder *decoder,
@@ -2196,6 +2184,34 @@ enum quorate_status quorate_raft_encode_snapshot(const struct quorate_raft_snaps
  */
 enum quorate_status quorate_raft_encode_conf_change(const struct quorate_raft_conf_change *change,
                                                     struct quorate_buffer *buffer);
+
+/* ---- The lifecycle of quorate_raft_members. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_raft_members_free(struct quorate_raft_members *handle);
+
+/* ---- The lifecycle of quorate_raft_node. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_raft_node_free(struct quorate_raft_node *handle);
+
+/* ---- The lifecycle of quorate_raft_ready_node. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_raft_ready_node_free(struct quorate_raft_ready_node *handle);
+
+/* ---- The lifecycle of quorate_raft_decoder. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_raft_decoder_free(struct quorate_raft_decoder *handle);
 
 #ifdef __cplusplus
 }

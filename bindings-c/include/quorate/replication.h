@@ -9,12 +9,6 @@
  *
  * The ledger: which acknowledged writes are replicated, at risk or lost.
  *     quorate_replication_ledger_new - Makes an empty ledger.
- *     quorate_replication_ledger_free - Frees the ledger and with it every view that it handed out.
- *     quorate_replication_ledger_clone - The same ledger once more.
- *     quorate_replication_ledger_state - Appends all that the ledger knows to `buffer`, to be read with this release
- *         and later ones.
- *     quorate_replication_ledger_from_state - Makes a ledger that knows what the one that
- *         quorate_replication_ledger_state was asked of knew.
  *     quorate_replication_ledger_acknowledged - A client was told that its write is done: by `server`, in the history
  *         `id` (40 hexadecimal digits, ended by NUL), at `offset`, which is what quorate_replication_server_write
  *         said.
@@ -29,8 +23,6 @@
  *     quorate_replication_ledger_lost - The writes that are lost, by history, in the order of their offsets: `count`
  *         of them.
  *     quorate_replication_ledger_copies - How many servers have what is at `offset` of the history `id`, to `copies`.
- *     quorate_replication_ledger_state_hash - A hash of everything that the ledger knows, the same on every platform
- *         and in every language.
  *
  * What can be asked of a server.
  *     quorate_replication_server_is_primary - Whether the server is a primary.
@@ -45,8 +37,6 @@
  *         to `offset`.
  *     quorate_replication_server_link_attempt - The connection to the primary that is open or being opened, as it was
  *         called.
- *     quorate_replication_server_state_hash - A hash of everything that the server knows, the same on every platform
- *         and in every language.
  *     quorate_replication_server_link_state - How far the connection to the primary is.
  *     quorate_replication_server_link_down - For how many seconds the link has been down that was up before, to
  *         `seconds`.
@@ -60,10 +50,6 @@
  *         ({"host","port"}, or null for a primary), `link_state`, `history`, `backlog` ({"first","next","size"}:
  *         which offsets are kept, or null), `good_replicas`, and `replicas` with their addresses, states and what
  *         they acknowledged.
- *     quorate_replication_server_error_code - The status of the call that was refused last, by a rule of replication;
- *         QUORATE_OK if none was.
- *     quorate_replication_server_error - Writes the same error in words, for a command that was not let through those
- *         that the server answers: at most `cap` bytes, ended by NUL.
  *
  * The server.
  *     quorate_replication_server_new - Makes a primary without data, as redis-server starts.
@@ -71,12 +57,6 @@
  *         history `id` (40 hexadecimal digits, ended by NUL) up to `offset`: as a replica of the primary at `host`
  *         and `port`, which asks to go on from there, or as a primary if `host` is NULL, which begins a history of
  *         its own and remembers the stored one, so that its replicas can go on.
- *     quorate_replication_server_free - Frees the server and with it every view that it handed out.
- *     quorate_replication_server_clone - A server in the same state, which goes its own way from here.
- *     quorate_replication_server_state - Appends all that the server knows to `buffer`, outputs that wait to be
- *         polled too: for moving, showing and branching one that runs, with this release and later ones.
- *     quorate_replication_server_from_state - Makes a server that goes on where the one that
- *         quorate_replication_server_state was asked of was.
  *     quorate_replication_server_poll - The next thing to do.
  *     quorate_replication_server_tick - The server's clock reads `now`.
  *     quorate_replication_server_configure - Replaces the settings (CONFIG SET).
@@ -110,6 +90,32 @@
  *         refuses it: PUBLISH, or what expires.
  *     quorate_replication_server_set_stream_database - Sets the database in which the primary's stream goes on, from
  *         a snapshot's repl-stream-db.
+ *
+ * The lifecycle of quorate_replication_ledger.
+ *     quorate_replication_ledger_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_replication_ledger_clone - Returns an independent copy of `handle` in the same state, or NULL if
+ *         `handle` is NULL or invalid.
+ *     quorate_replication_ledger_state - Appends the saved state of `handle` to `buffer`, including any outputs that
+ *         have not been polled.
+ *     quorate_replication_ledger_from_state - Restores a saved state from the `len` bytes at `data`, and writes the
+ *         new handle to `handle`.
+ *     quorate_replication_ledger_state_hash - Returns a hash of the state of `handle`, which is the same on every
+ *         platform and in every language.
+ *
+ * The lifecycle of quorate_replication_server.
+ *     quorate_replication_server_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_replication_server_clone - Returns an independent copy of `handle` in the same state, or NULL if
+ *         `handle` is NULL or invalid.
+ *     quorate_replication_server_state - Appends the saved state of `handle` to `buffer`, including any outputs that
+ *         have not been polled.
+ *     quorate_replication_server_from_state - Restores a saved state from the `len` bytes at `data`, and writes the
+ *         new handle to `handle`.
+ *     quorate_replication_server_state_hash - Returns a hash of the state of `handle`, which is the same on every
+ *         platform and in every language.
+ *     quorate_replication_server_error_code - Returns the status of the last input that `handle` rejected, or
+ *         QUORATE_OK if there was none.
+ *     quorate_replication_server_error - Writes the message of the last input that `handle` rejected to `buf`: at
+ *         most `cap` bytes, NUL-terminated.
  */
 
 #ifndef QUORATE_REPLICATION_H
@@ -786,32 +792,6 @@ enum quorate_status quorate_replication_config_init(struct quorate_replication_c
 struct quorate_replication_ledger *quorate_replication_ledger_new(void);
 
 /**
- * Frees the ledger and with it every view that it handed out. NULL is ignored.
- */
-void quorate_replication_ledger_free(struct quorate_replication_ledger *ledger);
-
-/**
- * The same ledger once more. Free it with quorate_replication_ledger_free. NULL on misuse.
- */
-struct quorate_replication_ledger *quorate_replication_ledger_clone(const struct quorate_replication_ledger *ledger);
-
-/**
- * Appends all that the ledger knows to `buffer`, to be read with this release and later ones.
- */
-enum quorate_status quorate_replication_ledger_state(const struct quorate_replication_ledger *ledger,
-                                                     struct quorate_buffer *buffer);
-
-/**
- * Makes a ledger that knows what the one that quorate_replication_ledger_state was asked of knew. Errors as of
- * quorate_sentinel_from_state. Free it with quorate_replication_ledger_free.
- */
-enum quorate_status quorate_replication_ledger_from_state(const uint8_t *data,
-                                                          size_t len,
-                                                          struct quorate_replication_ledger **ledger,
-                                                          char *error,
-                                                          size_t cap);
-
-/**
  * A client was told that its write is done: by `server`, in the history `id` (40 hexadecimal digits, ended by NUL), at
  * `offset`, which is what quorate_replication_server_write said. QUORATE_ERR_DUPLICATE_WRITE,
  * QUORATE_ERR_INVALID_REPLICATION_ID.
@@ -887,11 +867,6 @@ enum quorate_status quorate_replication_ledger_copies(const struct quorate_repli
                                                       uint64_t offset,
                                                       uint64_t *copies);
 
-/**
- * A hash of everything that the ledger knows, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_replication_ledger_state_hash(const struct quorate_replication_ledger *ledger);
-
 /* ---- What can be asked of a server. ---- */
 
 /**
@@ -936,11 +911,6 @@ uint64_t quorate_replication_server_count_acknowledged(const struct quorate_repl
  * The connection to the primary that is open or being opened, as it was called. 0 if there is none, or on misuse.
  */
 uint64_t quorate_replication_server_link_attempt(const struct quorate_replication_server *server);
-
-/**
- * A hash of everything that the server knows, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_replication_server_state_hash(const struct quorate_replication_server *server);
 
 /**
  * How far the connection to the primary is.
@@ -989,20 +959,6 @@ enum quorate_status quorate_replication_server_info(struct quorate_replication_s
 enum quorate_status quorate_replication_server_status(struct quorate_replication_server *server,
                                                       const char **status);
 
-/**
- * The status of the call that was refused last, by a rule of replication; QUORATE_OK if none was.
- */
-enum quorate_status quorate_replication_server_error_code(const struct quorate_replication_server *server);
-
-/**
- * Writes the same error in words, for a command that was not let through those that the server answers: at most `cap` bytes,
- * ended by NUL. Returns the length of the whole text without the NUL, as snprintf does. 0, and nothing written, when there was
- * none, or on misuse.
- */
-size_t quorate_replication_server_error(const struct quorate_replication_server *server,
-                                        char *buf,
-                                        size_t cap);
-
 /* ---- The server. ---- */
 
 /**
@@ -1033,34 +989,6 @@ enum quorate_status quorate_replication_server_restore(const struct quorate_repl
                                                        struct quorate_replication_server **server,
                                                        char *error,
                                                        size_t cap);
-
-/**
- * Frees the server and with it every view that it handed out. NULL is ignored.
- */
-void quorate_replication_server_free(struct quorate_replication_server *server);
-
-/**
- * A server in the same state, which goes its own way from here. Free it with quorate_replication_server_free. NULL on misuse.
- */
-struct quorate_replication_server *quorate_replication_server_clone(const struct quorate_replication_server *server);
-
-/**
- * Appends all that the server knows to `buffer`, outputs that wait to be polled too: for moving, showing and branching one
- * that runs, with this release and later ones. One that comes back after a crash starts by quorate_replication_server_restore,
- * or anew.
- */
-enum quorate_status quorate_replication_server_state(const struct quorate_replication_server *server,
-                                                     struct quorate_buffer *buffer);
-
-/**
- * Makes a server that goes on where the one that quorate_replication_server_state was asked of was. Errors as of
- * quorate_sentinel_from_state. Free it with quorate_replication_server_free.
- */
-enum quorate_status quorate_replication_server_from_state(const uint8_t *data,
-                                                          size_t len,
-                                                          struct quorate_replication_server **server,
-                                                          char *error,
-                                                          size_t cap);
 
 /**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
@@ -1250,6 +1178,106 @@ enum quorate_status quorate_replication_server_propagate(struct quorate_replicat
  */
 enum quorate_status quorate_replication_server_set_stream_database(struct quorate_replication_server *server,
                                                                    uint32_t database);
+
+/* ---- The lifecycle of quorate_replication_ledger. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_replication_ledger_free(struct quorate_replication_ledger *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_replication_ledger_free.
+ */
+struct quorate_replication_ledger *quorate_replication_ledger_clone(const struct quorate_replication_ledger *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_replication_ledger_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_replication_ledger_state(const struct quorate_replication_ledger *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_replication_ledger_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_replication_ledger_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_replication_ledger **handle,
+    char *error,
+    size_t cap);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_replication_ledger_state_hash(const struct quorate_replication_ledger *handle);
+
+/* ---- The lifecycle of quorate_replication_server. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_replication_server_free(struct quorate_replication_server *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_replication_server_free.
+ */
+struct quorate_replication_server *quorate_replication_server_clone(const struct quorate_replication_server *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_replication_server_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_replication_server_state(const struct quorate_replication_server *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_replication_server_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_replication_server_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_replication_server **handle,
+    char *error,
+    size_t cap);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_replication_server_state_hash(const struct quorate_replication_server *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_replication_server_error_code(const struct quorate_replication_server *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_replication_server_error(const struct quorate_replication_server *handle, char *buf, size_t cap);
 
 #ifdef __cplusplus
 }

@@ -10,13 +10,11 @@
  *     quorate_resp_encode_pipeline - Appends `count` commands to `buffer`, or none of them on an error.
  *     quorate_resp_prefix_new - Encodes the first `count` words at `fixed` of a command that will be given `more`
  *         further arguments each time.
- *     quorate_resp_prefix_free - Frees the prefix.
  *     quorate_resp_prefix_encode - Appends the command to `buffer`: the prefix's words, then the `count` arguments at
  *         `rest`.
  *
  * The decoder: bytes in, values out.
  *     quorate_resp_decoder_new - Makes a decoder with these limits, or with the defaults if `limits` is NULL.
- *     quorate_resp_decoder_free - Frees the decoder and with it every view of its values.
  *     quorate_resp_decoder_feed - Takes in `len` bytes, which are copied.
  *     quorate_resp_decoder_reserve - Hands out room for at least `len` bytes, to be read into and then committed: it
  *         saves the copy that feed makes.
@@ -47,7 +45,6 @@
  *
  * The encoder: replies and pushes, for servers, proxies and visualizers.
  *     quorate_resp_encoder_new - Makes an encoder for protocol 2 or 3; NULL for other numbers.
- *     quorate_resp_encoder_free - Frees the encoder and with it every view of its bytes.
  *     quorate_resp_encoder_protocol - The protocol that is written, 2 or 3.
  *     quorate_resp_encoder_set_protocol - Writes protocol 2 or 3 from now on, as a server does after HELLO.
  *     quorate_resp_encoder_is_complete - Whether no value is begun and unfinished.
@@ -99,7 +96,6 @@
  * Requests, as servers read them.
  *     quorate_resp_request_decoder_new - Makes a request decoder with these limits, or with the defaults if `limits`
  *         is NULL.
- *     quorate_resp_request_decoder_free - Frees the decoder and with it every view of its requests.
  *     quorate_resp_request_decoder_set_authenticated - Whether the client is authenticated from now on: until it is,
  *         a server takes at most 10 arguments of at most 16,384 bytes.
  *     quorate_resp_request_decoder_feed - Takes in `len` bytes, which are copied.
@@ -145,6 +141,18 @@
  *         of the first of them, counted from the first byte that the decoder was ever fed.
  *     quorate_resp_value_tokens - Writes the tokens of the value, its attributes included, in the order of the wire:
  *         at most `cap` of them to `out`.
+ *
+ * The lifecycle of quorate_resp_prefix.
+ *     quorate_resp_prefix_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_resp_decoder.
+ *     quorate_resp_decoder_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_resp_encoder.
+ *     quorate_resp_encoder_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_resp_request_decoder.
+ *     quorate_resp_request_decoder_free - Frees `handle`, which invalidates every view that it returned.
  */
 
 #ifndef QUORATE_RESP_H
@@ -546,11 +554,6 @@ struct quorate_resp_prefix *quorate_resp_prefix_new(const struct quorate_bytes *
                                                     size_t more);
 
 /**
- * Frees the prefix. NULL is ignored.
- */
-void quorate_resp_prefix_free(struct quorate_resp_prefix *prefix);
-
-/**
  * Appends the command to `buffer`: the prefix's words, then the `count` arguments at `rest`.
  *
  * QUORATE_ERR_WRONG_ARGUMENT_COUNT if `count` is not what the prefix was made for.
@@ -567,11 +570,6 @@ enum quorate_status quorate_resp_prefix_encode(const struct quorate_resp_prefix 
  * quorate_resp_decoder_free. NULL only on QUORATE_ERR_PANIC.
  */
 struct quorate_resp_decoder *quorate_resp_decoder_new(const struct quorate_resp_limits *limits);
-
-/**
- * Frees the decoder and with it every view of its values. NULL is ignored.
- */
-void quorate_resp_decoder_free(struct quorate_resp_decoder *decoder);
 
 /**
  * Takes in `len` bytes, which are copied. Values handed out so far become stale.
@@ -698,11 +696,6 @@ enum quorate_status quorate_resp_decoder_tokens(const struct quorate_resp_decode
  * Makes an encoder for protocol 2 or 3; NULL for other numbers. Free it with quorate_resp_encoder_free.
  */
 struct quorate_resp_encoder *quorate_resp_encoder_new(int32_t protocol);
-
-/**
- * Frees the encoder and with it every view of its bytes. NULL is ignored.
- */
-void quorate_resp_encoder_free(struct quorate_resp_encoder *encoder);
 
 /**
  * The protocol that is written, 2 or 3. 0 on misuse.
@@ -916,11 +909,6 @@ void quorate_resp_reply_free(struct quorate_resp_reply *reply);
 struct quorate_resp_request_decoder *quorate_resp_request_decoder_new(const struct quorate_resp_request_limits *limits);
 
 /**
- * Frees the decoder and with it every view of its requests. NULL is ignored.
- */
-void quorate_resp_request_decoder_free(struct quorate_resp_request_decoder *decoder);
-
-/**
  * Whether the client is authenticated from now on: until it is, a server takes at most 10 arguments of at most 16,384 bytes.
  */
 enum quorate_status quorate_resp_request_decoder_set_authenticated(struct quorate_resp_request_decoder *decoder,
@@ -1123,6 +1111,34 @@ enum quorate_status quorate_resp_value_tokens(const struct quorate_resp_decoder 
                                               struct quorate_resp_token *out,
                                               size_t cap,
                                               size_t *count);
+
+/* ---- The lifecycle of quorate_resp_prefix. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_resp_prefix_free(struct quorate_resp_prefix *handle);
+
+/* ---- The lifecycle of quorate_resp_decoder. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_resp_decoder_free(struct quorate_resp_decoder *handle);
+
+/* ---- The lifecycle of quorate_resp_encoder. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_resp_encoder_free(struct quorate_resp_encoder *handle);
+
+/* ---- The lifecycle of quorate_resp_request_decoder. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_resp_request_decoder_free(struct quorate_resp_request_decoder *handle);
 
 #ifdef __cplusplus
 }

@@ -14,14 +14,6 @@
  *     quorate_revision_cache_poll_watches - What the watches on the copy are told, or QUORATE_NOTHING.
  *
  * What clients of etcd do: a lease, a lock, an election, a transaction, a watch that misses nothing.
- *     quorate_revision_client_free - Frees the client and with it every view that it handed out.
- *     quorate_revision_client_clone - A client in the same state, which goes its own way from here.
- *     quorate_revision_client_state - Appends all that the client knows to `buffer`, for
- *         quorate_revision_client_from_state of this release or a later one, in any language.
- *     quorate_revision_client_from_state - Makes a client that goes on where the one that
- *         quorate_revision_client_state was asked of was.
- *     quorate_revision_client_state_hash - A hash of everything that it knows, the same on every platform and in
- *         every language.
  *     quorate_revision_client_answer - The answer to QUORATE_REVISION_CALL: the JSON that etcd's gateway answered
  *         with, whatever the HTTP status was.
  *     quorate_revision_client_watched - A line of the stream of the watch that was asked for last.
@@ -31,8 +23,6 @@
  *     quorate_revision_client_tick - The clock reads `now`.
  *     quorate_revision_client_next_tick - When quorate_revision_client_tick has something to do next.
  *     quorate_revision_client_poll - The next thing to do, put to `output`.
- *     quorate_revision_client_error_code - The status of what was refused last.
- *     quorate_revision_client_error - Writes why that was refused to the `cap` bytes at `buf`, ended by NUL.
  *     quorate_revision_session_new - Makes a session: a lease of one's own, which is kept alive three times in its
  *         life.
  *     quorate_revision_session_start - Asks for the lease: QUORATE_REVISION_STARTED.
@@ -86,7 +76,6 @@
  *         clients find at `url`.
  *     quorate_revision_gateway_of_proxy - One that asks so many members, each of which may take `timeout_ms` (5000 is
  *         usual).
- *     quorate_revision_gateway_free - Frees it.
  *     quorate_revision_gateway_accept - A client has connected.
  *     quorate_revision_gateway_connected - A connection to a member stands.
  *     quorate_revision_gateway_received - Bytes came, in whatever pieces.
@@ -99,7 +88,6 @@
  * Snowflake ids, and numbers for the workers that make them.
  *     quorate_revision_snowflake_new - `after_ms` is the quorate_revision_snowflake_last_ms of the worker's last
  *         life, or 0.
- *     quorate_revision_snowflake_free - Frees it.
  *     quorate_revision_snowflake_next_id - The next id, when the wall clock reads `unix_ms`.
  *     quorate_revision_snowflake_last_ms - The Unix time in the last id.
  *     quorate_revision_worker_new - A client that holds the least free number under a name, by a lease of its own,
@@ -116,9 +104,6 @@
  *     quorate_revision_namespace_response - The same for an answer from `path`, or a line of /v3/watch: the prefix is
  *         taken off.
  *     quorate_revision_auth_new - Makes one without users.
- *     quorate_revision_auth_free - Frees it.
- *     quorate_revision_auth_state - Appends all users and roles to `buffer`.
- *     quorate_revision_auth_from_state - Makes one of what quorate_revision_auth_state wrote, in any language.
  *     quorate_revision_auth_add_user - Adds a user without roles.
  *     quorate_revision_auth_delete_user - Removes a user.
  *     quorate_revision_auth_add_role - Adds a role that may do nothing.
@@ -133,15 +118,9 @@
  * The store.
  *     quorate_revision_config_init - Fills in the defaults.
  *     quorate_revision_store_new - Makes an empty store, at revision 1.
- *     quorate_revision_store_free - Frees the store and with it every view that it handed out.
- *     quorate_revision_store_clone - A store in the same state, watches too, which goes its own way from here.
  *     quorate_revision_store_snapshot - Appends everything that members of a group have in common to `buffer`: keys
  *         with their history, revisions, leases.
  *     quorate_revision_store_restore - Takes over what a snapshot has, in place of what is here.
- *     quorate_revision_store_state - Appends a snapshot, the settings, the clock and what the store is to others to
- *         `buffer`, for quorate_revision_store_from_state of this version of the library.
- *     quorate_revision_store_from_state - Makes a store that goes on where the one that quorate_revision_store_state
- *         was asked of was.
  *     quorate_revision_put - Writes a key.
  *     quorate_revision_get - Reads a key as it is, or as it was at `revision` if that is not 0.
  *     quorate_revision_range - Reads a range of keys as they are, or as they were at `revision` if that is not 0:
@@ -171,17 +150,56 @@
  *         the revision.
  *     quorate_revision_of - The present revision, to `revision`, and up to which history is forgotten, to
  *         `compacted`: -1 if it never was.
- *     quorate_revision_store_state_hash - A hash of all that a snapshot has, the same on every platform and in every
- *         language.
  *     quorate_revision_prefix_end - Appends the range end for all keys that begin with the `len` bytes at `data` to
  *         `buffer`.
- *     quorate_revision_store_error_code - The status of the request that was refused last; QUORATE_OK if none was.
- *     quorate_revision_store_error - Writes the same error in etcd's words: at most `cap` bytes, ended by NUL.
  *     quorate_revision_store_of_version - As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to
  *         7.
  *     quorate_revision_next_lease_checkpoint - The next checkpoint for the primary of a group to propose: a lease,
  *         and the seconds that it has left; or QUORATE_NOTHING.
  *     quorate_revision_checkpoint_lease - Applies a checkpoint of the group's log.
+ *
+ * The lifecycle of quorate_revision_client.
+ *     quorate_revision_client_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_revision_client_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle`
+ *         is NULL or invalid.
+ *     quorate_revision_client_state - Appends the saved state of `handle` to `buffer`, including any outputs that
+ *         have not been polled.
+ *     quorate_revision_client_from_state - Restores a saved state from the `len` bytes at `data`, and writes the new
+ *         handle to `handle`.
+ *     quorate_revision_client_state_hash - Returns a hash of the state of `handle`, which is the same on every
+ *         platform and in every language.
+ *     quorate_revision_client_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK
+ *         if there was none.
+ *     quorate_revision_client_error - Writes the message of the last input that `handle` rejected to `buf`: at most
+ *         `cap` bytes, NUL-terminated.
+ *
+ * The lifecycle of quorate_revision_gateway.
+ *     quorate_revision_gateway_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_revision_snowflake.
+ *     quorate_revision_snowflake_free - Frees `handle`, which invalidates every view that it returned.
+ *
+ * The lifecycle of quorate_revision_auth.
+ *     quorate_revision_auth_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_revision_auth_state - Appends the saved state of `handle` to `buffer`, including any outputs that have
+ *         not been polled.
+ *     quorate_revision_auth_from_state - Restores a saved state from the `len` bytes at `data`, and writes the new
+ *         handle to `handle`.
+ *
+ * The lifecycle of quorate_revision_store.
+ *     quorate_revision_store_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_revision_store_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle`
+ *         is NULL or invalid.
+ *     quorate_revision_store_state - Appends the saved state of `handle` to `buffer`, including any outputs that have
+ *         not been polled.
+ *     quorate_revision_store_from_state - Restores a saved state from the `len` bytes at `data`, and writes the new
+ *         handle to `handle`.
+ *     quorate_revision_store_state_hash - Returns a hash of the state of `handle`, which is the same on every
+ *         platform and in every language.
+ *     quorate_revision_store_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK
+ *         if there was none.
+ *     quorate_revision_store_error - Writes the message of the last input that `handle` rejected to `buf`: at most
+ *         `cap` bytes, NUL-terminated.
  */
 
 #ifndef QUORATE_REVISION_H
@@ -752,37 +770,6 @@ enum quorate_status quorate_revision_cache_poll_watches(struct quorate_revision_
 /* ---- What clients of etcd do: a lease, a lock, an election, a transaction, a watch that misses nothing. ---- */
 
 /**
- * Frees the client and with it every view that it handed out. NULL is ignored.
- */
-void quorate_revision_client_free(struct quorate_revision_client *client);
-
-/**
- * A client in the same state, which goes its own way from here. Free it with quorate_revision_client_free. NULL on misuse.
- */
-struct quorate_revision_client *quorate_revision_client_clone(const struct quorate_revision_client *client);
-
-/**
- * Appends all that the client knows to `buffer`, for quorate_revision_client_from_state of this release or a later one, in any language.
- */
-enum quorate_status quorate_revision_client_state(const struct quorate_revision_client *client,
-                                                  struct quorate_buffer *buffer);
-
-/**
- * Makes a client that goes on where the one that quorate_revision_client_state was asked of was. QUORATE_ERR_INVALID_STATE; the reason is written to
- * the `cap` bytes at `error`, ended by NUL, unless that is NULL. Free it with quorate_revision_client_free.
- */
-enum quorate_status quorate_revision_client_from_state(const uint8_t *data,
-                                                       size_t len,
-                                                       struct quorate_revision_client **client,
-                                                       char *error,
-                                                       size_t cap);
-
-/**
- * A hash of everything that it knows, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_revision_client_state_hash(const struct quorate_revision_client *client);
-
-/**
  * The answer to QUORATE_REVISION_CALL: the JSON that etcd's gateway answered with, whatever the HTTP status was. `data` is NULL if there is none, because
  * the connection failed or time ran out. An answer that came too late is passed over.
  *
@@ -827,18 +814,6 @@ enum quorate_status quorate_revision_client_next_tick(const struct quorate_revis
  */
 enum quorate_status quorate_revision_client_poll(struct quorate_revision_client *client,
                                                  struct quorate_revision_client_output *output);
-
-/**
- * The status of what was refused last. QUORATE_OK if nothing was.
- */
-enum quorate_status quorate_revision_client_error_code(const struct quorate_revision_client *client);
-
-/**
- * Writes why that was refused to the `cap` bytes at `buf`, ended by NUL. Returns the length of the whole text; 0 if there is none.
- */
-size_t quorate_revision_client_error(const struct quorate_revision_client *client,
-                                     char *buf,
-                                     size_t cap);
 
 /**
  * Makes a session: a lease of one's own, which is kept alive three times in its life. It ends for its holder before it can end for the server.
@@ -1074,11 +1049,6 @@ enum quorate_status quorate_revision_gateway_of_proxy(uint32_t members,
                                                       struct quorate_revision_gateway **gateway);
 
 /**
- * Frees it. NULL is allowed.
- */
-void quorate_revision_gateway_free(struct quorate_revision_gateway *gateway);
-
-/**
  * A client has connected. `link` becomes what the connection is called.
  */
 enum quorate_status quorate_revision_gateway_accept(struct quorate_revision_gateway *gateway, uint32_t *link);
@@ -1129,11 +1099,6 @@ enum quorate_status quorate_revision_snowflake_new(const struct quorate_revision
                                                    uint32_t worker,
                                                    uint64_t after_ms,
                                                    struct quorate_revision_snowflake **ids);
-
-/**
- * Frees it. NULL is allowed.
- */
-void quorate_revision_snowflake_free(struct quorate_revision_snowflake *ids);
 
 /**
  * The next id, when the wall clock reads `unix_ms`. With QUORATE_ERR_ID_NOT_DUE, `wait_ms`, unless it is NULL, becomes how long to wait.
@@ -1212,26 +1177,6 @@ enum quorate_status quorate_revision_namespace_response(const uint8_t *prefix,
  * Makes one without users.
  */
 enum quorate_status quorate_revision_auth_new(struct quorate_revision_auth **auth);
-
-/**
- * Frees it. NULL is allowed.
- */
-void quorate_revision_auth_free(struct quorate_revision_auth *auth);
-
-/**
- * Appends all users and roles to `buffer`.
- */
-enum quorate_status quorate_revision_auth_state(const struct quorate_revision_auth *auth,
-                                                struct quorate_buffer *buffer);
-
-/**
- * Makes one of what quorate_revision_auth_state wrote, in any language. QUORATE_ERR_INVALID_STATE, with its reason in `error`.
- */
-enum quorate_status quorate_revision_auth_from_state(const uint8_t *data,
-                                                     size_t data_len,
-                                                     struct quorate_revision_auth **auth,
-                                                     char *error,
-                                                     size_t cap);
 
 /**
  * Adds a user without roles. QUORATE_ERR_USER_EXISTS.
@@ -1313,16 +1258,6 @@ enum quorate_status quorate_revision_store_new(const struct quorate_revision_con
                                                struct quorate_revision_store **store);
 
 /**
- * Frees the store and with it every view that it handed out. NULL is ignored.
- */
-void quorate_revision_store_free(struct quorate_revision_store *store);
-
-/**
- * A store in the same state, watches too, which goes its own way from here. Free it with quorate_revision_store_free. NULL on misuse.
- */
-struct quorate_revision_store *quorate_revision_store_clone(const struct quorate_revision_store *store);
-
-/**
  * Appends everything that members of a group have in common to `buffer`: keys with their history, revisions, leases. Stores that applied the same
  * requests give the same bytes, in every language.
  */
@@ -1336,23 +1271,6 @@ enum quorate_status quorate_revision_store_snapshot(const struct quorate_revisio
 enum quorate_status quorate_revision_store_restore(struct quorate_revision_store *store,
                                                    const uint8_t *data,
                                                    size_t len);
-
-/**
- * Appends a snapshot, the settings, the clock and what the store is to others to `buffer`, for quorate_revision_store_from_state of this version of
- * the library. Its watches are left out, for they belong to connections.
- */
-enum quorate_status quorate_revision_store_state(const struct quorate_revision_store *store,
-                                                 struct quorate_buffer *buffer);
-
-/**
- * Makes a store that goes on where the one that quorate_revision_store_state was asked of was. QUORATE_ERR_INVALID_STATE; the reason is written to
- * the `cap` bytes at `error`, ended by NUL, unless that is NULL. Free it with quorate_revision_store_free.
- */
-enum quorate_status quorate_revision_store_from_state(const uint8_t *data,
-                                                      size_t len,
-                                                      struct quorate_revision_store **store,
-                                                      char *error,
-                                                      size_t cap);
 
 /**
  * Writes a key. `lease` is what it lives by from now on, 0 for none. `revision`, unless it is NULL, becomes that in which it was written.
@@ -1533,27 +1451,9 @@ enum quorate_status quorate_revision_of(const struct quorate_revision_store *sto
                                         int64_t *compacted);
 
 /**
- * A hash of all that a snapshot has, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_revision_store_state_hash(const struct quorate_revision_store *store);
-
-/**
  * Appends the range end for all keys that begin with the `len` bytes at `data` to `buffer`.
  */
 enum quorate_status quorate_revision_prefix_end(const uint8_t *data, size_t len, struct quorate_buffer *buffer);
-
-/**
- * The status of the request that was refused last; QUORATE_OK if none was.
- */
-enum quorate_status quorate_revision_store_error_code(const struct quorate_revision_store *store);
-
-/**
- * Writes the same error in etcd's words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as snprintf does.
- * 0, and nothing written, when there was none, or on misuse.
- */
-size_t quorate_revision_store_error(const struct quorate_revision_store *store,
-                                    char *buf,
-                                    size_t cap);
 
 /**
  * As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to 7. QUORATE_ERR_INVALID_ARGUMENT for another.
@@ -1577,6 +1477,165 @@ enum quorate_status quorate_revision_next_lease_checkpoint(struct quorate_revisi
 enum quorate_status quorate_revision_checkpoint_lease(struct quorate_revision_store *store,
                                                       int64_t lease,
                                                       int64_t remaining_s);
+
+/* ---- The lifecycle of quorate_revision_client. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_revision_client_free(struct quorate_revision_client *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_revision_client_free.
+ */
+struct quorate_revision_client *quorate_revision_client_clone(const struct quorate_revision_client *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_revision_client_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_revision_client_state(const struct quorate_revision_client *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_revision_client_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_revision_client_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_revision_client **handle,
+    char *error,
+    size_t cap);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_revision_client_state_hash(const struct quorate_revision_client *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_revision_client_error_code(const struct quorate_revision_client *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_revision_client_error(const struct quorate_revision_client *handle, char *buf, size_t cap);
+
+/* ---- The lifecycle of quorate_revision_gateway. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_revision_gateway_free(struct quorate_revision_gateway *handle);
+
+/* ---- The lifecycle of quorate_revision_snowflake. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_revision_snowflake_free(struct quorate_revision_snowflake *handle);
+
+/* ---- The lifecycle of quorate_revision_auth. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_revision_auth_free(struct quorate_revision_auth *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_revision_auth_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_revision_auth_state(const struct quorate_revision_auth *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_revision_auth_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_revision_auth_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_revision_auth **handle,
+    char *error,
+    size_t cap);
+
+/* ---- The lifecycle of quorate_revision_store. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_revision_store_free(struct quorate_revision_store *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_revision_store_free.
+ */
+struct quorate_revision_store *quorate_revision_store_clone(const struct quorate_revision_store *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_revision_store_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_revision_store_state(const struct quorate_revision_store *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_revision_store_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_revision_store_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_revision_store **handle,
+    char *error,
+    size_t cap);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_revision_store_state_hash(const struct quorate_revision_store *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_revision_store_error_code(const struct quorate_revision_store *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_revision_store_error(const struct quorate_revision_store *handle, char *buf, size_t cap);
 
 #ifdef __cplusplus
 }

@@ -11,12 +11,6 @@
  *
  * How a client finds the primary and its replicas through sentinels, and learns that they changed.
  *     quorate_sentinel_discovery_new - Makes a discovery that knows nothing yet but the settings' sentinels.
- *     quorate_sentinel_discovery_free - Frees the discovery and with it every view that it handed out.
- *     quorate_sentinel_discovery_clone - A discovery in the same state, which goes its own way from here.
- *     quorate_sentinel_discovery_state - Appends all that the discovery knows to `buffer`, outputs that wait to be
- *         polled too: for moving, showing and branching one that runs, with this release and later ones.
- *     quorate_sentinel_discovery_from_state - Makes a discovery that goes on where the one that
- *         quorate_sentinel_discovery_state was asked of was.
  *     quorate_sentinel_discovery_poll - The next thing to do.
  *     quorate_sentinel_discovery_request - Asks for a connection to what that quorate_sentinel_read_preference says.
  *     quorate_sentinel_discovery_cancel - Nobody waits for that request any more.
@@ -37,11 +31,6 @@
  *     quorate_sentinel_discovery_sentinels - The sentinels, in the order in which they are asked next: `count` of
  *         them.
  *     quorate_sentinel_discovery_handed_out - The connections that were handed out and not ended: `count` of them.
- *     quorate_sentinel_discovery_state_hash - A hash of everything that the discovery knows, the same on every
- *         platform and in every language.
- *     quorate_sentinel_discovery_error_code - The status of the call that was refused last, by a rule of the
- *         discovery; QUORATE_OK if none was.
- *     quorate_sentinel_discovery_error - Writes the same error in words: at most `cap` bytes, ended by NUL.
  *
  * What a client is told before it looks for servers.
  *     quorate_sentinel_discovery_config_init - Fills in the defaults, for the primary of that name and `count`
@@ -58,12 +47,6 @@
  * The sentinel.
  *     quorate_sentinel_new - Makes a sentinel that monitors what the settings name and what `count` lines say: those
  *         of a configuration file, or those that were persisted last.
- *     quorate_sentinel_free - Frees the sentinel and with it every view that it handed out.
- *     quorate_sentinel_clone - A sentinel in the same state, which goes its own way from here.
- *     quorate_sentinel_state - Appends all that the sentinel knows to `buffer`: outputs that wait to be polled and a
- *         write that is not answered, too.
- *     quorate_sentinel_from_state - Makes a sentinel that goes on where the one that quorate_sentinel_state was asked
- *         of was.
  *     quorate_sentinel_poll - The next thing to do.
  *     quorate_sentinel_tick - The clock reads `now`.
  *     quorate_sentinel_connected - The connection stands.
@@ -98,12 +81,36 @@
  *         its id, epoch and TILT, and the masters with their replicas and sentinels, flags, votes, epochs, how far a
  *         failover is, and times as they came in.
  *     quorate_sentinel_lines - What would be persisted now: `count` lines, each ended by NUL.
- *     quorate_sentinel_state_hash - A hash of everything that the sentinel knows, the same on every platform and in
- *         every language.
- *     quorate_sentinel_error_code - The status of the call that was refused last, by a rule of the sentinel;
- *         QUORATE_OK if none was.
- *     quorate_sentinel_error - Writes the same error in words, such as "link 7 is not open": at most `cap` bytes,
- *         ended by NUL.
+ *
+ * The lifecycle of quorate_sentinel_discovery.
+ *     quorate_sentinel_discovery_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_sentinel_discovery_clone - Returns an independent copy of `handle` in the same state, or NULL if
+ *         `handle` is NULL or invalid.
+ *     quorate_sentinel_discovery_state - Appends the saved state of `handle` to `buffer`, including any outputs that
+ *         have not been polled.
+ *     quorate_sentinel_discovery_from_state - Restores a saved state from the `len` bytes at `data`, and writes the
+ *         new handle to `handle`.
+ *     quorate_sentinel_discovery_state_hash - Returns a hash of the state of `handle`, which is the same on every
+ *         platform and in every language.
+ *     quorate_sentinel_discovery_error_code - Returns the status of the last input that `handle` rejected, or
+ *         QUORATE_OK if there was none.
+ *     quorate_sentinel_discovery_error - Writes the message of the last input that `handle` rejected to `buf`: at
+ *         most `cap` bytes, NUL-terminated.
+ *
+ * The lifecycle of quorate_sentinel.
+ *     quorate_sentinel_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_sentinel_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL
+ *         or invalid.
+ *     quorate_sentinel_state - Appends the saved state of `handle` to `buffer`, including any outputs that have not
+ *         been polled.
+ *     quorate_sentinel_from_state - Restores a saved state from the `len` bytes at `data`, and writes the new handle
+ *         to `handle`.
+ *     quorate_sentinel_state_hash - Returns a hash of the state of `handle`, which is the same on every platform and
+ *         in every language.
+ *     quorate_sentinel_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK if
+ *         there was none.
+ *     quorate_sentinel_error - Writes the message of the last input that `handle` rejected to `buf`: at most `cap`
+ *         bytes, NUL-terminated.
  */
 
 #ifndef QUORATE_SENTINEL_H
@@ -1213,33 +1220,6 @@ enum quorate_status quorate_sentinel_discovery_new(const struct quorate_sentinel
                                                    size_t cap);
 
 /**
- * Frees the discovery and with it every view that it handed out. NULL is ignored.
- */
-void quorate_sentinel_discovery_free(struct quorate_sentinel_discovery *discovery);
-
-/**
- * A discovery in the same state, which goes its own way from here. Free it with quorate_sentinel_discovery_free. NULL on misuse.
- */
-struct quorate_sentinel_discovery *quorate_sentinel_discovery_clone(const struct quorate_sentinel_discovery *discovery);
-
-/**
- * Appends all that the discovery knows to `buffer`, outputs that wait to be polled too: for moving, showing and branching one
- * that runs, with this release and later ones.
- */
-enum quorate_status quorate_sentinel_discovery_state(const struct quorate_sentinel_discovery *discovery,
-                                                     struct quorate_buffer *buffer);
-
-/**
- * Makes a discovery that goes on where the one that quorate_sentinel_discovery_state was asked of was. Errors as of
- * quorate_sentinel_from_state. Free it with quorate_sentinel_discovery_free.
- */
-enum quorate_status quorate_sentinel_discovery_from_state(const uint8_t *data,
-                                                          size_t len,
-                                                          struct quorate_sentinel_discovery **discovery,
-                                                          char *error,
-                                                          size_t cap);
-
-/**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
  */
 enum quorate_status quorate_sentinel_discovery_poll(struct quorate_sentinel_discovery *discovery,
@@ -1370,24 +1350,6 @@ enum quorate_status quorate_sentinel_discovery_handed_out(struct quorate_sentine
                                                           const struct quorate_sentinel_handed_out **links,
                                                           size_t *count);
 
-/**
- * A hash of everything that the discovery knows, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_sentinel_discovery_state_hash(const struct quorate_sentinel_discovery *discovery);
-
-/**
- * The status of the call that was refused last, by a rule of the discovery; QUORATE_OK if none was.
- */
-enum quorate_status quorate_sentinel_discovery_error_code(const struct quorate_sentinel_discovery *discovery);
-
-/**
- * Writes the same error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as
- * snprintf does. 0, and nothing written, when there was none, or on misuse.
- */
-size_t quorate_sentinel_discovery_error(const struct quorate_sentinel_discovery *discovery,
-                                        char *buf,
-                                        size_t cap);
-
 /* ---- What a client is told before it looks for servers. ---- */
 
 /**
@@ -1451,36 +1413,6 @@ enum quorate_status quorate_sentinel_new(const struct quorate_sentinel_config *c
                                          struct quorate_sentinel **sentinel,
                                          char *error,
                                          size_t cap);
-
-/**
- * Frees the sentinel and with it every view that it handed out. NULL is ignored.
- */
-void quorate_sentinel_free(struct quorate_sentinel *sentinel);
-
-/**
- * A sentinel in the same state, which goes its own way from here. Free it with quorate_sentinel_free. NULL on misuse.
- */
-struct quorate_sentinel *quorate_sentinel_clone(const struct quorate_sentinel *sentinel);
-
-/**
- * Appends all that the sentinel knows to `buffer`: outputs that wait to be polled and a write that is not answered, too. It is
- * for moving, showing and branching one that runs, with this release and later ones. One that comes back after a crash starts
- * from its lines.
- */
-enum quorate_status quorate_sentinel_state(const struct quorate_sentinel *sentinel,
-                                           struct quorate_buffer *buffer);
-
-/**
- * Makes a sentinel that goes on where the one that quorate_sentinel_state was asked of was. Free it with quorate_sentinel_free.
- *
- * QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
- * NUL, unless that is NULL. Damage is found by a checksum. Who forges a state gets a sentinel whose calls may be QUORATE_ERR_PANIC.
- */
-enum quorate_status quorate_sentinel_from_state(const uint8_t *data,
-                                                size_t len,
-                                                struct quorate_sentinel **sentinel,
-                                                char *error,
-                                                size_t cap);
 
 /**
  * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing, or when a write must be answered
@@ -1660,23 +1592,119 @@ enum quorate_status quorate_sentinel_lines(struct quorate_sentinel *sentinel,
                                            const char *const **lines,
                                            size_t *count);
 
-/**
- * A hash of everything that the sentinel knows, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_sentinel_state_hash(const struct quorate_sentinel *sentinel);
+/* ---- The lifecycle of quorate_sentinel_discovery. ---- */
 
 /**
- * The status of the call that was refused last, by a rule of the sentinel; QUORATE_OK if none was.
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
-enum quorate_status quorate_sentinel_error_code(const struct quorate_sentinel *sentinel);
+void quorate_sentinel_discovery_free(struct quorate_sentinel_discovery *handle);
 
 /**
- * Writes the same error in words, such as "link 7 is not open": at most `cap` bytes, ended by NUL. Returns the length of the
- * whole text without the NUL, as snprintf does. 0, and nothing written, when there was none, or on misuse.
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_sentinel_discovery_free.
  */
-size_t quorate_sentinel_error(const struct quorate_sentinel *sentinel,
-                              char *buf,
-                              size_t cap);
+struct quorate_sentinel_discovery *quorate_sentinel_discovery_clone(const struct quorate_sentinel_discovery *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_sentinel_discovery_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_sentinel_discovery_state(const struct quorate_sentinel_discovery *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_sentinel_discovery_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_sentinel_discovery_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_sentinel_discovery **handle,
+    char *error,
+    size_t cap);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_sentinel_discovery_state_hash(const struct quorate_sentinel_discovery *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_sentinel_discovery_error_code(const struct quorate_sentinel_discovery *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_sentinel_discovery_error(const struct quorate_sentinel_discovery *handle, char *buf, size_t cap);
+
+/* ---- The lifecycle of quorate_sentinel. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_sentinel_free(struct quorate_sentinel *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_sentinel_free.
+ */
+struct quorate_sentinel *quorate_sentinel_clone(const struct quorate_sentinel *handle);
+
+/**
+ * Appends the saved state of `handle` to `buffer`, including any outputs that have not been polled.
+ *
+ * quorate_sentinel_from_state restores it, in any language, on any platform and in later releases.
+ * Use it to move, inspect or branch a running object. An object that has a persist output must restart from the
+ * persisted data after a crash, because an older saved state could break a promise such as a vote.
+ */
+enum quorate_status quorate_sentinel_state(const struct quorate_sentinel *handle,
+    struct quorate_buffer *buffer);
+
+/**
+ * Restores a saved state from the `len` bytes at `data`, and writes the new handle to `handle`.
+ * Free it with quorate_sentinel_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are damaged or belong to another type. Unless `error` is NULL, the
+ * reason is then written to its `cap` bytes, NUL-terminated. The checksum does not detect forgery: calls on a forged
+ * state may give wrong results or QUORATE_ERR_PANIC.
+ */
+enum quorate_status quorate_sentinel_from_state(const uint8_t *data,
+    size_t len,
+    struct quorate_sentinel **handle,
+    char *error,
+    size_t cap);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_sentinel_state_hash(const struct quorate_sentinel *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_sentinel_error_code(const struct quorate_sentinel *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_sentinel_error(const struct quorate_sentinel *handle, char *buf, size_t cap);
 
 #ifdef __cplusplus
 }

@@ -7,7 +7,6 @@
  * Simulated worlds: text in, text out.
  *     quorate_sim_world_new - Makes a world from the `len` bytes of a script, whose machines have just started;
  *         quorate_sim_world_run carries the script out.
- *     quorate_sim_world_free - Frees the world and with it every text that it handed out.
  *     quorate_sim_world_branch - Another world that is the same up to here and knows of no future.
  *     quorate_sim_world_run - Carries out the script to its end.
  *     quorate_sim_world_run_line - Carries out the next line of the script.
@@ -46,6 +45,9 @@
  *     quorate_sim_world_history - What clients asked and were answered, as a JSON array.
  *     quorate_sim_world_to_script - A script that makes the same run: the settings, and every action at its moment.
  *     quorate_sim_world_error - Writes why the latest call was refused: at most `cap` bytes, ended by NUL.
+ *
+ * The lifecycle of quorate_sim_world.
+ *     quorate_sim_world_free - Frees `handle`, which invalidates every view that it returned.
  */
 
 #ifndef QUORATE_SIM_H
@@ -217,11 +219,6 @@ enum quorate_status quorate_sim_world_new(const uint8_t *script,
                                           struct quorate_sim_world **world,
                                           char *error,
                                           size_t cap);
-
-/**
- * Frees the world and with it every text that it handed out. NULL is ignored.
- */
-void quorate_sim_world_free(struct quorate_sim_world *world);
 
 /**
  * Another world that is the same up to here and knows of no future. Free it with quorate_sim_world_free. NULL on misuse.
@@ -406,6 +403,13 @@ enum quorate_status quorate_sim_world_to_script(struct quorate_sim_world *world,
 size_t quorate_sim_world_error(const struct quorate_sim_world *world,
                                char *buf,
                                size_t cap);
+
+/* ---- The lifecycle of quorate_sim_world. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_sim_world_free(struct quorate_sim_world *handle);
 
 #ifdef __cplusplus
 }

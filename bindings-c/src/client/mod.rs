@@ -11,10 +11,10 @@ use self::output::{Polled, quorate_client_output};
 use crate::boundary;
 use crate::bytes::{checked, quorate_bytes, slice};
 use crate::error::*;
-use crate::handle::Handle;
-use crate::machine::{self, Machine, answer, ask, change, coded, machine, make, show, submit, tell};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, coded, machine, make, query, submit, try_update, update, write_answer, write_view};
 use crate::resp::command::{quorate_resp_command, words};
-use crate::text::{read, read_some};
+use crate::text::{read, read_optional};
 
 coded!(Error, UrlError);
 
@@ -44,6 +44,7 @@ coded!(Error, UrlError);
 /// examples/poll.c does so with poll(2), and examples/uv.c with libuv. A refused input changes nothing. Inputs are copied.
 pub struct quorate_client(Machine<Client, Polled>);
 machine!(quorate_client(Client, Polled), b"Qclient\x01");
+lifecycle!(quorate_client: free, error_code, error);
 
 // ---- a client's life
 
@@ -71,13 +72,6 @@ pub unsafe extern "C" fn quorate_client_new(
     })
 }
 
-/// Frees the client and with it every view that it handed out. NULL is ignored. Its connections are the caller's to close.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_client_free(client: *mut quorate_client) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_client::close(client) });
-}
-
 /// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_poll(
@@ -86,7 +80,7 @@ pub unsafe extern "C" fn quorate_client_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(client, output, |client, polled| {
+        write_view(client, output, |client, polled| {
             client.poll().map(|next| polled.keep(&next))
         })
     })
@@ -179,7 +173,7 @@ pub unsafe extern "C" fn quorate_client_subscription_status(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let (name, channels) = (slice(name.data, name.len)?, channels(kind)?);
-        tell(client, |client| {
+        try_update(client, |client| {
             client.subscription_error(channels, name).cloned().map_or(Ok(()), Err)
         })
     })
@@ -216,7 +210,7 @@ fn channels(kind: u8) -> Result<Channels, quorate_status> {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_cancel(client: *mut quorate_client, request: u64, now: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(client, |client| client.cancel(request, now)) })
+    boundary::status(|| unsafe { try_update(client, |client| client.cancel(request, now)) })
 }
 
 /// Who logs in, and with what, has changed: all connections that stand are told so, and those to come. `username` may be NULL. Tokens that run
@@ -230,8 +224,8 @@ pub unsafe extern "C" fn quorate_client_login(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        let (username, password) = (read_some(username)?, read(password)?);
-        change(client, |client| client.login(username, password, now))
+        let (username, password) = (read_optional(username)?, read(password)?);
+        update(client, |client| client.login(username, password, now))
     })
 }
 
@@ -242,7 +236,7 @@ pub unsafe extern "C" fn quorate_client_login(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_session(client: *mut quorate_client, session: *mut u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { show(client, session, |client, _| Some(client.session())) })
+    boundary::status(|| unsafe { write_view(client, session, |client, _| Some(client.session())) })
 }
 
 /// Takes a command of a session. WATCH, UNWATCH, MULTI, EXEC and DISCARD are taken, too, and so is MONITOR, behind whose QUORATE_CLIENT_DONE
@@ -273,7 +267,7 @@ pub unsafe extern "C" fn quorate_client_end_session(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(client, |client| client.end_session(session, now)) })
+    boundary::status(|| unsafe { try_update(client, |client| client.end_session(session, now)) })
 }
 
 // ---- connections and the clock
@@ -282,7 +276,7 @@ pub unsafe extern "C" fn quorate_client_end_session(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_connected(client: *mut quorate_client, link: u64, now: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(client, |client| client.connected(link, now)) })
+    boundary::status(|| unsafe { try_update(client, |client| client.connected(link, now)) })
 }
 
 /// `len` bytes came over a connection. QUORATE_ERR_UNKNOWN_LINK.
@@ -297,7 +291,7 @@ pub unsafe extern "C" fn quorate_client_received(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let data = slice(data, len)?;
-        tell(client, |client| client.received(link, data, now))
+        try_update(client, |client| client.received(link, data, now))
     })
 }
 
@@ -305,7 +299,7 @@ pub unsafe extern "C" fn quorate_client_received(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_closed(client: *mut quorate_client, link: u64, now: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(client, |client| client.closed(link, now)) })
+    boundary::status(|| unsafe { try_update(client, |client| client.closed(link, now)) })
 }
 
 /// As quorate_client_closed. The messages of failed commands repeat `cause`, such as the text of strerror or of TLS. It is copied, and may be NULL.
@@ -320,7 +314,7 @@ pub unsafe extern "C" fn quorate_client_closed_with_cause(
     boundary::status(|| unsafe {
         // The system's messages are in the locale's encoding.
         let cause = if cause.is_null() { c"" } else { CStr::from_ptr(cause) };
-        tell(client, |client| {
+        try_update(client, |client| {
             client.closed_with_cause(link, &cause.to_string_lossy(), now)
         })
     })
@@ -330,7 +324,7 @@ pub unsafe extern "C" fn quorate_client_closed_with_cause(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_tick(client: *mut quorate_client, now: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(client, |client| client.tick(now)) })
+    boundary::status(|| unsafe { update(client, |client| client.tick(now)) })
 }
 
 // ---- questions
@@ -339,26 +333,12 @@ pub unsafe extern "C" fn quorate_client_tick(client: *mut quorate_client, now: u
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_next_tick(client: *const quorate_client, at: *mut u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { answer(client, at, Client::next_tick_ms) })
+    boundary::status(|| unsafe { write_answer(client, at, Client::next_tick_ms) })
 }
 
 /// How many bytes of commands wait for their replies. 0 on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_waiting(client: *const quorate_client) -> usize {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(client, Client::waiting) })
-}
-
-/// The status of the latest input that was refused, or QUORATE_OK.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_client_error_code(client: *const quorate_client) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::error_code(client) })
-}
-
-/// Writes why it was refused to the `cap` bytes at `buf`, ended by NUL, and returns the length of the whole text.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_client_error(client: *const quorate_client, buf: *mut c_char, cap: usize) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::error(client, buf, cap) })
+    boundary::guard(|| unsafe { query(client, Client::waiting) })
 }

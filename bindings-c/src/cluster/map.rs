@@ -11,7 +11,8 @@ use crate::boundary;
 use crate::bytes::slice;
 use crate::error::*;
 use crate::handle::{Handle, put, put_list};
-use crate::machine::{Driven, copy, machine};
+use crate::lifecycle::lifecycle;
+use crate::machine::{MachineHandle, machine};
 use crate::text::Texts;
 
 /// Which node serves which slot, as one node told it or as several were merged. quorate_cluster_map_from_slots and its like read
@@ -27,6 +28,7 @@ use crate::text::Texts;
 /// What a map hands out is valid until quorate_cluster_map_apply_moved changes it, or until it is freed.
 pub struct quorate_cluster_map(crate::machine::Machine<SlotMap, OnceCell<Views>>);
 machine!(quorate_cluster_map(SlotMap, OnceCell<Views>), b"Qslotmp\x01");
+lifecycle!(quorate_cluster_map: free, clone);
 
 /// What a node is for its shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -161,9 +163,9 @@ fn node_of(node: &ClusterNode, texts: &mut Texts) -> quorate_cluster_map_node {
     quorate_cluster_map_node {
         id: texts.keep(&node.id),
         address: quorate_cluster_address::of_some(node.address.as_ref(), texts),
-        ip: texts.keep_some(node.ip.as_deref()),
-        hostname: texts.keep_some(node.hostname.as_deref()),
-        zone: texts.keep_some(node.zone.as_deref()),
+        ip: texts.keep_optional(node.ip.as_deref()),
+        hostname: texts.keep_optional(node.hostname.as_deref()),
+        zone: texts.keep_optional(node.zone.as_deref()),
         config_epoch: node.config_epoch.unwrap_or(0),
         replication_offset: node.replication_offset.unwrap_or(0),
         role: match node.role {
@@ -277,20 +279,6 @@ unsafe fn list_of<'a, T: 'a>(
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_cluster_map_new() -> *mut quorate_cluster_map {
     boundary::guard(|| quorate_cluster_map::of(SlotMap::new()).open())
-}
-
-/// Frees the map and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_map_free(map: *mut quorate_cluster_map) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_cluster_map::close(map) });
-}
-
-/// A copy of the map. Free it with quorate_cluster_map_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_map_clone(map: *const quorate_cluster_map) -> *mut quorate_cluster_map {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { copy(map) })
 }
 
 /// The node that serves the slot of a key. NULL if nobody is known to, or on misuse.

@@ -9,13 +9,14 @@ use super::map::quorate_cluster_map;
 use super::node_config::quorate_cluster_node_config;
 use super::node_output::{Polled, quorate_cluster_node_output, quorate_cluster_state};
 use crate::boundary;
-use crate::bytes::{checked, needed, quorate_buffer, quorate_bytes, slice};
+use crate::bytes::{checked, quorate_buffer, quorate_bytes, required, slice};
 use crate::error::*;
 use crate::handle::Handle;
 use crate::json;
-use crate::machine::{self, Coded, Driven, Machine, ask, change, coded, machine, make, show, tell};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Coded, Machine, MachineHandle, coded, machine, make, query, try_update, update, write_view};
 use crate::resp::reply::{Kept, quorate_resp_reply};
-use crate::text::{Texts, explain, read};
+use crate::text::{Texts, read, write_error};
 
 coded!(Error, BusError);
 
@@ -37,6 +38,7 @@ coded!(Error, BusError);
 /// ignored. A refused input changes nothing.
 pub struct quorate_cluster_node(Machine<Node, Views>);
 machine!(quorate_cluster_node(Node, Views), b"Qclnode\x01");
+lifecycle!(quorate_cluster_node: free, clone, state, from_state, state_hash, error_code, error);
 
 /// What the views of a node point to.
 #[derive(Default)]
@@ -61,7 +63,7 @@ pub unsafe extern "C" fn quorate_cluster_node_new(
     cap: usize,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { make(node, (error, cap), || Ok(Node::new(needed(config)?.to_core()?, now))) })
+    boundary::status(|| unsafe { make(node, (error, cap), || Ok(Node::new(required(config)?.to_core()?, now))) })
 }
 
 /// Makes a node of its file: the text of the last QUORATE_CLUSTER_NODE_PERSIST, ended by NUL. The name in it holds, whatever the settings
@@ -78,48 +80,9 @@ pub unsafe extern "C" fn quorate_cluster_node_restore(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(node, (error, cap), || {
-            Ok(Node::restore(needed(config)?.to_core()?, read(text)?, now))
+            Ok(Node::restore(required(config)?.to_core()?, read(text)?, now))
         })
     })
-}
-
-/// Frees the node and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_node_free(node: *mut quorate_cluster_node) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_cluster_node::close(node) });
-}
-
-/// A node in the same state, which goes its own way from here. Free it with quorate_cluster_node_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_node_clone(node: *const quorate_cluster_node) -> *mut quorate_cluster_node {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::copy(node) })
-}
-
-/// Appends all that the node knows to `buffer`, outputs that wait to be polled too: for moving, showing and branching one that runs, with
-/// this version of the library. One that comes back after a crash starts by quorate_cluster_node_restore.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_node_state(
-    node: *const quorate_cluster_node,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(node, buffer) })
-}
-
-/// Makes a node that goes on where the one that quorate_cluster_node_state was asked of was. Errors as of quorate_sentinel_from_state.
-/// Free it with quorate_cluster_node_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_node_from_state(
-    data: *const u8,
-    len: usize,
-    node: *mut *mut quorate_cluster_node,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, len), node, (error, cap)) })
 }
 
 /// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing, or when a write must be answered first.
@@ -130,7 +93,7 @@ pub unsafe extern "C" fn quorate_cluster_node_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(node, output, |node, views| {
+        write_view(node, output, |node, views| {
             node.poll().map(|next| views.polled.keep(next))
         })
     })
@@ -142,7 +105,7 @@ pub unsafe extern "C" fn quorate_cluster_node_poll(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_tick(node: *mut quorate_cluster_node, now: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(node, |node| node.tick(now)) })
+    boundary::status(|| unsafe { update(node, |node| node.tick(now)) })
 }
 
 /// Somebody connected to the bus, from the IP address `peer_ip`, to `own_ip` of this machine. `link` becomes what the connection is called.
@@ -157,7 +120,7 @@ pub unsafe extern "C" fn quorate_cluster_node_accept(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let (peer_ip, own_ip) = (read(peer_ip)?, read(own_ip)?);
-        show(node, link, |node, _| Some(node.accept(peer_ip, own_ip, now)))
+        write_view(node, link, |node, _| Some(node.accept(peer_ip, own_ip, now)))
     })
 }
 
@@ -172,7 +135,7 @@ pub unsafe extern "C" fn quorate_cluster_node_set_human_name(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let name = read(name)?;
-        tell(node, |node| node.set_human_name(name, now))
+        try_update(node, |node| node.set_human_name(name, now))
     })
 }
 
@@ -184,7 +147,7 @@ pub unsafe extern "C" fn quorate_cluster_node_connected(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.connected(link, now)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.connected(link, now)) })
 }
 
 /// A connection is gone, or did not come about. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
@@ -195,7 +158,7 @@ pub unsafe extern "C" fn quorate_cluster_node_disconnected(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.disconnected(link, now)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.disconnected(link, now)) })
 }
 
 /// `len` bytes came over a connection. Any split of them is taken alike.
@@ -213,7 +176,7 @@ pub unsafe extern "C" fn quorate_cluster_node_received(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let bytes = slice(data, len)?;
-        tell(node, |node| node.received(link, bytes, now))
+        try_update(node, |node| node.received(link, bytes, now))
     })
 }
 
@@ -230,7 +193,7 @@ pub unsafe extern "C" fn quorate_cluster_node_command(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let args: Vec<&[u8]> = checked(args, count)?.iter().map(AsRef::as_ref).collect();
-        show(node, answer, |node, views| {
+        write_view(node, answer, |node, views| {
             views.answer.keep(&node.command(&args, now)).ok()
         })
     })
@@ -252,7 +215,7 @@ pub unsafe extern "C" fn quorate_cluster_node_set_replication(
             _ => ReplicationLink::Connected { last_heard: at },
         };
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { change(node, |node| node.set_replication(offset, link, now)) }
+        unsafe { update(node, |node| node.set_replication(offset, link, now)) }
     })
 }
 
@@ -264,7 +227,7 @@ pub unsafe extern "C" fn quorate_cluster_node_set_keys(
     keys: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(node, |node| node.set_keys(slot, keys)) })
+    boundary::status(|| unsafe { update(node, |node| node.set_keys(slot, keys)) })
 }
 
 /// Sends a message of PUBLISH to all nodes, or, if `sharded` is not 0, one of SPUBLISH to those of the same shard.
@@ -279,7 +242,7 @@ pub unsafe extern "C" fn quorate_cluster_node_publish(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let (channel, message) = (slice(channel.data, channel.len)?, slice(message.data, message.len)?);
-        change(node, |node| node.publish(channel, message, sharded != 0, now))
+        update(node, |node| node.publish(channel, message, sharded != 0, now))
     })
 }
 
@@ -290,7 +253,7 @@ pub unsafe extern "C" fn quorate_cluster_node_persisted(
     ticket: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.persisted(ticket)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.persisted(ticket)) })
 }
 
 // ---- questions
@@ -325,13 +288,13 @@ pub unsafe extern "C" fn quorate_cluster_node_status(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(node, status, |node, views| {
+        write_view(node, status, |node, views| {
             views.status.clear();
             Some(quorate_cluster_status {
                 id: views.status.keep(&node.id().text()),
                 master: views
                     .status
-                    .keep_some(node.master().map(|id| id.to_string()).as_deref()),
+                    .keep_optional(node.master().map(|id| id.to_string()).as_deref()),
                 current_epoch: node.current_epoch(),
                 config_epoch: node.config_epoch(),
                 last_vote_epoch: node.last_vote_epoch(),
@@ -348,38 +311,12 @@ pub unsafe extern "C" fn quorate_cluster_node_status(
 pub unsafe extern "C" fn quorate_cluster_node_map(node: *const quorate_cluster_node) -> *mut quorate_cluster_map {
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let map = unsafe { ask(node, |node| Some(node.slot_map())) };
+        let map = unsafe { query(node, |node| Some(node.slot_map())) };
         map.map_or(core::ptr::null_mut(), |map| quorate_cluster_map::of(map).open())
     })
 }
 
-/// A hash of everything that the node knows, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_node_state_hash(node: *const quorate_cluster_node) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(node, Node::state_hash) })
-}
-
 // ---- errors
-
-/// The status of the call that was refused last, by a rule of the node; QUORATE_OK if none was.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_node_error_code(node: *const quorate_cluster_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::error_code(node) })
-}
-
-/// Writes the same error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as snprintf
-/// does. 0, and nothing written, when there was none, or on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_node_error(
-    node: *const quorate_cluster_node,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::error(node, buf, cap) })
-}
 
 // ---- the bus
 
@@ -401,7 +338,7 @@ pub unsafe extern "C" fn quorate_cluster_decode_message(
         let (bytes, buffer) = unsafe { (slice(data, len)?, quorate_buffer::get_mut(buffer)?) };
         let message = Message::decode(bytes)
             // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { explain(&failed, Coded::code(&failed), error, cap) })?;
+            .map_err(|failed| unsafe { write_error(&failed, Coded::code(&failed), error, cap) })?;
         buffer.bytes.extend(json::text(&message).into_bytes());
         Ok(QUORATE_OK)
     })

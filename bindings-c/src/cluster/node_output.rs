@@ -6,7 +6,7 @@ use quorate::cluster::node::{ClusterState, Output};
 
 use super::address::quorate_cluster_address;
 use crate::bytes::quorate_bytes;
-use crate::text::{Texts, Told};
+use crate::text::{Texts, TraceJson};
 
 /// Whether a node takes the cluster to be working.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -197,7 +197,7 @@ pub struct quorate_cluster_node_output {
 #[derive(Default)]
 pub(crate) struct Polled {
     texts: Texts,
-    told: Option<Told>,
+    trace: Option<TraceJson>,
     /// A message, or the payload of one.
     data: Vec<u8>,
     channel: Vec<u8>,
@@ -287,10 +287,10 @@ impl Polled {
                 (QUORATE_CLUSTER_NODE_MODULE_MESSAGE, As { module_message })
             }
             Output::Trace(trace) => {
-                let told = self.told.insert(Told::of(&trace));
+                let trace = self.trace.insert(TraceJson::of(&trace));
                 let trace = quorate_cluster_node_trace {
-                    kind: told.kind.as_ptr(),
-                    json: told.json.as_ptr(),
+                    kind: trace.kind.as_ptr(),
+                    json: trace.json.as_ptr(),
                 };
                 (QUORATE_CLUSTER_NODE_TRACE, As { trace })
             }

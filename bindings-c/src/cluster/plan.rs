@@ -12,9 +12,10 @@ use crate::boundary;
 use crate::bytes::{checked, quorate_bytes, slice};
 use crate::error::*;
 use crate::handle::{Handle, put, put_list};
-use crate::machine::{Coded, Driven, Machine, change, coded, machine, make};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Coded, Machine, MachineHandle, coded, machine, make, update};
 use crate::resp::reply::{Kept, one_reply, quorate_resp_reply};
-use crate::text::{Texts, explain, read};
+use crate::text::{Texts, read, write_error};
 
 coded!(PlanError, MergeError);
 
@@ -64,6 +65,7 @@ pub(super) unsafe fn read_policy(policy: u32, zone: *const c_char) -> Result<Rea
 /// Chooses nodes for reads, by one policy. The same seed and questions give the same choices.
 pub struct quorate_cluster_read_router(Machine<ReadRouter, ()>);
 machine!(quorate_cluster_read_router(ReadRouter, ()), b"Qreadrt\x01");
+lifecycle!(quorate_cluster_read_router: free);
 
 /// Makes one that goes by that quorate_cluster_read_policy. `zone` is the name of a zone where the policy has one, and may else be
 /// NULL; `seed` decides what is random. Free it with quorate_cluster_read_router_free.
@@ -82,13 +84,6 @@ pub unsafe extern "C" fn quorate_cluster_read_router_new(
     })
 }
 
-/// Frees it. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_read_router_free(reads: *mut quorate_cluster_read_router) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_cluster_read_router::close(reads) });
-}
-
 /// Takes in how long the node of that id took to answer, for QUORATE_CLUSTER_READ_LOWEST_LATENCY.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_read_router_measured(
@@ -99,7 +94,7 @@ pub unsafe extern "C" fn quorate_cluster_read_router_measured(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let id = read(id)?;
-        change(reads, |reads| reads.measured(id, microseconds))
+        update(reads, |reads| reads.measured(id, microseconds))
     })
 }
 
@@ -151,6 +146,7 @@ pub struct quorate_cluster_part {
 ///     quorate_cluster_plan_merge(plan, replies, part_count, &reply, NULL, 0);       // one reply, in the order of the keys
 pub struct quorate_cluster_plan(Machine<Planned, Kept>);
 machine!(quorate_cluster_plan(Planned, Kept), b"Qplanof\x01");
+lifecycle!(quorate_cluster_plan: free);
 
 /// A plan, and what its parts point to.
 pub(crate) struct Planned {
@@ -231,13 +227,6 @@ impl Planned {
     }
 }
 
-/// Frees the plan and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_plan_free(plan: *mut quorate_cluster_plan) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_cluster_plan::close(plan) });
-}
-
 /// Who gets what: `count` parts. Those for one node stand together, and so do their bytes: they can leave in one write.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_plan_parts(
@@ -278,7 +267,7 @@ pub unsafe extern "C" fn quorate_cluster_plan_merge(
         let plan = plan.machine_mut();
         let merged = merge(&plan.inner.plan, replies)
             // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { explain(&failed, Coded::code(&failed), error, cap) })?;
+            .map_err(|failed| unsafe { write_error(&failed, Coded::code(&failed), error, cap) })?;
         // SAFETY: the caller's contract.
         unsafe { put(reply, plan.views.keep(&merged)?) }?;
         Ok(QUORATE_OK)

@@ -15,7 +15,8 @@ use crate::boundary;
 use crate::bytes::{each, quorate_bytes, slice};
 use crate::error::*;
 use crate::handle::{Handle, put};
-use crate::machine::{Driven, Machine, change, coded, machine, make, show};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, MachineHandle, coded, machine, make, update, write_view};
 use crate::resp::reply::of_one_reply;
 use crate::text::{Texts, read};
 
@@ -29,6 +30,7 @@ coded!(PlanningError);
 ///     quorate_cluster_steps_free(steps);
 pub struct quorate_cluster_steps(Machine<std::vec::IntoIter<Step>, Next>);
 machine!(quorate_cluster_steps(std::vec::IntoIter<Step>, Next), b"Qsteps\x00\x01");
+lifecycle!(quorate_cluster_steps: free);
 
 /// What is to be done in a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -171,7 +173,7 @@ pub unsafe extern "C" fn quorate_cluster_steps_next(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        let status = show(steps, step, |steps, next| steps.next().map(|step| next.keep(&step)))?;
+        let status = write_view(steps, step, |steps, next| steps.next().map(|step| next.keep(&step)))?;
         Ok(if status == QUORATE_NOTHING { QUORATE_END } else { status })
     })
 }
@@ -188,7 +190,7 @@ pub unsafe extern "C" fn quorate_cluster_steps_with_databases(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        change(steps, |steps| {
+        update(steps, |steps| {
             *steps = planning::with_databases(steps.collect(), databases).into_iter();
         })
     })
@@ -201,7 +203,7 @@ pub unsafe extern "C" fn quorate_cluster_steps_with_databases(
 pub unsafe extern "C" fn quorate_cluster_steps_with_owner_checks(steps: *mut quorate_cluster_steps) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        change(steps, |steps| {
+        update(steps, |steps| {
             *steps = planning::with_owner_checks(steps.collect()).into_iter();
         })
     })
@@ -212,13 +214,6 @@ pub unsafe extern "C" fn quorate_cluster_steps_with_owner_checks(steps: *mut quo
 pub unsafe extern "C" fn quorate_cluster_steps_databases(steps: *const quorate_cluster_steps) -> u32 {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { quorate_cluster_steps::get(steps) }.map_or(0, |steps| steps.machine().views.databases))
-}
-
-/// Frees the steps and with them every view that they handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_steps_free(steps: *mut quorate_cluster_steps) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_cluster_steps::close(steps) });
 }
 
 /// Plans a cluster of `count` new nodes, with so many replicas for each primary: hosts take turns in being given primaries, and

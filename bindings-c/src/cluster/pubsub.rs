@@ -1,17 +1,16 @@
 //! Sharded pub/sub across a cluster that changes.
 
-use core::ffi::c_char;
-
 use quorate::cluster::{ShardSubscriptions, SubscriptionOutput};
 use quorate::resp::encode_command;
 
 use super::address::quorate_cluster_address;
 use super::map::quorate_cluster_map;
 use crate::boundary;
-use crate::bytes::{checked, quorate_buffer, quorate_bytes};
+use crate::bytes::{checked, quorate_bytes};
 use crate::error::*;
 use crate::handle::{Handle, put_list};
-use crate::machine::{self, Driven, Machine, change, machine, show};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, MachineHandle, machine, update, write_view};
 use crate::resp::decoder::quorate_resp_decoder;
 use crate::resp::reply::one_value;
 use crate::resp::value::quorate_resp_value;
@@ -24,6 +23,7 @@ machine!(
     quorate_cluster_subscriptions(ShardSubscriptions, Polled),
     b"Qsubscr\x01"
 );
+lifecycle!(quorate_cluster_subscriptions: free, state, from_state);
 
 /// What an output of subscriptions is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -129,40 +129,6 @@ pub extern "C" fn quorate_cluster_subscriptions_new() -> *mut quorate_cluster_su
     boundary::guard(|| quorate_cluster_subscriptions::of(ShardSubscriptions::new()).open())
 }
 
-/// Frees the subscriptions and with them every view that they handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_subscriptions_free(subscriptions: *mut quorate_cluster_subscriptions) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_cluster_subscriptions::close(subscriptions) });
-}
-
-/// Appends the saved state of the subscriptions to `buffer`, including outputs that have not been polled.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_subscriptions_state(
-    subscriptions: *const quorate_cluster_subscriptions,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: both handles are NULL or live, and no other thread changes them, as the header requires.
-    boundary::status(|| unsafe { machine::save(subscriptions, buffer) })
-}
-
-/// Restores subscriptions from the `len` bytes at `data`, saved in any language. Free them with
-/// quorate_cluster_subscriptions_free.
-///
-/// Returns QUORATE_ERR_INVALID_STATE for any other bytes. Unless `error` is NULL, the reason is then written to its `cap` bytes,
-/// ended by NUL.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_subscriptions_from_state(
-    data: *const u8,
-    len: usize,
-    subscriptions: *mut *mut quorate_cluster_subscriptions,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: each pointer is NULL or valid for its stated length, as the header requires.
-    boundary::status(|| unsafe { machine::load((data, len), subscriptions, (error, cap)) })
-}
-
 /// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_poll(
@@ -171,7 +137,7 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(subscriptions, output, |all, polled| {
+        write_view(subscriptions, output, |all, polled| {
             all.poll().map(|next| polled.keep(next))
         })
     })
@@ -187,7 +153,7 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_subscribe(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let channels = checked(channels, count)?;
-        change(subscriptions, |all| all.subscribe(channels))
+        update(subscriptions, |all| all.subscribe(channels))
     })
 }
 
@@ -201,7 +167,7 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_unsubscribe(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let channels = checked(channels, count)?;
-        change(subscriptions, |all| all.unsubscribe(channels))
+        update(subscriptions, |all| all.unsubscribe(channels))
     })
 }
 
@@ -214,7 +180,7 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_topology(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let map = &quorate_cluster_map::get(map)?.machine().inner;
-        change(subscriptions, |all| all.topology(map))
+        update(subscriptions, |all| all.topology(map))
     })
 }
 
@@ -230,7 +196,7 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_push(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let (node, push) = (node.to_core()?, one_value(decoder, value)?);
-        change(subscriptions, |all| all.push(&node, &push))
+        update(subscriptions, |all| all.push(&node, &push))
     })
 }
 
@@ -245,7 +211,7 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_refused(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let (node, channels) = (node.to_core()?, checked(channels, count)?);
-        change(subscriptions, |all| all.refused(&node, channels))
+        update(subscriptions, |all| all.refused(&node, channels))
     })
 }
 
@@ -258,7 +224,7 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_lost(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let node = node.to_core()?;
-        change(subscriptions, |all| all.lost(&node))
+        update(subscriptions, |all| all.lost(&node))
     })
 }
 

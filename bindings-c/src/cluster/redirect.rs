@@ -8,7 +8,7 @@ use crate::boundary;
 use crate::bytes::slice;
 use crate::error::*;
 use crate::handle::put;
-use crate::text::read_some;
+use crate::text::read_optional;
 
 /// Room for the name of every host, with its NUL.
 pub const QUORATE_CLUSTER_HOST_SIZE: usize = 256;
@@ -70,7 +70,7 @@ pub unsafe extern "C" fn quorate_cluster_redirect_parse(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it, for both.
-        let (error, asked) = unsafe { (slice(error, len)?, read_some(asked)?) };
+        let (error, asked) = unsafe { (slice(error, len)?, read_optional(asked)?) };
         if redirect.is_null() {
             return Err(QUORATE_ERR_NULL);
         }

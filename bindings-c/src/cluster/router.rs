@@ -9,10 +9,13 @@ use super::map::quorate_cluster_map;
 use super::router_config::quorate_cluster_router_config;
 use super::router_output::{Polled, quorate_cluster_router_output};
 use crate::boundary;
-use crate::bytes::{checked, needed, quorate_buffer, quorate_bytes, slice};
+use crate::bytes::{checked, quorate_bytes, required, slice};
 use crate::error::*;
 use crate::handle::Handle;
-use crate::machine::{self, Driven, Machine, answer, ask, change, coded, machine, make, show, submit, tell};
+use crate::lifecycle::lifecycle;
+use crate::machine::{
+    Machine, MachineHandle, coded, machine, make, query, submit, try_update, update, write_answer, write_view,
+};
 use crate::resp::command::{quorate_resp_command, words};
 use crate::resp::decoder::quorate_resp_decoder;
 use crate::resp::reply::{one_reply, one_value};
@@ -39,7 +42,7 @@ coded!(RouteError);
 ///             ask_for_map(output.as.refresh.nodes, output.as.refresh.count);         //    quorate_cluster_router_topology
 ///             break;
 ///         case QUORATE_CLUSTER_ROUTER_DONE:
-///             answer(output.as.done.request, &output.as.done.reply);
+///             write_answer(output.as.done.request, &output.as.done.reply);
 ///             break;
 ///         default:
 ///             break;
@@ -49,6 +52,7 @@ coded!(RouteError);
 /// A refused input changes nothing. Inputs are copied.
 pub struct quorate_cluster_router(Machine<Router, Polled>);
 machine!(quorate_cluster_router(Router, Polled), b"Qrouter\x01");
+lifecycle!(quorate_cluster_router: free, clone, state, from_state, state_hash, error_code, error);
 
 // ---- a router's life
 
@@ -64,48 +68,7 @@ pub unsafe extern "C" fn quorate_cluster_router_new(
     cap: usize,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { make(router, (error, cap), || Ok(Router::new(needed(config)?.to_core()?))) })
-}
-
-/// Frees the router and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_router_free(router: *mut quorate_cluster_router) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_cluster_router::close(router) });
-}
-
-/// A router in the same state, which goes its own way from here. Free it with quorate_cluster_router_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_router_clone(
-    router: *const quorate_cluster_router,
-) -> *mut quorate_cluster_router {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::copy(router) })
-}
-
-/// Appends all that the router knows to `buffer`, outputs that wait to be polled too: for moving, showing and branching one that
-/// runs, with this release and later ones.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_router_state(
-    router: *const quorate_cluster_router,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(router, buffer) })
-}
-
-/// Makes a router that goes on where the one that quorate_cluster_router_state was asked of was. Errors as of
-/// quorate_sentinel_from_state. Free it with quorate_cluster_router_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_router_from_state(
-    data: *const u8,
-    len: usize,
-    router: *mut *mut quorate_cluster_router,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, len), router, (error, cap)) })
+    boundary::status(|| unsafe { make(router, (error, cap), || Ok(Router::new(required(config)?.to_core()?))) })
 }
 
 /// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
@@ -116,7 +79,7 @@ pub unsafe extern "C" fn quorate_cluster_router_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(router, output, |router, polled| {
+        write_view(router, output, |router, polled| {
             router.poll().map(|next| polled.keep(next))
         })
     })
@@ -193,7 +156,7 @@ pub unsafe extern "C" fn quorate_cluster_router_deadline(
     at: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(router, |router| router.deadline(request, at)) })
+    boundary::status(|| unsafe { try_update(router, |router| router.deadline(request, at)) })
 }
 
 /// Nobody waits for a request any more. What was not sent yet never is, and there is no QUORATE_CLUSTER_ROUTER_DONE.
@@ -204,7 +167,7 @@ pub unsafe extern "C" fn quorate_cluster_router_cancel(
     request: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(router, |router| router.cancel(request)) })
+    boundary::status(|| unsafe { try_update(router, |router| router.cancel(request)) })
 }
 
 /// Takes a reply to the send `id`: a value that `decoder` gave out. Replies to one send come in order.
@@ -221,7 +184,7 @@ pub unsafe extern "C" fn quorate_cluster_router_reply(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let reply = one_value(decoder, value)?;
-        tell(router, |router| router.reply(id, reply, now))
+        try_update(router, |router| router.reply(id, reply, now))
     })
 }
 
@@ -239,7 +202,7 @@ pub unsafe extern "C" fn quorate_cluster_router_reply_bytes(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let reply = one_reply(slice(data, len)?)?;
-        tell(router, |router| router.reply(id, reply, now))
+        try_update(router, |router| router.reply(id, reply, now))
     })
 }
 
@@ -253,7 +216,7 @@ pub unsafe extern "C" fn quorate_cluster_router_lost(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(router, |router| router.lost(id, sent != 0, now)) })
+    boundary::status(|| unsafe { try_update(router, |router| router.lost(id, sent != 0, now)) })
 }
 
 /// Takes a new map, which is copied.
@@ -266,7 +229,7 @@ pub unsafe extern "C" fn quorate_cluster_router_topology(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let map = quorate_cluster_map::get(map)?.machine().inner.clone();
-        change(router, |router| router.topology(map, now))
+        update(router, |router| router.topology(map, now))
     })
 }
 
@@ -277,14 +240,14 @@ pub unsafe extern "C" fn quorate_cluster_router_topology_failed(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(router, |router| router.topology_failed(now)) })
+    boundary::status(|| unsafe { update(router, |router| router.topology_failed(now)) })
 }
 
 /// The clock reads `now`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_tick(router: *mut quorate_cluster_router, now: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(router, |router| router.tick(now)) })
+    boundary::status(|| unsafe { update(router, |router| router.tick(now)) })
 }
 
 /// How many milliseconds a node that owes replies may be silent. Then it counts as hanging: its reads go elsewhere, the outcome of its writes is
@@ -296,7 +259,7 @@ pub unsafe extern "C" fn quorate_cluster_router_set_answer_timeout(
     milliseconds: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(router, |router| router.set_answer_timeout_ms(milliseconds)) })
+    boundary::status(|| unsafe { update(router, |router| router.set_answer_timeout_ms(milliseconds)) })
 }
 
 /// Has it ask nodes what neither the table of commands nor the map says: what the commands of modules are, before they are sent, and which zones nodes are
@@ -304,7 +267,7 @@ pub unsafe extern "C" fn quorate_cluster_router_set_answer_timeout(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_learn(router: *mut quorate_cluster_router) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(router, Router::learn) })
+    boundary::status(|| unsafe { update(router, Router::learn) })
 }
 
 /// Takes in how long a node took to answer, for QUORATE_CLUSTER_READ_LOWEST_LATENCY.
@@ -317,7 +280,7 @@ pub unsafe extern "C" fn quorate_cluster_router_measured(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let node = node.to_core()?;
-        change(router, |router| router.measured(&node, microseconds))
+        update(router, |router| router.measured(&node, microseconds))
     })
 }
 
@@ -327,7 +290,7 @@ pub unsafe extern "C" fn quorate_cluster_router_measured(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_is_blocking(router: *const quorate_cluster_router, id: u64) -> bool {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(router, |router| router.is_blocking(id)) })
+    boundary::guard(|| unsafe { query(router, |router| router.is_blocking(id)) })
 }
 
 /// When quorate_cluster_router_tick has something to do, if nothing else comes before. QUORATE_NOTHING if it never has.
@@ -337,7 +300,7 @@ pub unsafe extern "C" fn quorate_cluster_router_next_tick(
     at: *mut u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { answer(router, at, Router::next_tick_ms) })
+    boundary::status(|| unsafe { write_answer(router, at, Router::next_tick_ms) })
 }
 
 /// A copy of the map, as far as it is known. Free it with quorate_cluster_map_free. NULL on misuse.
@@ -345,7 +308,7 @@ pub unsafe extern "C" fn quorate_cluster_router_next_tick(
 pub unsafe extern "C" fn quorate_cluster_router_map(router: *const quorate_cluster_router) -> *mut quorate_cluster_map {
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let map = unsafe { ask(router, |router| Some(router.map().clone())) };
+        let map = unsafe { query(router, |router| Some(router.map().clone())) };
         map.map_or(core::ptr::null_mut(), |map| quorate_cluster_map::of(map).open())
     })
 }
@@ -354,33 +317,7 @@ pub unsafe extern "C" fn quorate_cluster_router_map(router: *const quorate_clust
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_pending(router: *const quorate_cluster_router) -> usize {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(router, Router::pending) })
-}
-
-/// A hash of everything that the router knows, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_router_state_hash(router: *const quorate_cluster_router) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(router, Router::state_hash) })
+    boundary::guard(|| unsafe { query(router, Router::pending) })
 }
 
 // ---- errors
-
-/// The status of the call that was refused last, by a rule of the router; QUORATE_OK if none was.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_router_error_code(router: *const quorate_cluster_router) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::error_code(router) })
-}
-
-/// Writes the same error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as
-/// snprintf does. 0, and nothing written, when there was none, or on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_router_error(
-    router: *const quorate_cluster_router,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::error(router, buf, cap) })
-}

@@ -12,9 +12,9 @@ use crate::bytes::{quorate_buffer, slice};
 use crate::error::*;
 use crate::handle::{Handle, put};
 use crate::json;
-use crate::machine::{Coded, Driven, coded, make};
+use crate::machine::{Coded, MachineHandle, coded, make};
 use crate::resp::reply::of_one_reply;
-use crate::text::explain;
+use crate::text::write_error;
 
 coded!(TopologyError, NoPlurality);
 
@@ -236,7 +236,7 @@ pub unsafe extern "C" fn quorate_cluster_map_plurality(
         let maps = unsafe { read_maps(maps, count) }?;
         let place = SlotMap::plurality(&maps, last_try != 0)
             // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { explain(&failed, Coded::code(&failed), error, cap) })?;
+            .map_err(|failed| unsafe { write_error(&failed, Coded::code(&failed), error, cap) })?;
         // SAFETY: the caller's contract.
         unsafe { put(chosen, place) }?;
         Ok(QUORATE_OK)

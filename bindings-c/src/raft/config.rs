@@ -241,7 +241,7 @@ pub unsafe extern "C" fn quorate_raft_stored_snapshot(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let snapshot = unsafe { needed(snapshot) }?;
+        let snapshot = unsafe { required(snapshot) }?;
         // SAFETY: the caller's contract.
         let of_core = raft::Stored::snapshot(unsafe { snapshot.to_core() }?);
         let found = quorate_raft_stored::of(&of_core, snapshot.conf_state, snapshot.data);

@@ -37,12 +37,12 @@ pub struct quorate_raft_error {
 
 /// The latest error of a handle.
 #[derive(Clone, Debug)]
-pub(super) enum Latest {
+pub(super) enum LastError {
     Raft(raft::Error),
     Wire(WireError),
 }
 
-impl Latest {
+impl LastError {
     pub(super) fn status(&self) -> quorate_status {
         quorate_status::of_code(match self {
             Self::Raft(error) => error.code(),
@@ -51,7 +51,7 @@ impl Latest {
     }
 }
 
-impl fmt::Display for Latest {
+impl fmt::Display for LastError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Raft(error) => error.fmt(f),
@@ -60,19 +60,19 @@ impl fmt::Display for Latest {
     }
 }
 
-impl From<raft::Error> for Latest {
+impl From<raft::Error> for LastError {
     fn from(error: raft::Error) -> Self {
         Self::Raft(error)
     }
 }
 
-impl From<raft::MembershipError> for Latest {
+impl From<raft::MembershipError> for LastError {
     fn from(error: raft::MembershipError) -> Self {
         Self::Raft(raft::Error::Membership(error))
     }
 }
 
-impl From<WireError> for Latest {
+impl From<WireError> for LastError {
     fn from(error: WireError) -> Self {
         Self::Wire(error)
     }
@@ -97,7 +97,7 @@ impl quorate_raft_error {
         clippy::wildcard_enum_match_arm,
         reason = "other errors need only their code and message"
     )]
-    pub(super) fn of(latest: Option<&Latest>) -> Self {
+    pub(super) fn of(last_error: Option<&LastError>) -> Self {
         use raft::Error as E;
 
         let mut error = Self {
@@ -110,11 +110,11 @@ impl quorate_raft_error {
             committed: 0,
             offset: 0,
             message_kind: 0,
-            status: latest.map_or(QUORATE_OK, Latest::status),
+            status: last_error.map_or(QUORATE_OK, LastError::status),
         };
-        match latest {
-            Some(Latest::Wire(wire)) => error.offset = wire.offset as u64,
-            Some(Latest::Raft(raft)) => match *raft {
+        match last_error {
+            Some(LastError::Wire(wire)) => error.offset = wire.offset as u64,
+            Some(LastError::Raft(raft)) => match *raft {
                 E::ProposalDropped(why) => {
                     let (reason, node_id) = dropped(why);
                     (error.reason, error.node_id) = (reason.as_ptr(), node_id);

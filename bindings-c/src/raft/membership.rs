@@ -5,13 +5,14 @@ use core::ffi::c_char;
 use quorate::raft::quorum::{Acked, VoteResult};
 use quorate::raft::{ConfState, Members};
 
-use super::error::Latest;
+use super::error::LastError;
 use super::message::*;
 use super::status::quorate_raft_vote;
 use crate::boundary;
 use crate::bytes::{slice, text};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
+use crate::lifecycle::lifecycle;
 
 /// How a vote stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,16 +53,17 @@ pub struct quorate_raft_ack {
 pub struct quorate_raft_members {
     inner: Members,
     state: ConfState,
-    latest: Option<Latest>,
+    last_error: Option<LastError>,
 }
 handle!(quorate_raft_members, b"Qrmember");
+lifecycle!(quorate_raft_members: free);
 
 impl quorate_raft_members {
     fn of(inner: Members) -> Self {
         Self {
             inner,
             state: ConfState::default(),
-            latest: None,
+            last_error: None,
         }
     }
 }
@@ -82,20 +84,13 @@ pub unsafe extern "C" fn quorate_raft_members_new(
             ConfState::default()
         } else {
             // SAFETY: the caller's contract, as the header says it.
-            unsafe { needed(state)?.to_core() }?
+            unsafe { required(state)?.to_core() }?
         };
         let inner = Members::of(&state).map_err(|error| quorate_status::of_code(error.code()))?;
         // SAFETY: the caller's contract.
         unsafe { put(members, quorate_raft_members::of(inner).open()) }?;
         Ok(QUORATE_OK)
     })
-}
-
-/// Frees the membership and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_members_free(members: *mut quorate_raft_members) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_members::close(members) });
 }
 
 /// The same membership once more. Free it with quorate_raft_members_free. NULL on misuse.
@@ -119,11 +114,11 @@ pub unsafe extern "C" fn quorate_raft_members_change(
         // SAFETY: the caller's contract, as the header says it.
         let members = unsafe { quorate_raft_members::get_mut(members) }?;
         // SAFETY: the caller's contract.
-        let change = unsafe { needed(change)?.to_core() }?;
+        let change = unsafe { required(change)?.to_core() }?;
         // Where a leader would start to send to new members does not matter here.
         match members.inner.changed(&change, 0) {
             Ok(next) => members.inner = next,
-            Err(error) => return Err(members.latest.insert(error.into()).status()),
+            Err(error) => return Err(members.last_error.insert(error.into()).status()),
         }
         Ok(QUORATE_OK)
     })
@@ -196,7 +191,7 @@ pub unsafe extern "C" fn quorate_raft_members_error(
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
         let members = unsafe { quorate_raft_members::get(members) };
-        match members.ok().and_then(|members| members.latest.as_ref()) {
+        match members.ok().and_then(|members| members.last_error.as_ref()) {
             // SAFETY: the caller's contract.
             Some(error) => unsafe { text(error, buf, cap) },
             None => 0,

@@ -5,7 +5,7 @@ use core::ffi::{CStr, c_char};
 use quorate::raft;
 
 use crate::boundary;
-pub(super) use crate::bytes::{each, needed};
+pub(super) use crate::bytes::{each, required};
 use crate::bytes::{quorate_bytes, slice};
 use crate::error::*;
 
@@ -433,7 +433,7 @@ impl quorate_raft_message {
             None
         } else {
             // SAFETY: the caller's contract.
-            Some(Box::new(unsafe { needed(self.snapshot)?.to_core() }?))
+            Some(Box::new(unsafe { required(self.snapshot)?.to_core() }?))
         };
         Ok(raft::Message {
             kind: raft::MessageKind::from_number(self.kind.into()).ok_or(QUORATE_ERR_INVALID_ARGUMENT)?,

@@ -5,7 +5,7 @@ use core::ffi::c_char;
 use quorate::raft::{self, ConfState};
 
 use super::config::{quorate_raft_config, quorate_raft_stored};
-use super::error::{Latest, quorate_raft_error};
+use super::error::{LastError, quorate_raft_error};
 use super::message::*;
 use super::output::{Polled, quorate_raft_output};
 use super::status::{Asked, quorate_raft_status};
@@ -15,7 +15,8 @@ use crate::boundary;
 use crate::bytes::{Checked, checked, quorate_buffer, quorate_bytes, slice, text};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
-use crate::text::explain;
+use crate::lifecycle::lifecycle;
+use crate::text::write_error;
 
 /// A member of a Raft group, which follows etcd-io/raft message for message.
 ///
@@ -62,9 +63,10 @@ pub struct quorate_raft_node {
     asked: Asked,
     entries: Vec<raft::Entry>,
     entry_views: Views,
-    latest: Option<Latest>,
+    last_error: Option<LastError>,
 }
 handle!(quorate_raft_node, b"Qrnode\x00\x01");
+lifecycle!(quorate_raft_node: free);
 
 /// What became of a proposal.
 #[derive(Clone, Copy)]
@@ -98,13 +100,13 @@ impl quorate_raft_node {
             asked: Asked::default(),
             entries: Vec::new(),
             entry_views: Views::default(),
-            latest: None,
+            last_error: None,
         }
     }
 
     /// Keeps an error, and gives its status.
-    fn refused(&mut self, error: impl Into<Latest>) -> quorate_status {
-        self.latest.insert(error.into()).status()
+    fn refused(&mut self, error: impl Into<LastError>) -> quorate_status {
+        self.last_error.insert(error.into()).status()
     }
 
     /// # Safety
@@ -130,7 +132,7 @@ impl quorate_raft_node {
 ///
 /// # Safety
 /// As [`Handle::get_mut`].
-unsafe fn tell(
+unsafe fn try_update(
     node: *mut quorate_raft_node,
     input: impl FnOnce(&mut raft::Node) -> Result<(), raft::Error>,
 ) -> Result<quorate_status, quorate_status> {
@@ -225,19 +227,12 @@ unsafe fn create(
         return Err(QUORATE_ERR_NULL);
     }
     // SAFETY: the caller's contract, for both.
-    let (config, stored) = unsafe { (needed(config)?.to_core()?, needed(stored)?.to_core()?) };
+    let (config, stored) = unsafe { (required(config)?.to_core()?, required(stored)?.to_core()?) };
     // SAFETY: the caller's contract.
-    let inner = new(config, stored).map_err(|failed| unsafe { explain(&failed, failed.code(), error, cap) })?;
+    let inner = new(config, stored).map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
     // SAFETY: the caller's contract.
     unsafe { put(node, quorate_raft_node::of(inner).open()) }?;
     Ok(QUORATE_OK)
-}
-
-/// Frees the node and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_node_free(node: *mut quorate_raft_node) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_node::close(node) });
 }
 
 /// A node in the same state, which goes its own way from here. Free it with quorate_raft_node_free. NULL on misuse.
@@ -286,7 +281,7 @@ pub unsafe extern "C" fn quorate_raft_node_from_state(
         // SAFETY: the caller's contract, as the header says it.
         let inner = raft::Node::from_state(unsafe { slice(data, len) }?)
             // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { explain(&failed, failed.code(), error, cap) })?;
+            .map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
         // SAFETY: the caller's contract.
         unsafe { put(node, quorate_raft_node::of(inner).open()) }?;
         Ok(QUORATE_OK)
@@ -343,7 +338,7 @@ unsafe fn poll(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_tick(node: *mut quorate_raft_node) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, raft::Node::tick) })
+    boundary::status(|| unsafe { try_update(node, raft::Node::tick) })
 }
 
 /// A message came from another member.
@@ -364,9 +359,9 @@ pub unsafe extern "C" fn quorate_raft_node_step(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let message = unsafe { needed(message)?.to_core() }?;
+        let message = unsafe { required(message)?.to_core() }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.step(message)) }
+        unsafe { try_update(node, |node| node.step(message)) }
     })
 }
 
@@ -382,7 +377,7 @@ pub unsafe extern "C" fn quorate_raft_node_step_many(
         // SAFETY: the caller's contract, as the header says it.
         let messages = unsafe { each(messages, count, |message| message.to_core()) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.step_many(messages)) }
+        unsafe { try_update(node, |node| node.step_many(messages)) }
     })
 }
 
@@ -406,7 +401,7 @@ pub unsafe extern "C" fn quorate_raft_node_step_bytes(
             Err(error) => return Err(owner.refused(error)),
         };
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.step(message)) }
+        unsafe { try_update(node, |node| node.step(message)) }
     })
 }
 
@@ -415,7 +410,7 @@ pub unsafe extern "C" fn quorate_raft_node_step_bytes(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_persisted(node: *mut quorate_raft_node, ticket: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.persisted(ticket)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.persisted(ticket)) })
 }
 
 /// The state machine has applied everything up to `index`. QUORATE_ERR_NOT_APPLYING if that was not handed out to be applied, or
@@ -423,7 +418,7 @@ pub unsafe extern "C" fn quorate_raft_node_persisted(node: *mut quorate_raft_nod
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_applied(node: *mut quorate_raft_node, index: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.applied(index)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.applied(index)) })
 }
 
 /// Proposes a command of `len` bytes. `proposed`, unless it is NULL, becomes its place or who it was sent on to.
@@ -494,7 +489,7 @@ pub unsafe extern "C" fn quorate_raft_node_propose_conf_change(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let change = unsafe { needed(change)?.to_core() }?;
+        let change = unsafe { required(change)?.to_core() }?;
         // SAFETY: the caller's contract.
         unsafe { propose(node, proposed, |node| node.propose_conf_change(&change)) }
     })
@@ -512,7 +507,7 @@ pub unsafe extern "C" fn quorate_raft_node_apply_conf_change(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let change = unsafe { needed(change)?.to_core() }?;
+        let change = unsafe { required(change)?.to_core() }?;
         // SAFETY: the caller's contract.
         unsafe { quorate_raft_node::get_mut(node)?.applied(&change, members) }
     })
@@ -530,7 +525,7 @@ pub unsafe extern "C" fn quorate_raft_node_apply_entry(
         // SAFETY: the caller's contract, as the header says it.
         let node = unsafe { quorate_raft_node::get_mut(node) }?;
         // SAFETY: the caller's contract.
-        match unsafe { needed(entry)?.to_core() }?.conf_change() {
+        match unsafe { required(entry)?.to_core() }?.conf_change() {
             // SAFETY: the caller's contract.
             Ok(Some(change)) => unsafe { node.applied(&change, members) },
             Ok(None) => Ok(QUORATE_NOTHING),
@@ -553,7 +548,7 @@ pub unsafe extern "C" fn quorate_raft_node_read_index(
         // SAFETY: the caller's contract, as the header says it.
         let context = unsafe { slice(context, len) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.read_index(context)) }
+        unsafe { try_update(node, |node| node.read_index(context)) }
     })
 }
 
@@ -561,21 +556,21 @@ pub unsafe extern "C" fn quorate_raft_node_read_index(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_transfer_leader(node: *mut quorate_raft_node, to: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.transfer_leader(to)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.transfer_leader(to)) })
 }
 
 /// Stands for election now.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_campaign(node: *mut quorate_raft_node) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, raft::Node::campaign) })
+    boundary::status(|| unsafe { try_update(node, raft::Node::campaign) })
 }
 
 /// Forgets who leads, so that the node may vote for another at once.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_forget_leader(node: *mut quorate_raft_node) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, raft::Node::forget_leader) })
+    boundary::status(|| unsafe { try_update(node, raft::Node::forget_leader) })
 }
 
 /// The last message to `peer` did not arrive.
@@ -585,7 +580,7 @@ pub unsafe extern "C" fn quorate_raft_node_report_unreachable(
     peer: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.report_unreachable(peer)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.report_unreachable(peer)) })
 }
 
 /// The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
@@ -596,7 +591,7 @@ pub unsafe extern "C" fn quorate_raft_node_report_snapshot(
     ok: bool,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.report_snapshot(peer, ok)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.report_snapshot(peer, ok)) })
 }
 
 /// The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
@@ -609,9 +604,9 @@ pub unsafe extern "C" fn quorate_raft_node_snapshot_taken(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let snapshot = unsafe { needed(snapshot)?.to_core() }?;
+        let snapshot = unsafe { required(snapshot)?.to_core() }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.snapshot_taken(snapshot)) }
+        unsafe { try_update(node, |node| node.snapshot_taken(snapshot)) }
     })
 }
 
@@ -620,7 +615,7 @@ pub unsafe extern "C" fn quorate_raft_node_snapshot_taken(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_compact(node: *mut quorate_raft_node, index: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.compact(index)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.compact(index)) })
 }
 
 /// The entries that an output of QUORATE_RAFT_OUTPUT_FETCH asked for, for the member `to`: the one at `previous` first, and as
@@ -638,7 +633,7 @@ pub unsafe extern "C" fn quorate_raft_node_entries_fetched(
         // SAFETY: the caller's contract, as the header says it.
         let entries = unsafe { each(entries, count, |entry| entry.to_core()) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.entries_fetched(to, entries)) }
+        unsafe { try_update(node, |node| node.entries_fetched(to, entries)) }
     })
 }
 
@@ -648,7 +643,7 @@ pub unsafe extern "C" fn quorate_raft_node_entries_fetched(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_request_snapshot(node: *mut quorate_raft_node) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, raft::Node::request_snapshot) })
+    boundary::status(|| unsafe { try_update(node, raft::Node::request_snapshot) })
 }
 
 /// Puts members into groups, for group_commit. Ids of no member are passed over.
@@ -781,7 +776,7 @@ pub unsafe extern "C" fn quorate_raft_node_error_code(node: *const quorate_raft_
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
         let node = unsafe { quorate_raft_node::get(node) }?;
-        Ok(node.latest.as_ref().map_or(QUORATE_OK, Latest::status))
+        Ok(node.last_error.as_ref().map_or(QUORATE_OK, LastError::status))
     })
 }
 
@@ -795,7 +790,7 @@ pub unsafe extern "C" fn quorate_raft_node_error_details(
         // SAFETY: the caller's contract, as the header says it.
         let node = unsafe { quorate_raft_node::get(node) }?;
         // SAFETY: the caller's contract.
-        unsafe { put(error, quorate_raft_error::of(node.latest.as_ref())) }?;
+        unsafe { put(error, quorate_raft_error::of(node.last_error.as_ref())) }?;
         Ok(QUORATE_OK)
     })
 }
@@ -811,7 +806,7 @@ pub unsafe extern "C" fn quorate_raft_node_error(
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
         let node = unsafe { quorate_raft_node::get(node) };
-        match node.ok().and_then(|node| node.latest.as_ref()) {
+        match node.ok().and_then(|node| node.last_error.as_ref()) {
             // SAFETY: the caller's contract.
             Some(error) => unsafe { text(error, buf, cap) },
             None => 0,

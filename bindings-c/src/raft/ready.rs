@@ -5,7 +5,7 @@ use core::ffi::c_char;
 use quorate::raft::{self, ConfState, ReadyNode};
 
 use super::config::{quorate_raft_config, quorate_raft_stored};
-use super::error::{Latest, quorate_raft_error};
+use super::error::{LastError, quorate_raft_error};
 use super::message::*;
 use super::output::{quorate_raft_read_state, quorate_raft_role};
 use super::status::{Asked, quorate_raft_status};
@@ -15,7 +15,8 @@ use crate::boundary;
 use crate::bytes::{quorate_buffer, quorate_bytes, slice, text};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
-use crate::text::explain;
+use crate::lifecycle::lifecycle;
+use crate::text::write_error;
 
 /// A node that is driven as etcd's RawNode is: take a quorate_raft_ready, do what it says, advance. quorate_raft_node is the safer
 /// way: it holds back by itself what must not leave before a write is durable.
@@ -42,9 +43,10 @@ pub struct quorate_raft_ready_node {
     asked: Asked,
     texts: Vec<Text>,
     traces: Vec<quorate_raft_trace>,
-    latest: Option<Latest>,
+    last_error: Option<LastError>,
 }
 handle!(quorate_raft_ready_node, b"Qrready\x01");
+lifecycle!(quorate_raft_ready_node: free);
 
 /// What a node is, and who leads.
 #[derive(Clone, Copy)]
@@ -94,7 +96,7 @@ impl quorate_raft_ready_node {
             asked: Asked::default(),
             texts: Vec::new(),
             traces: Vec::new(),
-            latest: None,
+            last_error: None,
         }
     }
 
@@ -138,7 +140,7 @@ impl quorate_raft_ready_node {
 ///
 /// # Safety
 /// As [`Handle::get_mut`].
-unsafe fn tell(
+unsafe fn try_update(
     node: *mut quorate_raft_ready_node,
     input: impl FnOnce(&mut ReadyNode) -> Result<(), raft::Error>,
 ) -> Result<quorate_status, quorate_status> {
@@ -146,7 +148,7 @@ unsafe fn tell(
     let node = unsafe { quorate_raft_ready_node::get_mut(node) }?;
     match input(&mut node.inner) {
         Ok(()) => Ok(QUORATE_OK),
-        Err(error) => Err(node.latest.insert(error.into()).status()),
+        Err(error) => Err(node.last_error.insert(error.into()).status()),
     }
 }
 
@@ -167,21 +169,14 @@ pub unsafe extern "C" fn quorate_raft_ready_node_new(
             return Err(QUORATE_ERR_NULL);
         }
         // SAFETY: the caller's contract, as the header says it, for both.
-        let (config, stored) = unsafe { (needed(config)?.to_core()?, needed(stored)?.to_core()?) };
+        let (config, stored) = unsafe { (required(config)?.to_core()?, required(stored)?.to_core()?) };
         let inner = ReadyNode::new(config, stored, async_storage)
             // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { explain(&failed, failed.code(), error, cap) })?;
+            .map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
         // SAFETY: the caller's contract.
         unsafe { put(node, quorate_raft_ready_node::of(inner).open()) }?;
         Ok(QUORATE_OK)
     })
-}
-
-/// Frees the node and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_ready_node_free(node: *mut quorate_raft_ready_node) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_ready_node::close(node) });
 }
 
 /// A node in the same state, which goes its own way from here. Free it with quorate_raft_ready_node_free. NULL on misuse.
@@ -232,7 +227,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_from_state(
         // SAFETY: the caller's contract, as the header says it.
         let inner = ReadyNode::from_state(unsafe { slice(data, len) }?)
             // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { explain(&failed, failed.code(), error, cap) })?;
+            .map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
         // SAFETY: the caller's contract.
         unsafe { put(node, quorate_raft_ready_node::of(inner).open()) }?;
         Ok(QUORATE_OK)
@@ -299,14 +294,14 @@ unsafe fn take(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_advance(node: *mut quorate_raft_ready_node) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, ReadyNode::advance) })
+    boundary::status(|| unsafe { try_update(node, ReadyNode::advance) })
 }
 
 /// One tick of the clock.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_tick(node: *mut quorate_raft_ready_node) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, ReadyNode::tick) })
+    boundary::status(|| unsafe { try_update(node, ReadyNode::tick) })
 }
 
 /// A message from another member, or from one of the two threads. Errors as of quorate_raft_node_step.
@@ -317,9 +312,9 @@ pub unsafe extern "C" fn quorate_raft_ready_node_step(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let message = unsafe { needed(message)?.to_core() }?;
+        let message = unsafe { required(message)?.to_core() }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.step(message)) }
+        unsafe { try_update(node, |node| node.step(message)) }
     })
 }
 
@@ -327,7 +322,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_step(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_campaign(node: *mut quorate_raft_ready_node) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, ReadyNode::campaign) })
+    boundary::status(|| unsafe { try_update(node, ReadyNode::campaign) })
 }
 
 /// Proposes a command of `len` bytes. QUORATE_ERR_PROPOSAL_DROPPED.
@@ -341,7 +336,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_propose(
         // SAFETY: the caller's contract, as the header says it.
         let data = unsafe { slice(data, len) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.propose(data)) }
+        unsafe { try_update(node, |node| node.propose(data)) }
     })
 }
 
@@ -357,7 +352,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_propose_entries(
         // SAFETY: the caller's contract, as the header says it.
         let entries = unsafe { each(entries, count, |entry| entry.to_core()) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.propose_entries(entries)) }
+        unsafe { try_update(node, |node| node.propose_entries(entries)) }
     })
 }
 
@@ -369,9 +364,9 @@ pub unsafe extern "C" fn quorate_raft_ready_node_propose_conf_change(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let change = unsafe { needed(change)?.to_core() }?;
+        let change = unsafe { required(change)?.to_core() }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.propose_conf_change(&change)) }
+        unsafe { try_update(node, |node| node.propose_conf_change(&change)) }
     })
 }
 
@@ -386,10 +381,10 @@ pub unsafe extern "C" fn quorate_raft_ready_node_apply_conf_change(
         // SAFETY: the caller's contract, as the header says it.
         let node = unsafe { quorate_raft_ready_node::get_mut(node) }?;
         // SAFETY: the caller's contract.
-        let change = unsafe { needed(change)?.to_core() }?;
+        let change = unsafe { required(change)?.to_core() }?;
         match node.inner.apply_conf_change(&change) {
             Ok(state) => node.members = state,
-            Err(error) => return Err(node.latest.insert(error.into()).status()),
+            Err(error) => return Err(node.last_error.insert(error.into()).status()),
         }
         if !members.is_null() {
             // SAFETY: the caller's contract.
@@ -406,14 +401,14 @@ pub unsafe extern "C" fn quorate_raft_ready_node_transfer_leader(
     to: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.transfer_leader(to)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.transfer_leader(to)) })
 }
 
 /// Forgets who leads.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_forget_leader(node: *mut quorate_raft_ready_node) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, ReadyNode::forget_leader) })
+    boundary::status(|| unsafe { try_update(node, ReadyNode::forget_leader) })
 }
 
 /// The last message to `peer` did not arrive.
@@ -423,7 +418,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_report_unreachable(
     peer: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.report_unreachable(peer)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.report_unreachable(peer)) })
 }
 
 /// The snapshot for `peer` was sent, or could not be.
@@ -434,7 +429,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_report_snapshot(
     ok: bool,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.report_snapshot(peer, ok)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.report_snapshot(peer, ok)) })
 }
 
 /// Asks for an index from which a read is linearizable. The answer comes in `read_states`. QUORATE_ERR_READ_DROPPED.
@@ -448,7 +443,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_read_index(
         // SAFETY: the caller's contract, as the header says it.
         let context = unsafe { slice(context, len) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.read_index(context)) }
+        unsafe { try_update(node, |node| node.read_index(context)) }
     })
 }
 
@@ -460,9 +455,9 @@ pub unsafe extern "C" fn quorate_raft_ready_node_snapshot_taken(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let snapshot = unsafe { needed(snapshot)?.to_core() }?;
+        let snapshot = unsafe { required(snapshot)?.to_core() }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(node, |node| node.snapshot_taken(snapshot)) }
+        unsafe { try_update(node, |node| node.snapshot_taken(snapshot)) }
     })
 }
 
@@ -473,7 +468,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_compact(
     index: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(node, |node| node.compact(index)) })
+    boundary::status(|| unsafe { try_update(node, |node| node.compact(index)) })
 }
 
 /// Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew.
@@ -544,7 +539,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_error_details(
         // SAFETY: the caller's contract, as the header says it.
         let node = unsafe { quorate_raft_ready_node::get(node) }?;
         // SAFETY: the caller's contract.
-        unsafe { put(error, quorate_raft_error::of(node.latest.as_ref())) }?;
+        unsafe { put(error, quorate_raft_error::of(node.last_error.as_ref())) }?;
         Ok(QUORATE_OK)
     })
 }
@@ -560,7 +555,7 @@ pub unsafe extern "C" fn quorate_raft_ready_node_error(
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
         let node = unsafe { quorate_raft_ready_node::get(node) };
-        match node.ok().and_then(|node| node.latest.as_ref()) {
+        match node.ok().and_then(|node| node.last_error.as_ref()) {
             // SAFETY: the caller's contract.
             Some(error) => unsafe { text(error, buf, cap) },
             None => 0,

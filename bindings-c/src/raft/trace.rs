@@ -4,7 +4,7 @@ use core::ffi::c_char;
 
 use quorate::raft;
 
-use crate::text::Told;
+use crate::text::TraceJson;
 
 /// Why something happened, or did not. Only with `trace` of quorate_raft_config.
 #[derive(Clone, Copy)]
@@ -28,11 +28,11 @@ pub struct quorate_raft_traces {
 }
 
 /// The texts that a trace points to.
-pub(super) struct Text(Told);
+pub(super) struct Text(TraceJson);
 
 impl Text {
     pub(super) fn of(trace: &raft::Trace) -> Self {
-        Self(Told::of(trace))
+        Self(TraceJson::of(trace))
     }
 
     pub(super) fn view(&self) -> quorate_raft_trace {

@@ -4,13 +4,14 @@ use core::ffi::c_char;
 
 use quorate::raft::{self, wire};
 
-use super::error::{Latest, quorate_raft_error};
+use super::error::{LastError, quorate_raft_error};
 use super::message::*;
 use super::views::{Room, Views};
 use crate::boundary;
 use crate::bytes::{quorate_buffer, quorate_bytes, slice, text};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
+use crate::lifecycle::lifecycle;
 
 /// Whose messages are read and written. They differ in the last fields of a message, and in the numbers of changes of
 /// membership, which are translated where a message is read and written: a quorate_raft_entry is the same in both.
@@ -50,13 +51,14 @@ pub struct quorate_raft_decoder {
     snapshot: raft::Snapshot,
     change: Change,
     of_entry: Change,
-    latest: Option<Latest>,
+    last_error: Option<LastError>,
 }
 handle!(quorate_raft_decoder, b"Qrwire\x00\x01");
+lifecycle!(quorate_raft_decoder: free);
 
 impl quorate_raft_decoder {
     fn refused(&mut self, error: wire::WireError) -> quorate_status {
-        self.latest.insert(error.into()).status()
+        self.last_error.insert(error.into()).status()
     }
 }
 
@@ -98,17 +100,10 @@ pub extern "C" fn quorate_raft_decoder_new() -> *mut quorate_raft_decoder {
             snapshot: raft::Snapshot::default(),
             change: Change::default(),
             of_entry: Change::default(),
-            latest: None,
+            last_error: None,
         }
         .open()
     })
-}
-
-/// Frees the decoder and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_decoder_free(decoder: *mut quorate_raft_decoder) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_decoder::close(decoder) });
 }
 
 /// Reads a message that a member of that quorate_raft_dialect wrote.
@@ -195,7 +190,7 @@ pub unsafe extern "C" fn quorate_raft_decode_entry_context(
         // SAFETY: the caller's contract, as the header says it.
         let decoder = unsafe { quorate_raft_decoder::get_mut(decoder) }?;
         // SAFETY: the caller's contract.
-        let entry = unsafe { needed(entry)?.to_core() }?;
+        let entry = unsafe { required(entry)?.to_core() }?;
         if content.is_null() || context.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
@@ -292,7 +287,7 @@ pub unsafe extern "C" fn quorate_raft_decode_entry_conf_change(
         // SAFETY: the caller's contract, as the header says it.
         let decoder = unsafe { quorate_raft_decoder::get_mut(decoder) }?;
         // SAFETY: the caller's contract.
-        let entry = unsafe { needed(entry)?.to_core() }?;
+        let entry = unsafe { required(entry)?.to_core() }?;
         if change.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
@@ -315,7 +310,7 @@ pub unsafe extern "C" fn quorate_raft_decoder_error_details(
         // SAFETY: the caller's contract, as the header says it.
         let decoder = unsafe { quorate_raft_decoder::get(decoder) }?;
         // SAFETY: the caller's contract.
-        unsafe { put(error, quorate_raft_error::of(decoder.latest.as_ref())) }?;
+        unsafe { put(error, quorate_raft_error::of(decoder.last_error.as_ref())) }?;
         Ok(QUORATE_OK)
     })
 }
@@ -331,7 +326,7 @@ pub unsafe extern "C" fn quorate_raft_decoder_error(
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
         let decoder = unsafe { quorate_raft_decoder::get(decoder) };
-        match decoder.ok().and_then(|decoder| decoder.latest.as_ref()) {
+        match decoder.ok().and_then(|decoder| decoder.last_error.as_ref()) {
             // SAFETY: the caller's contract.
             Some(error) => unsafe { text(error, buf, cap) },
             None => 0,
@@ -363,7 +358,7 @@ pub unsafe extern "C" fn quorate_raft_encode_message(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let message = unsafe { needed(message)?.to_core() }?;
+        let message = unsafe { required(message)?.to_core() }?;
         let bytes = wire::encode_message(&message, dialect_of(dialect)?);
         // SAFETY: the caller's contract.
         unsafe { append(buffer, &bytes) }
@@ -378,7 +373,7 @@ pub unsafe extern "C" fn quorate_raft_encode_entry(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let entry = unsafe { needed(entry)?.to_core() }?;
+        let entry = unsafe { required(entry)?.to_core() }?;
         // SAFETY: the caller's contract.
         unsafe { append(buffer, &wire::encode_entry(&entry)) }
     })
@@ -393,7 +388,7 @@ pub unsafe extern "C" fn quorate_raft_encode_entry_as(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let entry = unsafe { needed(entry)?.to_core() }?;
+        let entry = unsafe { required(entry)?.to_core() }?;
         let bytes = wire::encode_entry_as(&entry, dialect_of(dialect)?);
         // SAFETY: the caller's contract.
         unsafe { append(buffer, &bytes) }
@@ -417,7 +412,7 @@ pub unsafe extern "C" fn quorate_raft_entry_with_context(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let (entry, context) = unsafe { (needed(entry)?.to_core()?, slice(context, len)?) };
+        let (entry, context) = unsafe { (required(entry)?.to_core()?, slice(context, len)?) };
         if with_context.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
@@ -444,7 +439,7 @@ pub unsafe extern "C" fn quorate_raft_encode_hard_state(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let state = unsafe { needed(state) }?.to_core();
+        let state = unsafe { required(state) }?.to_core();
         // SAFETY: the caller's contract.
         unsafe { append(buffer, &wire::encode_hard_state(&state)) }
     })
@@ -458,7 +453,7 @@ pub unsafe extern "C" fn quorate_raft_encode_snapshot(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let snapshot = unsafe { needed(snapshot)?.to_core() }?;
+        let snapshot = unsafe { required(snapshot)?.to_core() }?;
         // SAFETY: the caller's contract.
         unsafe { append(buffer, &wire::encode_snapshot(&snapshot)) }
     })
@@ -472,7 +467,7 @@ pub unsafe extern "C" fn quorate_raft_encode_conf_change(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let change = unsafe { needed(change)?.to_core() }?;
+        let change = unsafe { required(change)?.to_core() }?;
         // SAFETY: the caller's contract.
         unsafe { append(buffer, &wire::encode_change_v2(&change)) }
     })

@@ -7,7 +7,7 @@ use quorate::replication::Config;
 use crate::boundary;
 use crate::error::*;
 use crate::handle::put;
-use crate::text::read_some;
+use crate::text::read_optional;
 
 /// Settings of a server, to be filled by quorate_replication_config_init before single ones are changed. Names and defaults are
 /// those of redis.conf of version 7.0. Texts are ended by NUL; those that are NULL are not set. Flags are 0 for no and anything
@@ -65,10 +65,10 @@ pub struct quorate_replication_config {
 
 impl quorate_replication_config {
     /// # Safety
-    /// As [`read_some`], for each of its texts.
+    /// As [`read_optional`], for each of its texts.
     pub(super) unsafe fn to_core(self) -> Result<Config, quorate_status> {
         // SAFETY: the caller's contract, for all of them.
-        let some = |text| Ok::<_, quorate_status>(unsafe { read_some(text) }?.map(String::from));
+        let some = |text| Ok::<_, quorate_status>(unsafe { read_optional(text) }?.map(String::from));
         Ok(Config {
             port: self.port,
             announce_ip: some(self.announce_ip)?,

@@ -6,10 +6,11 @@ use quorate::replication::{DuplicateWrite, Ledger, Risk, WriteStatus};
 
 use super::history::{cause_of, digits, quorate_replication_history, read_id};
 use crate::boundary;
-use crate::bytes::{needed, quorate_buffer};
+use crate::bytes::required;
 use crate::error::*;
 use crate::handle::{Handle, put_list};
-use crate::machine::{self, Driven, Machine, answer, ask, change, coded, machine, tell};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, MachineHandle, coded, machine, try_update, update, write_answer};
 
 /// Says of every acknowledged write whether it is replicated, at risk or lost.
 ///
@@ -19,6 +20,7 @@ use crate::machine::{self, Driven, Machine, answer, ask, change, coded, machine,
 /// likes; times are milliseconds of one clock, the caller's.
 pub struct quorate_replication_ledger(Machine<Ledger, Views>);
 machine!(quorate_replication_ledger(Ledger, Views), b"Qledger\x01");
+lifecycle!(quorate_replication_ledger: free, clone, state, from_state, state_hash);
 coded!(DuplicateWrite);
 
 /// What the views of a ledger point to.
@@ -105,46 +107,6 @@ pub extern "C" fn quorate_replication_ledger_new() -> *mut quorate_replication_l
     boundary::guard(|| quorate_replication_ledger::of(Ledger::new()).open())
 }
 
-/// Frees the ledger and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_ledger_free(ledger: *mut quorate_replication_ledger) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_replication_ledger::close(ledger) });
-}
-
-/// The same ledger once more. Free it with quorate_replication_ledger_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_ledger_clone(
-    ledger: *const quorate_replication_ledger,
-) -> *mut quorate_replication_ledger {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::copy(ledger) })
-}
-
-/// Appends all that the ledger knows to `buffer`, to be read with this release and later ones.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_ledger_state(
-    ledger: *const quorate_replication_ledger,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(ledger, buffer) })
-}
-
-/// Makes a ledger that knows what the one that quorate_replication_ledger_state was asked of knew. Errors as of
-/// quorate_sentinel_from_state. Free it with quorate_replication_ledger_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_ledger_from_state(
-    data: *const u8,
-    len: usize,
-    ledger: *mut *mut quorate_replication_ledger,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, len), ledger, (error, cap)) })
-}
-
 // ---- inputs
 
 /// A client was told that its write is done: by `server`, in the history `id` (40 hexadecimal digits, ended by NUL), at
@@ -162,7 +124,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_acknowledged(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let id = read_id(id)?;
-        tell(ledger, |ledger| ledger.acknowledged(write, server, id, offset, now))
+        try_update(ledger, |ledger| ledger.acknowledged(write, server, id, offset, now))
     })
 }
 
@@ -177,8 +139,8 @@ pub unsafe extern "C" fn quorate_replication_ledger_at(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        let history = needed(history)?.to_core()?;
-        change(ledger, |ledger| ledger.at(server, &history, now))
+        let history = required(history)?.to_core()?;
+        update(ledger, |ledger| ledger.at(server, &history, now))
     })
 }
 
@@ -194,8 +156,8 @@ pub unsafe extern "C" fn quorate_replication_ledger_changed(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        let (history, cause) = (needed(history)?.to_core()?, cause_of(cause)?);
-        change(ledger, |ledger| ledger.changed(server, &history, cause, now))
+        let (history, cause) = (required(history)?.to_core()?, cause_of(cause)?);
+        update(ledger, |ledger| ledger.changed(server, &history, cause, now))
     })
 }
 
@@ -208,7 +170,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_gone(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(ledger, |ledger| ledger.gone(server, now)) })
+    boundary::status(|| unsafe { update(ledger, |ledger| ledger.gone(server, now)) })
 }
 
 // ---- questions
@@ -222,7 +184,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_status(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        answer(ledger, status, |ledger| {
+        write_answer(ledger, status, |ledger| {
             let (state, servers, at) = match ledger.status(write)? {
                 WriteStatus::Replicated { servers } => (QUORATE_REPLICATION_WRITE_REPLICATED, servers, 0),
                 WriteStatus::AtRisk(Risk::OneCopy) => (QUORATE_REPLICATION_WRITE_ONE_COPY, 0, 0),
@@ -242,7 +204,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_counts(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        answer(ledger, counts, |ledger| {
+        write_answer(ledger, counts, |ledger| {
             let found = ledger.counts();
             Some(quorate_replication_counts {
                 acknowledged: found.acknowledged,
@@ -313,13 +275,6 @@ pub unsafe extern "C" fn quorate_replication_ledger_copies(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let id = read_id(id)?;
-        answer(ledger, copies, |ledger| Some(ledger.copies(id, offset)))
+        write_answer(ledger, copies, |ledger| Some(ledger.copies(id, offset)))
     })
-}
-
-/// A hash of everything that the ledger knows, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_ledger_state_hash(ledger: *const quorate_replication_ledger) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(ledger, |ledger| ledger.state_hash()) })
 }

@@ -6,7 +6,7 @@ use quorate::replication::{Framing, Output};
 
 use super::history::{quorate_replication_history, quorate_replication_history_cause};
 use crate::bytes::quorate_bytes;
-use crate::text::{Texts, Told};
+use crate::text::{Texts, TraceJson};
 
 /// What an output is, and which member of `as` it is in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -197,7 +197,7 @@ pub(super) struct Polled {
     words: Vec<Vec<u8>>,
     args: Vec<quorate_bytes>,
     texts: Texts,
-    told: Option<Told>,
+    trace: Option<TraceJson>,
 }
 
 impl Polled {
@@ -228,7 +228,7 @@ impl Polled {
                     Framing::Length => None,
                     Framing::Mark(mark) => Some(&**mark),
                 };
-                let mark = self.texts.keep_some(mark);
+                let mark = self.texts.keep_optional(mark);
                 let send_snapshot = quorate_replication_send_snapshot { replica, mark };
                 (QUORATE_REPLICATION_OUTPUT_SEND_SNAPSHOT, As { send_snapshot })
             }
@@ -295,10 +295,10 @@ impl Polled {
             }
             Output::LinkChanged { up } => (QUORATE_REPLICATION_OUTPUT_LINK_CHANGED, As { link_changed: up }),
             Output::Trace(trace) => {
-                let told = self.told.insert(Told::of(&trace));
+                let trace = self.trace.insert(TraceJson::of(&trace));
                 let trace = quorate_replication_trace {
-                    kind: told.kind.as_ptr(),
-                    json: told.json.as_ptr(),
+                    kind: trace.kind.as_ptr(),
+                    json: trace.json.as_ptr(),
                 };
                 (QUORATE_REPLICATION_OUTPUT_TRACE, As { trace })
             }

@@ -11,7 +11,7 @@ use crate::boundary;
 use crate::bytes::quorate_bytes;
 use crate::error::*;
 use crate::handle::{Handle, put};
-use crate::machine::{self, Driven, answer, ask, show};
+use crate::machine::{MachineHandle, query, write_answer, write_view};
 use crate::text::c_text;
 
 /// How far a replica's connection to its primary is (repl_state).
@@ -48,14 +48,14 @@ use quorate_replication_link_state::*;
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_is_primary(server: *const quorate_replication_server) -> bool {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(server, |server| server.is_primary()) })
+    boundary::guard(|| unsafe { query(server, |server| server.is_primary()) })
 }
 
 /// Whether a FAILOVER is under way. False on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_is_failing_over(server: *const quorate_replication_server) -> bool {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(server, |server| server.is_failing_over()) })
+    boundary::guard(|| unsafe { query(server, |server| server.is_failing_over()) })
 }
 
 /// Returns the database that the stream has selected, or 0 on misuse. Store it in each snapshot, as repl-stream-db: a replica passes the
@@ -63,21 +63,21 @@ pub unsafe extern "C" fn quorate_replication_server_is_failing_over(server: *con
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_stream_database(server: *const quorate_replication_server) -> u32 {
     // SAFETY: the handle is NULL or live, as the header requires.
-    boundary::guard(|| unsafe { ask(server, |server| server.stream_database()) })
+    boundary::guard(|| unsafe { query(server, |server| server.stream_database()) })
 }
 
 /// Whether the stream comes in (master_link_status:up). False on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_is_up(server: *const quorate_replication_server) -> bool {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(server, |server| server.link_is_up()) })
+    boundary::guard(|| unsafe { query(server, |server| server.link_is_up()) })
 }
 
 /// When quorate_replication_server_tick has something to do next, in milliseconds. 0 on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_next_tick(server: *const quorate_replication_server) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(server, |server| server.next_tick_ms()) })
+    boundary::guard(|| unsafe { query(server, |server| server.next_tick_ms()) })
 }
 
 /// How many replicas were good when they were last counted: once a second, and whenever one comes or goes. Not counted, and 0,
@@ -85,7 +85,7 @@ pub unsafe extern "C" fn quorate_replication_server_next_tick(server: *const quo
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_good_replicas(server: *const quorate_replication_server) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(server, |server| server.good_replicas()) })
+    boundary::guard(|| unsafe { query(server, |server| server.good_replicas()) })
 }
 
 /// How many online replicas have said that they have everything up to `offset`. 0 on misuse.
@@ -95,21 +95,14 @@ pub unsafe extern "C" fn quorate_replication_server_count_acknowledged(
     offset: u64,
 ) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(server, |server| server.count_acknowledged(offset)) })
+    boundary::guard(|| unsafe { query(server, |server| server.count_acknowledged(offset)) })
 }
 
 /// The connection to the primary that is open or being opened, as it was called. 0 if there is none, or on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_attempt(server: *const quorate_replication_server) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(server, |server| server.link_attempt().unwrap_or(0)) })
-}
-
-/// A hash of everything that the server knows, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_server_state_hash(server: *const quorate_replication_server) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(server, |server| server.state_hash()) })
+    boundary::guard(|| unsafe { query(server, |server| server.link_attempt().unwrap_or(0)) })
 }
 
 /// How far the connection to the primary is.
@@ -120,7 +113,7 @@ pub unsafe extern "C" fn quorate_replication_server_link_state(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        answer(server, state, |server| {
+        write_answer(server, state, |server| {
             Some(match server.link_state() {
                 LinkState::None => QUORATE_REPLICATION_LINK_NONE,
                 LinkState::Connect => QUORATE_REPLICATION_LINK_CONNECT,
@@ -145,7 +138,7 @@ pub unsafe extern "C" fn quorate_replication_server_link_down(
     seconds: *mut i64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { answer(server, seconds, |server| server.link_down_s()) })
+    boundary::status(|| unsafe { write_answer(server, seconds, |server| server.link_down_s()) })
 }
 
 /// Where the primary is, if the server is a replica: `host`, ended by NUL, and `port`. QUORATE_NOTHING for a primary.
@@ -183,7 +176,7 @@ pub unsafe extern "C" fn quorate_replication_server_history(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        answer(server, history, |server| {
+        write_answer(server, history, |server| {
             Some(quorate_replication_history::of(server.history()))
         })
     })
@@ -197,7 +190,7 @@ pub unsafe extern "C" fn quorate_replication_server_role(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(server, role, |server, views| {
+        write_view(server, role, |server, views| {
             views.role = server.role().encode();
             Some(quorate_bytes::of(&views.role))
         })
@@ -213,7 +206,7 @@ pub unsafe extern "C" fn quorate_replication_server_info(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(server, info, |server, views| {
+        write_view(server, info, |server, views| {
             views.info = c_text(server.info());
             Some(views.info.as_ptr())
         })
@@ -230,7 +223,7 @@ pub unsafe extern "C" fn quorate_replication_server_status(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(server, status, |server, views| {
+        write_view(server, status, |server, views| {
             let backlog = server
                 .backlog()
                 .map(|backlog| json!({"first": backlog.first(), "next": backlog.next(), "size": backlog.size()}));
@@ -255,25 +248,3 @@ pub unsafe extern "C" fn quorate_replication_server_status(
 }
 
 // ---- errors
-
-/// The status of the call that was refused last, by a rule of replication; QUORATE_OK if none was.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_server_error_code(
-    server: *const quorate_replication_server,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::error_code(server) })
-}
-
-/// Writes the same error in words, for a command that was not let through those that the server answers: at most `cap` bytes,
-/// ended by NUL. Returns the length of the whole text without the NUL, as snprintf does. 0, and nothing written, when there was
-/// none, or on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_server_error(
-    server: *const quorate_replication_server,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::error(server, buf, cap) })
-}

@@ -9,11 +9,12 @@ use super::config::quorate_replication_config;
 use super::history::read_id;
 use super::output::{Polled, quorate_replication_output};
 use crate::boundary;
-use crate::bytes::{checked, needed, quorate_buffer, quorate_bytes, slice};
+use crate::bytes::{checked, quorate_bytes, required, slice};
 use crate::error::*;
 use crate::handle::{Handle, put};
-use crate::machine::{self, Driven, Machine, call, change, coded, machine, make, show, tell};
-use crate::text::{read, read_some};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, MachineHandle, call, coded, machine, make, try_update, update, write_view};
+use crate::text::{read, read_optional};
 
 /// The replication of one redis-server, be it a primary, a replica, or a replica with replicas of its own. A real redis-server can
 /// be at the other end.
@@ -48,6 +49,7 @@ use crate::text::{read, read_some};
 /// function is called again on that server, or until it is freed.
 pub struct quorate_replication_server(Machine<Server, Views>);
 machine!(quorate_replication_server(Server, Views), b"Qserver\x01");
+lifecycle!(quorate_replication_server: free, clone, state, from_state, state_hash, error_code, error);
 coded!(Error);
 
 /// What the views of a server point to.
@@ -87,7 +89,7 @@ pub unsafe extern "C" fn quorate_replication_server_new(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(server, (error, cap), || {
-            Ok(Server::new(needed(config)?.to_core()?, now))
+            Ok(Server::new(required(config)?.to_core()?, now))
         })
     })
 }
@@ -116,56 +118,14 @@ pub unsafe extern "C" fn quorate_replication_server_restore(
                 id: read_id(id)?,
                 offset,
             };
-            let host = read_some(host)?;
+            let host = read_optional(host)?;
             let primary = host.map(|host| PrimaryAddress {
                 host: host.into(),
                 port,
             });
-            Ok(Server::restore(needed(config)?.to_core()?, stored, primary, now))
+            Ok(Server::restore(required(config)?.to_core()?, stored, primary, now))
         })
     })
-}
-
-/// Frees the server and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_server_free(server: *mut quorate_replication_server) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_replication_server::close(server) });
-}
-
-/// A server in the same state, which goes its own way from here. Free it with quorate_replication_server_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_server_clone(
-    server: *const quorate_replication_server,
-) -> *mut quorate_replication_server {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::copy(server) })
-}
-
-/// Appends all that the server knows to `buffer`, outputs that wait to be polled too: for moving, showing and branching one
-/// that runs, with this release and later ones. One that comes back after a crash starts by quorate_replication_server_restore,
-/// or anew.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_server_state(
-    server: *const quorate_replication_server,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(server, buffer) })
-}
-
-/// Makes a server that goes on where the one that quorate_replication_server_state was asked of was. Errors as of
-/// quorate_sentinel_from_state. Free it with quorate_replication_server_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_replication_server_from_state(
-    data: *const u8,
-    len: usize,
-    server: *mut *mut quorate_replication_server,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, len), server, (error, cap)) })
 }
 
 /// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
@@ -176,7 +136,7 @@ pub unsafe extern "C" fn quorate_replication_server_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(server, output, |server, views| {
+        write_view(server, output, |server, views| {
             server.poll().map(|next| views.polled.keep(next))
         })
     })
@@ -192,7 +152,7 @@ pub unsafe extern "C" fn quorate_replication_server_tick(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(server, |server| server.tick(now)) })
+    boundary::status(|| unsafe { update(server, |server| server.tick(now)) })
 }
 
 /// Replaces the settings (CONFIG SET). The replicas are counted anew at once. QUORATE_ERR_INVALID_CONFIG.
@@ -204,9 +164,9 @@ pub unsafe extern "C" fn quorate_replication_server_configure(
 ) -> quorate_status {
     boundary::status(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let config = unsafe { needed(config)?.to_core() }?;
+        let config = unsafe { required(config)?.to_core() }?;
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { tell(server, |server| server.configure(config, now)) }
+        unsafe { try_update(server, |server| server.configure(config, now)) }
     })
 }
 
@@ -225,7 +185,7 @@ pub unsafe extern "C" fn quorate_replication_server_accept(
         // SAFETY: the caller's contract, as the header says it.
         let ip = unsafe { read(ip) }?;
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { tell(server, |server| server.accept(replica, ip, now)) }
+        unsafe { try_update(server, |server| server.accept(replica, ip, now)) }
     })
 }
 
@@ -248,7 +208,7 @@ pub unsafe extern "C" fn quorate_replication_server_request(
         let args = unsafe { checked(args, count) }?;
         let args: Vec<&[u8]> = args.iter().map(AsRef::as_ref).collect();
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { tell(server, |server| server.request(replica, &args, now)) }
+        unsafe { try_update(server, |server| server.request(replica, &args, now)) }
     })
 }
 
@@ -264,7 +224,7 @@ pub unsafe extern "C" fn quorate_replication_server_failover(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let args: Vec<&[u8]> = checked(args, count)?.iter().map(AsRef::as_ref).collect();
-        tell(server, |server| server.failover(&args, now))
+        try_update(server, |server| server.failover(&args, now))
     })
 }
 
@@ -276,7 +236,7 @@ pub unsafe extern "C" fn quorate_replication_server_replica_closed(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(server, |server| server.replica_closed(replica, now)) })
+    boundary::status(|| unsafe { try_update(server, |server| server.replica_closed(replica, now)) })
 }
 
 /// The data is frozen as QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT asked, or could not be, if `ok` is 0.
@@ -288,7 +248,7 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_taken(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(server, |server| server.snapshot_taken(ok != 0, now)) })
+    boundary::status(|| unsafe { try_update(server, |server| server.snapshot_taken(ok != 0, now)) })
 }
 
 /// The snapshot was sent to that replica, to its last byte, or could not be, if `ok` is 0. QUORATE_ERR_UNKNOWN_REPLICA,
@@ -301,7 +261,7 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_sent(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(server, |server| server.snapshot_sent(replica, ok != 0, now)) })
+    boundary::status(|| unsafe { try_update(server, |server| server.snapshot_sent(replica, ok != 0, now)) })
 }
 
 /// WAIT of a client whose last write ended at `offset`, as quorate_replication_server_write said (0 if it wrote nothing).
@@ -319,7 +279,7 @@ pub unsafe extern "C" fn quorate_replication_server_wait(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(server, |server| server.wait(client, offset, replicas, timeout, now)) })
+    boundary::status(|| unsafe { try_update(server, |server| server.wait(client, offset, replicas, timeout, now)) })
 }
 
 /// The client that waited is gone. QUORATE_ERR_UNKNOWN_WAIT.
@@ -329,7 +289,7 @@ pub unsafe extern "C" fn quorate_replication_server_cancel_wait(
     client: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(server, |server| server.cancel_wait(client)) })
+    boundary::status(|| unsafe { try_update(server, |server| server.cancel_wait(client)) })
 }
 
 /// The connection to the primary is open. QUORATE_ERR_STALE_ATTEMPT for one that is over, which is to be ignored.
@@ -340,7 +300,7 @@ pub unsafe extern "C" fn quorate_replication_server_connected(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(server, |server| server.connected(attempt, now)) })
+    boundary::status(|| unsafe { try_update(server, |server| server.connected(attempt, now)) })
 }
 
 /// The connection to the primary could not be opened, or closed. QUORATE_ERR_STALE_ATTEMPT.
@@ -351,7 +311,7 @@ pub unsafe extern "C" fn quorate_replication_server_closed(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(server, |server| server.closed(attempt, now)) })
+    boundary::status(|| unsafe { try_update(server, |server| server.closed(attempt, now)) })
 }
 
 /// `len` bytes came from the primary, in whatever pieces. What cannot be read ends the connection
@@ -369,7 +329,7 @@ pub unsafe extern "C" fn quorate_replication_server_received(
         // SAFETY: the caller's contract, as the header says it.
         let bytes = unsafe { slice(data, len) }?;
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { tell(server, |server| server.received(attempt, bytes, now)) }
+        unsafe { try_update(server, |server| server.received(attempt, bytes, now)) }
     })
 }
 
@@ -382,7 +342,7 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_loaded(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(server, |server| server.snapshot_loaded(ok != 0, now)) })
+    boundary::status(|| unsafe { try_update(server, |server| server.snapshot_loaded(ok != 0, now)) })
 }
 
 /// REPLICAOF: from now on the server replicates from the one at `host` (ended by NUL) and `port`. QUORATE_NOTHING if it does
@@ -433,7 +393,7 @@ pub unsafe extern "C" fn quorate_replication_server_check(
             _ => return Err(QUORATE_ERR_INVALID_ARGUMENT),
         };
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { tell(server, |server| server.check(access).map_err(Error::Refused)) }
+        unsafe { try_update(server, |server| server.check(access).map_err(Error::Refused)) }
     })
 }
 
@@ -498,5 +458,5 @@ pub unsafe extern "C" fn quorate_replication_server_set_stream_database(
     database: u32,
 ) -> quorate_status {
     // SAFETY: the handle is NULL or live, as the header requires.
-    boundary::status(|| unsafe { change(server, |server| server.set_stream_database(database)) })
+    boundary::status(|| unsafe { update(server, |server| server.set_stream_database(database)) })
 }

@@ -6,6 +6,7 @@ use crate::boundary;
 use crate::bytes::{Checked, checked, each, quorate_buffer, quorate_bytes, slice};
 use crate::error::*;
 use crate::handle::{Handle, handle};
+use crate::lifecycle::lifecycle;
 
 /// One command of a pipeline: its name and arguments, in that order.
 #[derive(Clone, Copy)]
@@ -22,6 +23,7 @@ pub struct quorate_resp_prefix {
     inner: Prefix,
 }
 handle!(quorate_resp_prefix, b"Qprefix\x01");
+lifecycle!(quorate_resp_prefix: free);
 
 /// How many arguments are kept on the stack: more than nearly every command has.
 const FEW: usize = 16;
@@ -133,13 +135,6 @@ pub unsafe extern "C" fn quorate_resp_prefix_new(
         }
         .open()
     })
-}
-
-/// Frees the prefix. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_resp_prefix_free(prefix: *mut quorate_resp_prefix) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_resp_prefix::close(prefix) });
 }
 
 /// Appends the command to `buffer`: the prefix's words, then the `count` arguments at `rest`.

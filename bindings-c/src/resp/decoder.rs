@@ -12,6 +12,7 @@ use crate::boundary;
 use crate::bytes::{quorate_bytes, slice, text};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
+use crate::lifecycle::lifecycle;
 
 /// Decodes replies and pushes, of RESP2 and RESP3 alike, from bytes as they come.
 ///
@@ -25,6 +26,7 @@ pub struct quorate_resp_decoder {
     tail: quorate_bytes,
 }
 handle!(quorate_resp_decoder, b"Qdecode\x01");
+lifecycle!(quorate_resp_decoder: free);
 
 /// How many decoders were made.
 static DECODERS: AtomicU64 = AtomicU64::new(0);
@@ -94,13 +96,6 @@ pub unsafe extern "C" fn quorate_resp_decoder_new(limits: *const quorate_resp_li
         let limits = unsafe { limits.as_ref() };
         quorate_resp_decoder::new(limits.map_or_else(Limits::default, |limits| limits.to_core())).open()
     })
-}
-
-/// Frees the decoder and with it every view of its values. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_resp_decoder_free(decoder: *mut quorate_resp_decoder) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_resp_decoder::close(decoder) });
 }
 
 /// Takes in `len` bytes, which are copied. Values handed out so far become stale.

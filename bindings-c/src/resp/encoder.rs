@@ -10,6 +10,7 @@ use crate::boundary;
 use crate::bytes::{quorate_buffer, quorate_bytes, slice};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
+use crate::lifecycle::lifecycle;
 
 /// Writes replies and pushes in RESP2 or RESP3. What it gives out is always well formed.
 ///
@@ -22,6 +23,7 @@ pub struct quorate_resp_encoder {
     inner: Encoder,
 }
 handle!(quorate_resp_encoder, b"Qencode\x01");
+lifecycle!(quorate_resp_encoder: free);
 
 /// # Safety
 /// As [`Handle::get_mut`].
@@ -72,13 +74,6 @@ pub extern "C" fn quorate_resp_encoder_new(protocol: i32) -> *mut quorate_resp_e
         .open(),
         Err(_) => core::ptr::null_mut(),
     })
-}
-
-/// Frees the encoder and with it every view of its bytes. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_resp_encoder_free(encoder: *mut quorate_resp_encoder) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_resp_encoder::close(encoder) });
 }
 
 /// The protocol that is written, 2 or 3. 0 on misuse.

@@ -9,6 +9,7 @@ use crate::boundary;
 use crate::bytes::{quorate_bytes, room, slice, text};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
+use crate::lifecycle::lifecycle;
 
 /// Decodes the requests of a client as redis-server does: arrays of bulk strings, and inline commands with their quoting.
 ///
@@ -22,6 +23,7 @@ pub struct quorate_resp_request_decoder {
     tail: quorate_bytes,
 }
 handle!(quorate_resp_request_decoder, b"Qreques\x01");
+lifecycle!(quorate_resp_request_decoder: free);
 
 /// One request. It and what it points to are valid until the next call that changes its decoder. Nothing of it is freed.
 #[derive(Clone, Copy)]
@@ -67,13 +69,6 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_new(
         }
         .open()
     })
-}
-
-/// Frees the decoder and with it every view of its requests. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_resp_request_decoder_free(decoder: *mut quorate_resp_request_decoder) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_resp_request_decoder::close(decoder) });
 }
 
 /// Whether the client is authenticated from now on: until it is, a server takes at most 10 arguments of at most 16,384 bytes.

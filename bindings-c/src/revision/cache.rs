@@ -11,7 +11,7 @@ use crate::boundary;
 use crate::error::*;
 use crate::handle::put;
 use crate::handle::put_list;
-use crate::machine::{call, give};
+use crate::machine::{call, write_handle};
 
 /// A copy of a key or a range, with its last `window` revisions (2048 is usual). It is driven as a tracker is, and says the same.
 #[unsafe(no_mangle)]
@@ -31,7 +31,7 @@ pub unsafe extern "C" fn quorate_revision_cache_new(
             range_end,
             ..TrackerConfig::default()
         };
-        give(client, WatchCache::new(CacheConfig { tracker, window }))
+        write_handle(client, WatchCache::new(CacheConfig { tracker, window }))
     })
 }
 

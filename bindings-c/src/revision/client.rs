@@ -5,6 +5,7 @@ use std::ffi::CString;
 
 use super::quorate_revision_key_value;
 use crate::handle::put_list;
+use crate::lifecycle::lifecycle;
 use quorate::revision::client::{
     CallFailure, Client, Election, Fence, Isolation, LeaderKey, Mutex, Observer, Read, Session, SessionConfig, Stm,
     TrackerConfig, WatchCache, WatchTracker, Worker,
@@ -13,10 +14,10 @@ use quorate::revision::{KeyValue, WatchResponse};
 
 use super::output::{PolledClient, quorate_revision_client_output};
 use crate::boundary;
-use crate::bytes::{quorate_buffer, quorate_bytes, slice};
+use crate::bytes::{quorate_bytes, slice};
 use crate::error::*;
 use crate::handle::{Handle, put};
-use crate::machine::{self, Driven, Machine, ask, call, change, coded, give, machine, show};
+use crate::machine::{self, Machine, MachineHandle, call, coded, machine, query, update, write_handle, write_view};
 use crate::text::c_text;
 
 /// A client of etcd. All are driven alike, whatever they do; the functions of one kind are QUORATE_ERR_WRONG_KIND for the others.
@@ -31,6 +32,7 @@ use crate::text::c_text;
 /// any clock that does not go back.
 pub struct quorate_revision_client(Machine<Client, Views>);
 machine!(quorate_revision_client(Client, Views), b"Qrevcli\x01");
+lifecycle!(quorate_revision_client: free, clone, state, from_state, state_hash, error_code, error);
 
 /// What the views of a client point to.
 #[derive(Default)]
@@ -95,53 +97,6 @@ pub(super) unsafe fn parts<'a, K: Kind>(
 
 // ---- what all clients have
 
-/// Frees the client and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_client_free(client: *mut quorate_revision_client) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_revision_client::close(client) });
-}
-
-/// A client in the same state, which goes its own way from here. Free it with quorate_revision_client_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_client_clone(
-    client: *const quorate_revision_client,
-) -> *mut quorate_revision_client {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::copy(client) })
-}
-
-/// Appends all that the client knows to `buffer`, for quorate_revision_client_from_state of this release or a later one, in any language.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_client_state(
-    client: *const quorate_revision_client,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(client, buffer) })
-}
-
-/// Makes a client that goes on where the one that quorate_revision_client_state was asked of was. QUORATE_ERR_INVALID_STATE; the reason is written to
-/// the `cap` bytes at `error`, ended by NUL, unless that is NULL. Free it with quorate_revision_client_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_client_from_state(
-    data: *const u8,
-    len: usize,
-    client: *mut *mut quorate_revision_client,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, len), client, (error, cap)) })
-}
-
-/// A hash of everything that it knows, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_client_state_hash(client: *const quorate_revision_client) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(client, Client::state_hash) })
-}
-
 /// The answer to QUORATE_REVISION_CALL: the JSON that etcd's gateway answered with, whatever the HTTP status was. `data` is NULL if there is none, because
 /// the connection failed or time ran out. An answer that came too late is passed over.
 ///
@@ -198,14 +153,14 @@ pub unsafe extern "C" fn quorate_revision_client_watch_lost(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(client, |client| client.watch_lost(now)) })
+    boundary::status(|| unsafe { update(client, |client| client.watch_lost(now)) })
 }
 
 /// The session that a lock or a candidate rests on has ended, or must be thought to have. It is nothing to the others.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_session_ended(client: *mut quorate_revision_client) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(client, Client::session_ended) })
+    boundary::status(|| unsafe { update(client, Client::session_ended) })
 }
 
 /// The clock reads `now`.
@@ -215,7 +170,7 @@ pub unsafe extern "C" fn quorate_revision_client_tick(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(client, |client| client.tick(now)) })
+    boundary::status(|| unsafe { update(client, |client| client.tick(now)) })
 }
 
 /// When quorate_revision_client_tick has something to do next. QUORATE_NOTHING while there is nothing.
@@ -225,7 +180,7 @@ pub unsafe extern "C" fn quorate_revision_client_next_tick(
     now: *mut u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::answer(client, now, Client::next_tick_ms) })
+    boundary::status(|| unsafe { machine::write_answer(client, now, Client::next_tick_ms) })
 }
 
 /// The next thing to do, put to `output`. QUORATE_NOTHING when there is nothing.
@@ -236,28 +191,10 @@ pub unsafe extern "C" fn quorate_revision_client_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(client, output, |client, views| {
+        write_view(client, output, |client, views| {
             client.poll().map(|said| views.polled.keep(said))
         })
     })
-}
-
-/// The status of what was refused last. QUORATE_OK if nothing was.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_client_error_code(client: *const quorate_revision_client) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::error_code(client) })
-}
-
-/// Writes why that was refused to the `cap` bytes at `buf`, ended by NUL. Returns the length of the whole text; 0 if there is none.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_client_error(
-    client: *const quorate_revision_client,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::error(client, buf, cap) })
 }
 
 // ---- sessions
@@ -280,7 +217,7 @@ pub unsafe extern "C" fn quorate_revision_session_new(
             margin_ms,
         };
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { give(client, Session::new(config)) }
+        unsafe { write_handle(client, Session::new(config)) }
     })
 }
 
@@ -310,7 +247,7 @@ pub unsafe extern "C" fn quorate_revision_session_valid_until_ms(client: *const 
     boundary::guard(|| {
         let valid = |client: &Client| client.session().map_or(0, Session::valid_until_ms);
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { ask(client, valid) }
+        unsafe { query(client, valid) }
     })
 }
 
@@ -328,7 +265,7 @@ pub unsafe extern "C" fn quorate_revision_mutex_new(
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { give(client, Mutex::new(slice(name, len)?, leased(lease)?)) })
+    boundary::status(|| unsafe { write_handle(client, Mutex::new(slice(name, len)?, leased(lease)?)) })
 }
 
 fn leased(lease: i64) -> Result<i64, quorate_status> {
@@ -363,7 +300,7 @@ pub unsafe extern "C" fn quorate_revision_client_set_patience(
     milliseconds: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(client, |client| client.set_patience_ms(milliseconds)) })
+    boundary::status(|| unsafe { update(client, |client| client.set_patience_ms(milliseconds)) })
 }
 
 /// Whether requests wait for a new token: the last one was refused because its own is not valid any more. Get one from /v3/auth/authenticate; they are
@@ -371,7 +308,7 @@ pub unsafe extern "C" fn quorate_revision_client_set_patience(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_needs_token(client: *const quorate_revision_client) -> bool {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(client, Client::needs_token) })
+    boundary::guard(|| unsafe { query(client, Client::needs_token) })
 }
 
 /// Takes the lock, and waits for it if somebody has it: QUORATE_REVISION_HELD.
@@ -404,7 +341,7 @@ pub unsafe extern "C" fn quorate_revision_election_new(
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { give(client, Election::new(slice(name, len)?, leased(lease)?)) })
+    boundary::status(|| unsafe { write_handle(client, Election::new(slice(name, len)?, leased(lease)?)) })
 }
 
 /// Makes a candidate for a name of a session, as quorate_revision_mutex_of_session makes a lock.
@@ -487,7 +424,7 @@ pub unsafe extern "C" fn quorate_revision_observer_new(
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { give(client, Observer::new(slice(name, len)?)) })
+    boundary::status(|| unsafe { write_handle(client, Observer::new(slice(name, len)?)) })
 }
 
 // ---- transactions
@@ -525,7 +462,7 @@ pub unsafe extern "C" fn quorate_revision_stm_new(
         let known = isolations.into_iter().find(|(known, _)| *known as u32 == isolation);
         let (_, isolation) = known.ok_or(QUORATE_ERR_INVALID_ARGUMENT)?;
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { give(client, Stm::new(isolation)) }
+        unsafe { write_handle(client, Stm::new(isolation)) }
     })
 }
 
@@ -629,7 +566,7 @@ pub unsafe extern "C" fn quorate_revision_tracker_new(
             progress_ms: (progress_ms > 0).then_some(progress_ms),
             patience_ms,
         };
-        give(client, WatchTracker::new(config))
+        write_handle(client, WatchTracker::new(config))
     })
 }
 
@@ -643,7 +580,7 @@ pub unsafe extern "C" fn quorate_revision_tracker_revision(client: *const quorat
             _ => -1,
         };
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { ask(client, revision) }
+        unsafe { query(client, revision) }
     })
 }
 
@@ -659,7 +596,7 @@ pub unsafe extern "C" fn quorate_revision_election_resume(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let leader = Election::new(slice(name, name_len)?, leased(lease)?).leader_key();
-        give(client, Election::resume(LeaderKey { rev: token, ..leader }))
+        write_handle(client, Election::resume(LeaderKey { rev: token, ..leader }))
     })
 }
 

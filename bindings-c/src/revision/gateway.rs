@@ -10,13 +10,15 @@ use crate::boundary;
 use crate::bytes::{quorate_bytes, slice};
 use crate::error::*;
 use crate::handle::Handle;
-use crate::machine::{Driven, Machine, answer, change, give, machine, show};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, MachineHandle, machine, update, write_answer, write_handle, write_view};
 use crate::text::read;
 
 /// A server of etcd's JSON gateway without its sockets. Tell it of each connection of a client and of what is read, tick it when it wants that, and do
 /// what it says.
 pub struct quorate_revision_gateway(Machine<Gateway, Vec<u8>>);
 machine!(quorate_revision_gateway(Gateway, Vec<u8>), b"Qrevgat\x01");
+lifecycle!(quorate_revision_gateway: free);
 
 /// What a gateway can want.
 #[repr(C)]
@@ -51,7 +53,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_store(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        give(
+        write_handle(
             gateway,
             Gateway::of_store(quorate_revision_store::get(store)?.machine().inner.clone(), read(url)?),
         )
@@ -70,15 +72,8 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_proxy(
     boundary::status(|| unsafe {
         let mut config = Config::new(members);
         (config.timeout_ms, config.cache_ms) = (timeout_ms, cache_ms);
-        give(gateway, Gateway::of_proxy(Proxy::new(config)))
+        write_handle(gateway, Gateway::of_proxy(Proxy::new(config)))
     })
-}
-
-/// Frees it. NULL is allowed.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_gateway_free(gateway: *mut quorate_revision_gateway) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_revision_gateway::close(gateway) });
 }
 
 /// A client has connected. `link` becomes what the connection is called.
@@ -88,7 +83,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_accept(
     link: *mut u32,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { show(gateway, link, |gateway, _| Some(gateway.accept())) })
+    boundary::status(|| unsafe { write_view(gateway, link, |gateway, _| Some(gateway.accept())) })
 }
 
 /// A connection to a member stands.
@@ -98,7 +93,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_connected(
     link: u32,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(gateway, |gateway| gateway.connected(link)) })
+    boundary::status(|| unsafe { update(gateway, |gateway| gateway.connected(link)) })
 }
 
 /// Bytes came, in whatever pieces.
@@ -113,7 +108,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_received(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let data = slice(data, data_len)?;
-        change(gateway, |gateway| gateway.received(link, data, now))
+        update(gateway, |gateway| gateway.received(link, data, now))
     })
 }
 
@@ -125,7 +120,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_closed(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(gateway, |gateway| gateway.closed(link, now)) })
+    boundary::status(|| unsafe { update(gateway, |gateway| gateway.closed(link, now)) })
 }
 
 /// The clock reads `now`: milliseconds of any clock that does not go back.
@@ -135,7 +130,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_tick(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(gateway, |gateway| gateway.tick(now)) })
+    boundary::status(|| unsafe { update(gateway, |gateway| gateway.tick(now)) })
 }
 
 /// When quorate_revision_gateway_tick has something to do, or QUORATE_NOTHING.
@@ -145,7 +140,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_next_tick(
     now: *mut u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { answer(gateway, now, Gateway::next_tick_ms) })
+    boundary::status(|| unsafe { write_answer(gateway, now, Gateway::next_tick_ms) })
 }
 
 /// The next thing to do, or QUORATE_NOTHING.
@@ -157,7 +152,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_poll(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         use quorate_revision_gateway_output_kind::*;
-        show(gateway, output, |gateway, kept| {
+        write_view(gateway, output, |gateway, kept| {
             let (kind, link, member);
             (kind, link, member, *kept) = match gateway.poll()? {
                 Output::Connect { link, member } => (QUORATE_REVISION_GATEWAY_CONNECT, link, member, Vec::new()),

@@ -7,7 +7,8 @@ use crate::boundary;
 use crate::bytes::slice;
 use crate::error::*;
 use crate::handle::{Handle, put};
-use crate::machine::{Machine, ask, give, machine};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, machine, query, write_handle};
 
 /// What is done when the clock is behind the last id.
 #[repr(C)]
@@ -72,6 +73,7 @@ unsafe fn hand_out(
 /// Makes ids that only grow, for a worker whose number is given.
 pub struct quorate_revision_snowflake(Machine<Snowflake, ()>);
 machine!(quorate_revision_snowflake(Snowflake, ()), b"Qrevids\x01");
+lifecycle!(quorate_revision_snowflake: free);
 
 /// `after_ms` is the quorate_revision_snowflake_last_ms of the worker's last life, or 0. QUORATE_ERR_INVALID_CONFIG.
 #[unsafe(no_mangle)]
@@ -83,18 +85,11 @@ pub unsafe extern "C" fn quorate_revision_snowflake_new(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        give(
+        write_handle(
             ids,
             Snowflake::new(to_core(config.as_ref())?, worker, after_ms).map_err(status)?,
         )
     })
-}
-
-/// Frees it. NULL is allowed.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_snowflake_free(ids: *mut quorate_revision_snowflake) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_revision_snowflake::close(ids) });
 }
 
 /// The next id, when the wall clock reads `unix_ms`. With QUORATE_ERR_ID_NOT_DUE, `wait_ms`, unless it is NULL, becomes how long to wait.
@@ -120,7 +115,7 @@ pub unsafe extern "C" fn quorate_revision_snowflake_next_id(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_snowflake_last_ms(ids: *const quorate_revision_snowflake) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(ids, Snowflake::last_ms) })
+    boundary::guard(|| unsafe { query(ids, Snowflake::last_ms) })
 }
 
 /// A client that holds the least free number under a name, by a lease of its own, and makes ids with it: none comes twice, whatever clocks and pauses
@@ -135,7 +130,7 @@ pub unsafe extern "C" fn quorate_revision_worker_new(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        give(
+        write_handle(
             client,
             Worker::new(slice(name, name_len)?, ttl_s, to_core(config.as_ref())?).map_err(status)?,
         )

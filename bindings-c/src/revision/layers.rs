@@ -9,7 +9,8 @@ use crate::boundary;
 use crate::bytes::{quorate_buffer, slice};
 use crate::error::*;
 use crate::handle::Handle;
-use crate::machine::{self, Driven, Machine, give, machine};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, MachineHandle, machine, write_handle};
 use crate::text::read;
 
 /// Appends to `buffer` what is sent to `path` in place of `body`, so that the keys under `prefix` look like all keys. QUORATE_ERR_INVALID_MESSAGE, also
@@ -57,6 +58,7 @@ fn append(text: Result<String, InvalidMessage>, buffer: &mut quorate_buffer) -> 
 /// Users, their roles, and what these may do. The role "root" may do everything. Names are ended by NUL.
 pub struct quorate_revision_auth(Machine<Auth, ()>);
 machine!(quorate_revision_auth(Auth, ()), b"Qrevaut\x01");
+lifecycle!(quorate_revision_auth: free, state, from_state);
 
 /// What a role may do with a range of keys.
 #[repr(C)]
@@ -84,37 +86,7 @@ fn allowed(result: Result<(), AuthError>) -> Result<quorate_status, quorate_stat
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_new(auth: *mut *mut quorate_revision_auth) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { give(auth, Auth::new()) })
-}
-
-/// Frees it. NULL is allowed.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_auth_free(auth: *mut quorate_revision_auth) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_revision_auth::close(auth) });
-}
-
-/// Appends all users and roles to `buffer`.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_auth_state(
-    auth: *const quorate_revision_auth,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(auth, buffer) })
-}
-
-/// Makes one of what quorate_revision_auth_state wrote, in any language. QUORATE_ERR_INVALID_STATE, with its reason in `error`.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_auth_from_state(
-    data: *const u8,
-    data_len: usize,
-    auth: *mut *mut quorate_revision_auth,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, data_len), auth, (error, cap)) })
+    boundary::status(|| unsafe { write_handle(auth, Auth::new()) })
 }
 
 /// Adds a user without roles. QUORATE_ERR_USER_EXISTS.

@@ -4,7 +4,7 @@ use core::ffi::c_char;
 use std::ffi::CString;
 
 use quorate::revision::client::{EndReason, Failure, Output as Said, RelistReason};
-use quorate::revision::{Event, EventType, KeyValue, Output as Told};
+use quorate::revision::{Event, EventType, KeyValue, Output as TraceJson};
 
 use super::quorate_revision_key_value;
 use crate::error::*;
@@ -98,7 +98,7 @@ pub(super) struct PolledStore {
 
 impl PolledStore {
     /// Keeps an output, in place of the one before.
-    pub(super) fn keep(&mut self, output: Told) -> quorate_revision_store_output {
+    pub(super) fn keep(&mut self, output: TraceJson) -> quorate_revision_store_output {
         let nothing = quorate_revision_store_output {
             kind: QUORATE_REVISION_STORE_UNLISTED,
             lease: 0,
@@ -113,7 +113,7 @@ impl PolledStore {
             canceled: false,
         };
         match output {
-            Told::News { stream, response } => {
+            TraceJson::News { stream, response } => {
                 self.json = c_text(response.to_json());
                 let (events, event_count) = self.events.keep(response.events);
                 quorate_revision_store_output {
@@ -130,7 +130,7 @@ impl PolledStore {
                     canceled: response.canceled,
                 }
             }
-            Told::LeaseEnded { id } => quorate_revision_store_output {
+            TraceJson::LeaseEnded { id } => quorate_revision_store_output {
                 kind: QUORATE_REVISION_LEASE_ENDED,
                 lease: id,
                 ..nothing

@@ -11,10 +11,11 @@ use quorate::revision::{
 use super::output::{PolledStore, quorate_revision_store_output};
 use super::quorate_revision_key_value;
 use crate::boundary;
-use crate::bytes::{needed, quorate_buffer, quorate_bytes, slice};
+use crate::bytes::{quorate_buffer, quorate_bytes, required, slice};
 use crate::error::*;
 use crate::handle::{Handle, put, put_list};
-use crate::machine::{self, Driven, Machine, answer, ask, call, change, machine, show, tell};
+use crate::lifecycle::lifecycle;
+use crate::machine::{self, Machine, MachineHandle, call, machine, try_update, update, write_answer, write_view};
 use crate::text::{c_text, read};
 
 /// Settings of a store, to be filled by quorate_revision_config_init before single ones are changed.
@@ -96,6 +97,7 @@ pub unsafe extern "C" fn quorate_revision_config_init(config: *mut quorate_revis
 /// hands out is valid until the same function is called again on that store, or until it is freed.
 pub struct quorate_revision_store(Machine<Store, Views>);
 machine!(quorate_revision_store(Store, Views), b"Qrevstr\x01");
+lifecycle!(quorate_revision_store: free, clone, state, from_state, state_hash, error_code, error);
 
 /// What the views of a store point to.
 #[derive(Default)]
@@ -135,28 +137,12 @@ pub unsafe extern "C" fn quorate_revision_store_new(
         let config = match config.is_null() {
             true => Config::default(),
             // SAFETY: the caller's contract, as the header says it.
-            false => unsafe { needed(config) }?.to_core(),
+            false => unsafe { required(config) }?.to_core(),
         };
         // SAFETY: the caller's contract.
         unsafe { put(store, quorate_revision_store::of(Store::new(config)).open()) }?;
         Ok(QUORATE_OK)
     })
-}
-
-/// Frees the store and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_store_free(store: *mut quorate_revision_store) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_revision_store::close(store) });
-}
-
-/// A store in the same state, watches too, which goes its own way from here. Free it with quorate_revision_store_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_store_clone(
-    store: *const quorate_revision_store,
-) -> *mut quorate_revision_store {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::copy(store) })
 }
 
 /// Appends everything that members of a group have in common to `buffer`: keys with their history, revisions, leases. Stores that applied the same
@@ -186,33 +172,8 @@ pub unsafe extern "C" fn quorate_revision_store_restore(
         // SAFETY: the caller's contract, as the header says it.
         let snapshot = unsafe { slice(data, len) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(store, |store| store.restore(snapshot)) }
+        unsafe { try_update(store, |store| store.restore(snapshot)) }
     })
-}
-
-/// Appends a snapshot, the settings, the clock and what the store is to others to `buffer`, for quorate_revision_store_from_state of this version of
-/// the library. Its watches are left out, for they belong to connections.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_store_state(
-    store: *const quorate_revision_store,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(store, buffer) })
-}
-
-/// Makes a store that goes on where the one that quorate_revision_store_state was asked of was. QUORATE_ERR_INVALID_STATE; the reason is written to
-/// the `cap` bytes at `error`, ended by NUL, unless that is NULL. Free it with quorate_revision_store_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_store_from_state(
-    data: *const u8,
-    len: usize,
-    store: *mut *mut quorate_revision_store,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, len), store, (error, cap)) })
 }
 
 // ---- requests
@@ -275,7 +236,7 @@ pub unsafe extern "C" fn quorate_revision_get(
         let found = unsafe { call(store, |store| store.range(&request)) }?;
         // SAFETY: the caller's contract.
         unsafe {
-            show(store, kv, |_, views| {
+            write_view(store, kv, |_, views| {
                 views.found = found.kvs.into_iter().next()?;
                 Some(quorate_revision_key_value::of(&views.found))
             })
@@ -349,7 +310,7 @@ pub unsafe extern "C" fn quorate_revision_compact(store: *mut quorate_revision_s
             physical: false,
         };
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { tell(store, |store| store.compact(&request).map(drop)) }
+        unsafe { try_update(store, |store| store.compact(&request).map(drop)) }
     })
 }
 
@@ -380,7 +341,7 @@ pub unsafe extern "C" fn quorate_revision_lease_revoke(store: *mut quorate_revis
     boundary::status(|| {
         let request = LeaseRevokeRequest { id };
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { tell(store, |store| store.lease_revoke(&request).map(drop)) }
+        unsafe { try_update(store, |store| store.lease_revoke(&request).map(drop)) }
     })
 }
 
@@ -447,7 +408,7 @@ pub unsafe extern "C" fn quorate_revision_serve_watch(
         // SAFETY: the caller's contract, as the header says it.
         let body = unsafe { slice(data, len) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(store, |store| store.serve_watch(stream, body)) }
+        unsafe { try_update(store, |store| store.serve_watch(stream, body)) }
     })
 }
 
@@ -478,7 +439,7 @@ pub unsafe extern "C" fn quorate_revision_watch(
             ..WatchCreateRequest::default()
         };
         // SAFETY: the caller's contract.
-        unsafe { change(store, |store| store.watch(stream, &request)) }
+        unsafe { update(store, |store| store.watch(stream, &request)) }
     })
 }
 
@@ -489,7 +450,7 @@ pub unsafe extern "C" fn quorate_revision_pause_stream(
     stream: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(store, |store| store.pause_stream(stream)) })
+    boundary::status(|| unsafe { update(store, |store| store.pause_stream(stream)) })
 }
 
 /// A stream takes news again: what it missed comes first, or word that it is forgotten.
@@ -499,7 +460,7 @@ pub unsafe extern "C" fn quorate_revision_resume_stream(
     stream: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(store, |store| store.resume_stream(stream)) })
+    boundary::status(|| unsafe { update(store, |store| store.resume_stream(stream)) })
 }
 
 /// A stream has ended, and its watches with it. Nothing more comes for it.
@@ -509,7 +470,7 @@ pub unsafe extern "C" fn quorate_revision_close_stream(
     stream: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(store, |store| store.close_stream(stream)) })
+    boundary::status(|| unsafe { update(store, |store| store.close_stream(stream)) })
 }
 
 /// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
@@ -520,7 +481,7 @@ pub unsafe extern "C" fn quorate_revision_store_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(store, output, |store, views| {
+        write_view(store, output, |store, views| {
             store.poll().map(|next| views.polled.keep(next))
         })
     })
@@ -532,7 +493,7 @@ pub unsafe extern "C" fn quorate_revision_store_poll(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_tick(store: *mut quorate_revision_store, now: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(store, |store| store.tick(now)) })
+    boundary::status(|| unsafe { update(store, |store| store.tick(now)) })
 }
 
 /// When quorate_revision_store_tick has something to do next, to `at`. QUORATE_NOTHING while there is nothing.
@@ -542,7 +503,7 @@ pub unsafe extern "C" fn quorate_revision_store_next_tick(
     at: *mut u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { answer(store, at, Store::next_tick_ms) })
+    boundary::status(|| unsafe { write_answer(store, at, Store::next_tick_ms) })
 }
 
 /// Makes this store the one that looks at the clock for leases (not 0), or has it stop (0): in a group the leader's does. One that stands alone does from
@@ -556,14 +517,14 @@ pub unsafe extern "C" fn quorate_revision_set_primary(
     now: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(store, |store| store.set_primary(primary != 0, extra_ms, now)) })
+    boundary::status(|| unsafe { update(store, |store| store.set_primary(primary != 0, extra_ms, now)) })
 }
 
 /// The term of the Raft group that the store applies to, which answers carry beside the revision.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_set_term(store: *mut quorate_revision_store, term: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(store, |store| store.set_term(term)) })
+    boundary::status(|| unsafe { update(store, |store| store.set_term(term)) })
 }
 
 // ---- questions
@@ -586,13 +547,6 @@ pub unsafe extern "C" fn quorate_revision_of(
     })
 }
 
-/// A hash of all that a snapshot has, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_store_state_hash(store: *const quorate_revision_store) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(store, Store::state_hash) })
-}
-
 /// Appends the range end for all keys that begin with the `len` bytes at `data` to `buffer`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_prefix_end(
@@ -613,25 +567,6 @@ pub unsafe extern "C" fn quorate_revision_prefix_end(
 
 // ---- errors
 
-/// The status of the request that was refused last; QUORATE_OK if none was.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_store_error_code(store: *const quorate_revision_store) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::error_code(store) })
-}
-
-/// Writes the same error in etcd's words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as snprintf does.
-/// 0, and nothing written, when there was none, or on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_store_error(
-    store: *const quorate_revision_store,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::error(store, buf, cap) })
-}
-
 /// As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to 7. QUORATE_ERR_INVALID_ARGUMENT for another.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_of_version(
@@ -646,7 +581,7 @@ pub unsafe extern "C" fn quorate_revision_store_of_version(
             .get(minor.wrapping_sub(4) as usize)
             .ok_or(QUORATE_ERR_INVALID_ARGUMENT)?;
         let config = config.as_ref().map_or_else(Config::default, |config| config.to_core());
-        machine::give(store, Store::new(Config { profile, ..config }))
+        machine::write_handle(store, Store::new(Config { profile, ..config }))
     })
 }
 
@@ -662,7 +597,7 @@ pub unsafe extern "C" fn quorate_revision_next_lease_checkpoint(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         put(remaining_s, 0)?;
-        machine::show(store, lease, |store, _| {
+        machine::write_view(store, lease, |store, _| {
             let (lease, left) = store.next_lease_checkpoint(now)?;
             put(remaining_s, left).ok().map(|()| lease)
         })
@@ -677,5 +612,5 @@ pub unsafe extern "C" fn quorate_revision_checkpoint_lease(
     remaining_s: i64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::change(store, |store| store.checkpoint_lease(lease, remaining_s)) })
+    boundary::status(|| unsafe { machine::update(store, |store| store.checkpoint_lease(lease, remaining_s)) })
 }

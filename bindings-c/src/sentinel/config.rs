@@ -8,7 +8,7 @@ use crate::boundary;
 use crate::bytes::{each, slice};
 use crate::error::*;
 use crate::handle::put;
-use crate::text::{Texts, read, read_some};
+use crate::text::{Texts, read, read_optional};
 
 /// Whether epochs are handled as real sentinels do, or as they should be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,7 +49,7 @@ impl quorate_sentinel_address {
     /// As [`read`], for its texts.
     pub(super) unsafe fn to_core(self) -> Result<Address, quorate_status> {
         // SAFETY: the caller's contract, for both.
-        let (host, ip) = unsafe { (read(self.host)?, read_some(self.ip)?) };
+        let (host, ip) = unsafe { (read(self.host)?, read_optional(self.ip)?) };
         let mut address = Address::new(host, self.port);
         if let Some(ip) = ip {
             address.ip = ip.into();
@@ -215,7 +215,7 @@ impl quorate_sentinel_master_config {
     unsafe fn to_core(self) -> Result<MasterConfig, quorate_status> {
         // SAFETY: the caller's contract, for all of them.
         unsafe {
-            let some = |text| Ok::<_, quorate_status>(read_some(text)?.map(String::from));
+            let some = |text| Ok::<_, quorate_status>(read_optional(text)?.map(String::from));
             Ok(MasterConfig {
                 down_after: self.down_after,
                 failover_timeout: self.failover_timeout,
@@ -240,7 +240,7 @@ impl quorate_sentinel_config {
     pub(super) unsafe fn to_core(self) -> Result<Config, quorate_status> {
         // SAFETY: the caller's contract, for all of them.
         unsafe {
-            let some = |text| Ok::<_, quorate_status>(read_some(text)?.map(String::from));
+            let some = |text| Ok::<_, quorate_status>(read_optional(text)?.map(String::from));
             Ok(Config {
                 ip: read(self.ip)?.into(),
                 port: self.port,

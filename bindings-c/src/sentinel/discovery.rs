@@ -9,10 +9,13 @@ use super::config::quorate_sentinel_address;
 use super::discovery_config::quorate_sentinel_discovery_config;
 use super::discovery_output::{Polled, quorate_sentinel_discovery_output, quorate_sentinel_node_role};
 use crate::boundary;
-use crate::bytes::{needed, quorate_buffer, slice};
+use crate::bytes::{required, slice};
 use crate::error::*;
 use crate::handle::{Handle, put, put_list};
-use crate::machine::{self, Driven, Machine, answer, ask, call, change, coded, machine, make, show, submit, tell};
+use crate::lifecycle::lifecycle;
+use crate::machine::{
+    Machine, MachineHandle, call, coded, machine, make, submit, try_update, update, write_answer, write_view,
+};
 use crate::resp::decoder::quorate_resp_decoder;
 use crate::resp::reply::{one_reply, one_value};
 use crate::resp::value::quorate_resp_value;
@@ -53,6 +56,7 @@ pub enum quorate_sentinel_read_preference {
 /// or until it is freed.
 pub struct quorate_sentinel_discovery(Machine<Framed<Discovery>, Views>);
 machine!(quorate_sentinel_discovery(Framed<Discovery>, Views), b"Qdiscov\x01");
+lifecycle!(quorate_sentinel_discovery: free, clone, state, from_state, state_hash, error_code, error);
 coded!(Error);
 
 /// What the views of a discovery point to.
@@ -96,50 +100,9 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_new(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(discovery, (error, cap), || {
-            Ok(Discovery::new(needed(config)?.to_core()?).map(Framed::new))
+            Ok(Discovery::new(required(config)?.to_core()?).map(Framed::new))
         })
     })
-}
-
-/// Frees the discovery and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_discovery_free(discovery: *mut quorate_sentinel_discovery) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_sentinel_discovery::close(discovery) });
-}
-
-/// A discovery in the same state, which goes its own way from here. Free it with quorate_sentinel_discovery_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_discovery_clone(
-    discovery: *const quorate_sentinel_discovery,
-) -> *mut quorate_sentinel_discovery {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::copy(discovery) })
-}
-
-/// Appends all that the discovery knows to `buffer`, outputs that wait to be polled too: for moving, showing and branching one
-/// that runs, with this release and later ones.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_discovery_state(
-    discovery: *const quorate_sentinel_discovery,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(discovery, buffer) })
-}
-
-/// Makes a discovery that goes on where the one that quorate_sentinel_discovery_state was asked of was. Errors as of
-/// quorate_sentinel_from_state. Free it with quorate_sentinel_discovery_free.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_discovery_from_state(
-    data: *const u8,
-    len: usize,
-    discovery: *mut *mut quorate_sentinel_discovery,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, len), discovery, (error, cap)) })
 }
 
 /// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
@@ -150,7 +113,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(discovery, output, |discovery, views| {
+        write_view(discovery, output, |discovery, views| {
             discovery.poll().map(|next| views.polled.keep(next))
         })
     })
@@ -190,7 +153,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_cancel(
     now: i64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(discovery, |discovery| discovery.cancel(request, now)) })
+    boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.cancel(request, now)) })
 }
 
 /// The connection stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
@@ -201,7 +164,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_connected(
     now: i64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(discovery, |discovery| discovery.connected(link, now)) })
+    boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.connected(link, now)) })
 }
 
 /// The connection is gone, or did not come about: one that was asked for, or one that was handed out. QUORATE_ERR_UNKNOWN_LINK for
@@ -213,7 +176,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_disconnected(
     now: i64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(discovery, |discovery| discovery.disconnected(link, now)) })
+    boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.disconnected(link, now)) })
 }
 
 /// A reply came, or a push: a value that `decoder` gave out. Everything that comes over a link goes in here, but for those that
@@ -232,7 +195,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_reply(
         // SAFETY: the caller's contract, as the header says it.
         let value = unsafe { one_value(decoder, value) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(discovery, |discovery| discovery.reply(link, &value, now)) }
+        unsafe { try_update(discovery, |discovery| discovery.reply(link, &value, now)) }
     })
 }
 
@@ -252,7 +215,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_reply_bytes(
         // SAFETY: the caller's contract, as the header says it.
         let value = one_reply(unsafe { slice(data, len) }?)?;
         // SAFETY: the caller's contract.
-        unsafe { tell(discovery, |discovery| discovery.reply(link, &value, now)) }
+        unsafe { try_update(discovery, |discovery| discovery.reply(link, &value, now)) }
     })
 }
 
@@ -273,7 +236,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_received(
         // SAFETY: `data` is NULL or points to `len` readable bytes, as the header requires.
         let bytes = unsafe { slice(data, len) }?;
         // SAFETY: the handle is NULL or live, and no other thread uses it, as the header requires.
-        unsafe { tell(discovery, |discovery| discovery.received(link, bytes, now)) }
+        unsafe { try_update(discovery, |discovery| discovery.received(link, bytes, now)) }
     })
 }
 
@@ -292,7 +255,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_message(
         // SAFETY: the caller's contract, as the header says it.
         let (channel, payload) = unsafe { (read(channel)?, slice(data, len)?) };
         // SAFETY: the caller's contract.
-        unsafe { tell(discovery, |discovery| discovery.message(link, channel, payload, now)) }
+        unsafe { try_update(discovery, |discovery| discovery.message(link, channel, payload, now)) }
     })
 }
 
@@ -328,7 +291,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_tick(
     now: i64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(discovery, |discovery| discovery.tick(now)) })
+    boundary::status(|| unsafe { update(discovery, |discovery| discovery.tick(now)) })
 }
 
 // ---- questions
@@ -340,7 +303,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_next_tick(
     at: *mut i64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { answer(discovery, at, |discovery| discovery.next_tick_ms()) })
+    boundary::status(|| unsafe { write_answer(discovery, at, |discovery| discovery.next_tick_ms()) })
 }
 
 /// The server that said last that it is the primary, as it is announced. It is no answer to where the primary is.
@@ -352,7 +315,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_primary(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(discovery, address, |discovery, views| {
+        write_view(discovery, address, |discovery, views| {
             let primary = discovery.primary()?;
             views.primary.clear();
             Some(quorate_sentinel_address::of(primary, &mut views.primary))
@@ -406,32 +369,4 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_handed_out(
     })
 }
 
-/// A hash of everything that the discovery knows, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_discovery_state_hash(discovery: *const quorate_sentinel_discovery) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(discovery, |discovery| discovery.state_hash()) })
-}
-
 // ---- errors
-
-/// The status of the call that was refused last, by a rule of the discovery; QUORATE_OK if none was.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_discovery_error_code(
-    discovery: *const quorate_sentinel_discovery,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::error_code(discovery) })
-}
-
-/// Writes the same error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as
-/// snprintf does. 0, and nothing written, when there was none, or on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_discovery_error(
-    discovery: *const quorate_sentinel_discovery,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::error(discovery, buf, cap) })
-}

@@ -7,7 +7,7 @@ use quorate::sentinel::discovery::{InvalidReason, NodeRole, Output, Purpose};
 use super::config::quorate_sentinel_address;
 use super::output::{Views, quorate_sentinel_send, quorate_sentinel_trace};
 use crate::error::*;
-use crate::text::Told;
+use crate::text::TraceJson;
 
 /// What a server was asked for as, and has said that it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -246,7 +246,7 @@ impl Polled {
                 (QUORATE_SENTINEL_DISCOVERY_PRIMARY_CHANGED, As { primary_changed })
             }
             Output::Trace(trace) => {
-                let trace = views.trace(Told::of(&trace));
+                let trace = views.trace(TraceJson::of(&trace));
                 (QUORATE_SENTINEL_DISCOVERY_TRACE, As { trace })
             }
             // The core's enum may grow; the binding is built with the core it was written for.

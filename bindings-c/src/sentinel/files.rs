@@ -10,7 +10,7 @@ use crate::boundary;
 use crate::bytes::{checked, quorate_buffer, quorate_bytes};
 use crate::error::*;
 use crate::handle::Handle;
-use crate::text::explain;
+use crate::text::write_error;
 
 /// Appends to `buffer` the directives among `count` lines that a sentinel does not apply, such as `port` and `bind`. Each is encoded as a
 /// command, with its name in lower case, for a quorate_resp_request_decoder to read.
@@ -29,7 +29,7 @@ pub unsafe extern "C" fn quorate_sentinel_driver_directives(
     // SAFETY: the pointers are NULL or valid for their lengths, as the header requires.
     boundary::status(|| unsafe {
         let directives = sentinel::driver_directives(&read_lines(lines, count)?);
-        let directives = directives.map_err(|failed| explain(&failed, failed.code(), error, cap))?;
+        let directives = directives.map_err(|failed| write_error(&failed, failed.code(), error, cap))?;
         let bytes = &mut quorate_buffer::get_mut(buffer)?.bytes;
         for words in directives {
             encode_command(&words.iter().map(String::as_bytes).collect::<Vec<_>>(), bytes);

@@ -7,7 +7,7 @@ use quorate::sentinel::{InstanceKind, Level, LinkKind, Output};
 
 use super::config::quorate_sentinel_address;
 use crate::bytes::quorate_bytes;
-use crate::text::{Texts, Told};
+use crate::text::{Texts, TraceJson};
 
 /// What a connection is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -215,7 +215,7 @@ pub struct quorate_sentinel_output {
 #[derive(Default)]
 pub(super) struct Views {
     pub(super) texts: Texts,
-    pub(super) told: Option<Told>,
+    pub(super) trace: Option<TraceJson>,
     pointers: Vec<*const c_char>,
     argv: Vec<Bytes>,
     args: Vec<quorate_bytes>,
@@ -243,11 +243,11 @@ impl Views {
         }
     }
 
-    pub(super) fn trace(&mut self, told: Told) -> quorate_sentinel_trace {
-        let told = self.told.insert(told);
+    pub(super) fn trace(&mut self, trace: TraceJson) -> quorate_sentinel_trace {
+        let trace = self.trace.insert(trace);
         quorate_sentinel_trace {
-            kind: told.kind.as_ptr(),
-            json: told.json.as_ptr(),
+            kind: trace.kind.as_ptr(),
+            json: trace.json.as_ptr(),
         }
     }
 }
@@ -316,7 +316,7 @@ impl Polled {
                 let event = quorate_sentinel_event {
                     channel: views.texts.keep(event.kind.name()),
                     message: views.texts.keep(&event.message),
-                    master: views.texts.keep_some(event.master.as_deref()),
+                    master: views.texts.keep_optional(event.master.as_deref()),
                     level: match event.level {
                         Level::Debug => quorate_sentinel_level::QUORATE_SENTINEL_DEBUG,
                         Level::Verbose => quorate_sentinel_level::QUORATE_SENTINEL_VERBOSE,
@@ -353,7 +353,7 @@ impl Polled {
                 quorate_sentinel_output_as { exit_code: code },
             ),
             Output::Trace(trace) => {
-                let trace = views.trace(Told::of(&trace));
+                let trace = views.trace(TraceJson::of(&trace));
                 (QUORATE_SENTINEL_OUTPUT_TRACE, quorate_sentinel_output_as { trace })
             }
             // The core's enum may grow; the binding is built with the core it was written for.

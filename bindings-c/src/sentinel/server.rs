@@ -8,14 +8,15 @@ use quorate::sentinel::{Error, Framed, ScriptExit, Sentinel};
 use super::config::{quorate_sentinel_address, quorate_sentinel_config, read_lines};
 use super::output::{Polled, quorate_sentinel_output};
 use crate::boundary;
-use crate::bytes::{checked, needed, quorate_buffer, quorate_bytes, slice};
+use crate::bytes::{checked, quorate_bytes, required, slice};
 use crate::error::*;
 use crate::handle::{Handle, put_list};
-use crate::machine::{self, Driven, Machine, ask, change, coded, machine, make, show, tell};
+use crate::lifecycle::lifecycle;
+use crate::machine::{Machine, MachineHandle, coded, machine, make, query, try_update, update, write_view};
 use crate::resp::decoder::quorate_resp_decoder;
 use crate::resp::reply::{one_reply, one_value};
 use crate::resp::value::quorate_resp_value;
-use crate::text::{Texts, c_text, read, read_some};
+use crate::text::{Texts, c_text, read, read_optional};
 
 /// A Redis Sentinel, which takes the seat of a redis-sentinel process among real ones, event for event as Redis 7.0 does.
 ///
@@ -56,6 +57,7 @@ use crate::text::{Texts, c_text, read, read_some};
 /// until the same function is called again on that sentinel, or until it is freed.
 pub struct quorate_sentinel(Machine<Framed<Sentinel>, Views>);
 machine!(quorate_sentinel(Framed<Sentinel>, Views), b"Qsentin\x01");
+lifecycle!(quorate_sentinel: free, clone, state, from_state, state_hash, error_code, error);
 coded!(Error);
 
 /// What the views of a sentinel point to.
@@ -103,51 +105,9 @@ pub unsafe extern "C" fn quorate_sentinel_new(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         make(sentinel, (error, cap), || {
-            Ok(Sentinel::new(needed(config)?.to_core()?, &read_lines(lines, count)?, now).map(Framed::new))
+            Ok(Sentinel::new(required(config)?.to_core()?, &read_lines(lines, count)?, now).map(Framed::new))
         })
     })
-}
-
-/// Frees the sentinel and with it every view that it handed out. NULL is ignored.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_free(sentinel: *mut quorate_sentinel) {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_sentinel::close(sentinel) });
-}
-
-/// A sentinel in the same state, which goes its own way from here. Free it with quorate_sentinel_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_clone(sentinel: *const quorate_sentinel) -> *mut quorate_sentinel {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::copy(sentinel) })
-}
-
-/// Appends all that the sentinel knows to `buffer`: outputs that wait to be polled and a write that is not answered, too. It is
-/// for moving, showing and branching one that runs, with this release and later ones. One that comes back after a crash starts
-/// from its lines.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_state(
-    sentinel: *const quorate_sentinel,
-    buffer: *mut quorate_buffer,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::save(sentinel, buffer) })
-}
-
-/// Makes a sentinel that goes on where the one that quorate_sentinel_state was asked of was. Free it with quorate_sentinel_free.
-///
-/// QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
-/// NUL, unless that is NULL. Damage is found by a checksum. Who forges a state gets a sentinel whose calls may be QUORATE_ERR_PANIC.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_from_state(
-    data: *const u8,
-    len: usize,
-    sentinel: *mut *mut quorate_sentinel,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::load((data, len), sentinel, (error, cap)) })
 }
 
 // ---- outputs
@@ -161,7 +121,7 @@ pub unsafe extern "C" fn quorate_sentinel_poll(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(sentinel, output, |sentinel, views| {
+        write_view(sentinel, output, |sentinel, views| {
             sentinel
                 .poll_encoded()
                 .map(|(next, reply)| views.polled.keep(next, reply))
@@ -176,21 +136,21 @@ pub unsafe extern "C" fn quorate_sentinel_poll(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_tick(sentinel: *mut quorate_sentinel, now: i64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(sentinel, |sentinel| sentinel.tick(now)) })
+    boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.tick(now)) })
 }
 
 /// The connection stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_connected(sentinel: *mut quorate_sentinel, link: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(sentinel, |sentinel| sentinel.connected(link)) })
+    boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.connected(link)) })
 }
 
 /// The connection is gone, or did not come about. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_disconnected(sentinel: *mut quorate_sentinel, link: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(sentinel, |sentinel| sentinel.disconnected(link)) })
+    boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.disconnected(link)) })
 }
 
 /// A reply came: a value that `decoder` gave out. Everything that comes over a link goes in here, messages of a subscription too.
@@ -209,7 +169,7 @@ pub unsafe extern "C" fn quorate_sentinel_reply(
         // SAFETY: the caller's contract, as the header says it.
         let value = unsafe { one_value(decoder, value) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(sentinel, |sentinel| sentinel.reply(link, &value, now)) }
+        unsafe { try_update(sentinel, |sentinel| sentinel.reply(link, &value, now)) }
     })
 }
 
@@ -228,7 +188,7 @@ pub unsafe extern "C" fn quorate_sentinel_reply_bytes(
         // SAFETY: the caller's contract, as the header says it.
         let value = one_reply(unsafe { slice(data, len) }?)?;
         // SAFETY: the caller's contract.
-        unsafe { tell(sentinel, |sentinel| sentinel.reply(link, &value, now)) }
+        unsafe { try_update(sentinel, |sentinel| sentinel.reply(link, &value, now)) }
     })
 }
 
@@ -249,7 +209,7 @@ pub unsafe extern "C" fn quorate_sentinel_received(
         // SAFETY: `data` is NULL or points to `len` readable bytes, as the header requires.
         let bytes = unsafe { slice(data, len) }?;
         // SAFETY: the handle is NULL or live, and no other thread uses it, as the header requires.
-        unsafe { tell(sentinel, |sentinel| sentinel.received(link, bytes, now)) }
+        unsafe { try_update(sentinel, |sentinel| sentinel.received(link, bytes, now)) }
     })
 }
 
@@ -266,7 +226,7 @@ pub unsafe extern "C" fn quorate_sentinel_message(
         // SAFETY: the caller's contract, as the header says it.
         let payload = unsafe { slice(data, len) }?;
         // SAFETY: the caller's contract.
-        unsafe { tell(sentinel, |sentinel| sentinel.message(link, payload, now)) }
+        unsafe { try_update(sentinel, |sentinel| sentinel.message(link, payload, now)) }
     })
 }
 
@@ -282,7 +242,7 @@ pub unsafe extern "C" fn quorate_sentinel_accepted(
     // SAFETY: the handle is NULL or live, and texts end with NUL, as the header requires.
     boundary::status(|| unsafe {
         let address = read(address)?;
-        change(sentinel, |sentinel| sentinel.accepted(client, address, now))
+        update(sentinel, |sentinel| sentinel.accepted(client, address, now))
     })
 }
 
@@ -295,7 +255,7 @@ pub unsafe extern "C" fn quorate_sentinel_script_missing(
     // SAFETY: the handle is NULL or live, and texts end with NUL, as the header requires.
     boundary::status(|| unsafe {
         let path = read(path)?;
-        change(sentinel, |sentinel| sentinel.script_missing(path))
+        update(sentinel, |sentinel| sentinel.script_missing(path))
     })
 }
 
@@ -307,7 +267,7 @@ pub unsafe extern "C" fn quorate_sentinel_cpu_used(
     system_us: u64,
 ) -> quorate_status {
     // SAFETY: the handle is NULL or live, as the header requires.
-    boundary::status(|| unsafe { change(sentinel, |sentinel| sentinel.cpu_used(user_us, system_us)) })
+    boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.cpu_used(user_us, system_us)) })
 }
 
 /// A client sent a command, be it another sentinel: `count` arguments at `args`, the first of which is its name, as
@@ -323,7 +283,7 @@ pub unsafe extern "C" fn quorate_sentinel_command(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let args: Vec<&[u8]> = checked(args, count)?.iter().map(AsRef::as_ref).collect();
-        change(sentinel, |sentinel| sentinel.command(client, &args, now))
+        update(sentinel, |sentinel| sentinel.command(client, &args, now))
     })
 }
 
@@ -334,7 +294,7 @@ pub unsafe extern "C" fn quorate_sentinel_client_closed(
     client: u64,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { change(sentinel, |sentinel| sentinel.client_closed(client)) })
+    boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.client_closed(client)) })
 }
 
 /// A name was looked up: its IP address, or NULL if there is none.
@@ -347,8 +307,8 @@ pub unsafe extern "C" fn quorate_sentinel_resolved(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        let (host, ip) = (read(host)?, read_some(ip)?);
-        change(sentinel, |sentinel| sentinel.resolved(host, ip, now))
+        let (host, ip) = (read(host)?, read_optional(ip)?);
+        update(sentinel, |sentinel| sentinel.resolved(host, ip, now))
     })
 }
 
@@ -370,7 +330,7 @@ pub unsafe extern "C" fn quorate_sentinel_script_finished(
             _ => return Err(QUORATE_ERR_INVALID_ARGUMENT),
         };
         // SAFETY: the caller's contract, as the header says it.
-        unsafe { tell(sentinel, |sentinel| sentinel.script_finished(script, exit, now)) }
+        unsafe { try_update(sentinel, |sentinel| sentinel.script_finished(script, exit, now)) }
     })
 }
 
@@ -378,7 +338,7 @@ pub unsafe extern "C" fn quorate_sentinel_script_finished(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_persisted(sentinel: *mut quorate_sentinel, ticket: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { tell(sentinel, |sentinel| sentinel.persisted(ticket)) })
+    boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.persisted(ticket)) })
 }
 
 /// Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
@@ -389,7 +349,7 @@ pub unsafe extern "C" fn quorate_sentinel_persist_failed(
     ticket: u64,
 ) -> quorate_status {
     // SAFETY: the handle is NULL or live, as the header requires.
-    boundary::status(|| unsafe { tell(sentinel, |sentinel| sentinel.persist_failed(ticket)) })
+    boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.persist_failed(ticket)) })
 }
 
 // ---- questions
@@ -399,7 +359,7 @@ pub unsafe extern "C" fn quorate_sentinel_persist_failed(
 pub unsafe extern "C" fn quorate_sentinel_id(sentinel: *mut quorate_sentinel) -> *const c_char {
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
-        match unsafe { quorate_sentinel::get_mut(sentinel) }.map(Driven::machine_mut) {
+        match unsafe { quorate_sentinel::get_mut(sentinel) }.map(MachineHandle::machine_mut) {
             Ok(Machine { inner, views, .. }) => {
                 views.id = c_text(inner.id().into());
                 views.id.as_ptr()
@@ -413,14 +373,14 @@ pub unsafe extern "C" fn quorate_sentinel_id(sentinel: *mut quorate_sentinel) ->
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_current_epoch(sentinel: *const quorate_sentinel) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(sentinel, |sentinel| sentinel.current_epoch()) })
+    boundary::guard(|| unsafe { query(sentinel, |sentinel| sentinel.current_epoch()) })
 }
 
 /// Whether time is not believed at present, so that nothing is done. False on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_in_tilt(sentinel: *const quorate_sentinel) -> bool {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(sentinel, |sentinel| sentinel.in_tilt()) })
+    boundary::guard(|| unsafe { query(sentinel, |sentinel| sentinel.in_tilt()) })
 }
 
 /// How long to wait for the next tick, in milliseconds: 52 to 100, drawn anew at each. 0 on misuse.
@@ -428,7 +388,7 @@ pub unsafe extern "C" fn quorate_sentinel_in_tilt(sentinel: *const quorate_senti
 pub unsafe extern "C" fn quorate_sentinel_tick_period(sentinel: *const quorate_sentinel) -> u32 {
     boundary::guard(|| {
         // SAFETY: the caller's contract, as the header says it.
-        let period = unsafe { ask(sentinel, |sentinel| sentinel.tick_period()) };
+        let period = unsafe { query(sentinel, |sentinel| sentinel.tick_period()) };
         u32::try_from(period).unwrap_or_default()
     })
 }
@@ -444,7 +404,7 @@ pub unsafe extern "C" fn quorate_sentinel_master_address(
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
         let name = read(name)?;
-        show(sentinel, address, |sentinel, views| {
+        write_view(sentinel, address, |sentinel, views| {
             let found = sentinel.master_address(name)?;
             views.address.clear();
             Some(quorate_sentinel_address::of(found, &mut views.address))
@@ -461,7 +421,7 @@ pub unsafe extern "C" fn quorate_sentinel_status(
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe {
-        show(sentinel, status, |sentinel, views| {
+        write_view(sentinel, status, |sentinel, views| {
             views.status = c_text(crate::json::value(&sentinel.status()).to_string());
             Some(views.status.as_ptr())
         })
@@ -485,30 +445,4 @@ pub unsafe extern "C" fn quorate_sentinel_lines(
     })
 }
 
-/// A hash of everything that the sentinel knows, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_state_hash(sentinel: *const quorate_sentinel) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { ask(sentinel, |sentinel| sentinel.state_hash()) })
-}
-
 // ---- errors
-
-/// The status of the call that was refused last, by a rule of the sentinel; QUORATE_OK if none was.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_error_code(sentinel: *const quorate_sentinel) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { machine::error_code(sentinel) })
-}
-
-/// Writes the same error in words, such as "link 7 is not open": at most `cap` bytes, ended by NUL. Returns the length of the
-/// whole text without the NUL, as snprintf does. 0, and nothing written, when there was none, or on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_sentinel_error(
-    sentinel: *const quorate_sentinel,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { machine::error(sentinel, buf, cap) })
-}

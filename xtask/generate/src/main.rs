@@ -1,6 +1,7 @@
 //! `generate header CRATE FOLDER`: writes the C header of a crate as pages in a folder, by cbindgen and the crate's
 //! `cbindgen.toml`.
 
+mod lifecycle;
 mod pages;
 
 use std::error::Error;
@@ -42,6 +43,8 @@ fn header(source: &Path, folder: &Path) -> Result<(), Box<dyn Error>> {
         .generate()?;
     let mut text = Vec::new();
     bindings.write(&mut text);
+    let templates = std::fs::read_to_string(source.join("lifecycle.h.in"))?;
+    text.extend(lifecycle::declarations(&source.join("src"), &templates)?.bytes());
     let file = File {
         name: "quorate.h".into(),
         text: String::from_utf8(text)?,

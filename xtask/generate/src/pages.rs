@@ -8,6 +8,8 @@ use std::error::Error;
 use std::fs;
 use std::path::Path;
 
+use crate::lifecycle;
+
 /// The pages, each after those that it needs.
 const PAGES: [&str; 9] = [
     "common",
@@ -159,6 +161,10 @@ fn look(
         let title = sentence(&about.join(" "));
         if let Some(page) = page.filter(|page| stem == "mod" || stem == *page) {
             titles.insert(page, title.clone());
+        }
+        for (handle, function) in lifecycle::functions(&text) {
+            let title = format!("The lifecycle of {handle}.");
+            places.insert(format!("{handle}_{function}"), (page.unwrap_or("common"), title));
         }
         for line in text.lines().filter(|line| line.starts_with("pub ")) {
             if let Some(name) = words(line).find(|word| word.to_lowercase().starts_with("quorate_")) {
