@@ -122,7 +122,7 @@ static void refused(void) {
     quorate_client_output output;
     char text[200];
     CHECK_STATUS(quorate_client_new("redis://db:65536", &client, text, sizeof text), QUORATE_ERR_INVALID_URL);
-    CHECK_TEXT(text, "a port is a number from 1 to 65535, not \"65536\"");
+    CHECK_TEXT(text, "invalid port \"65536\"; expected 1 to 65535");
     CHECK_STATUS(quorate_client_new("redis://ada:secret", &client, text, sizeof text), QUORATE_ERR_INVALID_URL);
     CHECK(strstr(text, "port") != NULL && strstr(text, "secret") == NULL);
     CHECK_STATUS(quorate_client_new(NULL, &client, NULL, 0), QUORATE_ERR_NULL);

@@ -433,7 +433,7 @@ static void misuse(void) {
     char error[200];
     config.id = "ABC";
     CHECK_STATUS(quorate_cluster_node_new(&config, 1, &node, error, sizeof error), QUORATE_ERR_INVALID_CONFIG);
-    CHECK_TEXT(error, "invalid setting: id must be 40 digits and small letters");
+    CHECK_TEXT(error, "invalid setting: id must be 40 digits or lowercase letters");
     config = config_of(0);
     config.profile = 2;
     CHECK_STATUS(quorate_cluster_node_new(&config, 1, &node, NULL, 0), QUORATE_ERR_INVALID_ARGUMENT);

@@ -577,15 +577,15 @@ static void errors(void) {
     CHECK_INT(quorate_raft_node_error(node, text, sizeof text), 36);
     CHECK_TEXT(text, "proposa");
     CHECK_STATUS(quorate_raft_node_propose_many(node, &nothing, 0, NULL), QUORATE_ERR_PROPOSAL_DROPPED);
-    check_error(node, QUORATE_ERR_PROPOSAL_DROPPED, "proposal dropped: there is nothing in it", &error);
+    check_error(node, QUORATE_ERR_PROPOSAL_DROPPED, "proposal dropped: it has no entries", &error);
     CHECK_TEXT(error.reason, "empty");
     CHECK_STATUS(quorate_raft_node_read_index(node, NULL, 0), QUORATE_ERR_READ_DROPPED);
     check_error(node, QUORATE_ERR_READ_DROPPED, "read dropped: no leader is known", &error);
     CHECK_STATUS(quorate_raft_node_persisted(node, 7), QUORATE_ERR_UNKNOWN_TICKET);
-    check_error(node, QUORATE_ERR_UNKNOWN_TICKET, "ticket 7 is not open", &error);
+    check_error(node, QUORATE_ERR_UNKNOWN_TICKET, "ticket 7 is unknown or already persisted", &error);
     CHECK_INT(error.ticket, 7);
     CHECK_STATUS(quorate_raft_node_applied(node, 9), QUORATE_ERR_NOT_APPLYING);
-    check_error(node, QUORATE_ERR_NOT_APPLYING, "index 9 cannot be applied now; between 1 and 1 can", &error);
+    check_error(node, QUORATE_ERR_NOT_APPLYING, "applied index 9 is out of range; expected 1 to 1", &error);
     CHECK_INT(error.index, 9);
     CHECK_INT(error.first, 1);
     CHECK_INT(error.last, 1);
@@ -595,7 +595,7 @@ static void errors(void) {
     snapshot = member_snapshot(&group->of[1]);
     snapshot.index = 8;
     CHECK_STATUS(quorate_raft_node_snapshot_taken(node, &snapshot), QUORATE_ERR_USELESS_SNAPSHOT);
-    check_error(node, QUORATE_ERR_USELESS_SNAPSHOT, "snapshot at index 8 is of no use", &error);
+    check_error(node, QUORATE_ERR_USELESS_SNAPSHOT, "snapshot at index 8 is outdated or not yet applied", &error);
 
     memset(&message, 0, sizeof message);
     message.to = 1, message.from = 2, message.kind = QUORATE_RAFT_MSG_HUP;
@@ -612,7 +612,7 @@ static void errors(void) {
     CHECK_STATUS(quorate_raft_node_step_many(node, &message, 1), QUORATE_ERR_INVALID_ARGUMENT);
     CHECK_STATUS(quorate_raft_node_step_bytes(node, (const uint8_t *)"\x08\x18", 2, QUORATE_RAFT_DIALECT_ETCD),
                  QUORATE_ERR_INVALID_WIRE);
-    check_error(node, QUORATE_ERR_INVALID_WIRE, "at byte 2: a known kind of message", &error);
+    check_error(node, QUORATE_ERR_INVALID_WIRE, "at byte 2: expected a known message type", &error);
     CHECK_INT(error.offset, 2);
     CHECK_STATUS(quorate_raft_node_step_bytes(node, NULL, 0, 2), QUORATE_ERR_INVALID_ARGUMENT);
     memset(&entry, 0, sizeof entry);
@@ -690,7 +690,7 @@ static void not_made(void) {
     config.read_only = QUORATE_RAFT_READ_SAFE;
     stored.hard_state.commit = 50;
     CHECK_STATUS(quorate_raft_node_new(&config, &stored, &node, error, sizeof error), QUORATE_ERR_INVALID_STORED);
-    CHECK(strstr(error, "does not fit together") != NULL);
+    CHECK(strstr(error, "inconsistent stored state") != NULL);
     CHECK(node == NULL);
 }
 

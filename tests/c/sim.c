@@ -80,7 +80,7 @@ static void broken(const char *path) {
         CHECK_STATUS(quorate_sim_world_new((const uint8_t *)text, strlen(text), &world, error, sizeof error),
                      QUORATE_ERR_BROKEN_RULES_ABSENT);
         CHECK(world == NULL);
-        CHECK(strstr(error, "this build keeps all rules") != NULL);
+        CHECK(strstr(error, "built without broken-rules") != NULL);
     }
     free(text);
 }

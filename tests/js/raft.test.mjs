@@ -351,7 +351,7 @@ test("a state is the node, and its hash is what it is in every language", () => 
   assert.notEqual(other.stateHash(), ready.stateHash());
 
   const wrong = { name: "StateError", code: "invalid_state" };
-  assert.throws(() => Node.fromState(new Uint8Array(0)), { ...wrong, offset: 0, expected: "the state of such a node" });
+  assert.throws(() => Node.fromState(new Uint8Array(0)), { ...wrong, offset: 0, expected: "the state of this node type" });
   assert.throws(() => Node.fromState(ready.state()), wrong);
   assert.throws(() => ReadyNode.fromState(state), wrong);
   for (let at = 0; at < state.length; at += 7) {

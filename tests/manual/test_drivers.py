@@ -203,7 +203,7 @@ def test_a_write_that_meets_a_reset_fails_and_is_not_repeated(driver, run, serve
     with relay(server.port, reset_at=b"INCR") as link:
         done = run(driver, url("redis", link.port), ["INCR", "n"])
     assert (done.status, link.sent.count(b"INCR")) == (1, 1), done.stderr
-    assert "was lost behind INCR" in done.stderr
+    assert "was lost after sending INCR" in done.stderr
 
 
 @pytest.mark.parametrize("driver", WITH_TLS + WITHOUT_TLS)

@@ -317,7 +317,7 @@ def test_a_lock_takes_a_session_along() -> None:
     second.lock()
     assert etcd.run(first, second) == [Held(2, 2)]
     assert (first.key, session.lease, session.is_valid(now=8_999)) == (b"queue/%x" % session.lease, session.lease, True)
-    with pytest.raises(RevisionError, match="no lock and no candidate") as caught:
+    with pytest.raises(RevisionError, match="no lock or candidate owns") as caught:
         Election("queue", session)
     assert caught.value.code == "no_session"
 

@@ -37,7 +37,7 @@ def test_a_namespace_keeps_keys_under_its_prefix() -> None:
     assert store.get("t/a") == b"1"
     _, found = store.serve("/v3/kv/range", tenant.request("/v3/kv/range", '{"key": "AA==", "range_end": "AA=="}'))
     assert [kv["key"] for kv in json.loads(tenant.response("/v3/kv/range", found))["kvs"]] == ["YQ=="]
-    with pytest.raises(RevisionError, match="/v3/lock/lock is no path"):
+    with pytest.raises(RevisionError, match="/v3/lock/lock is not a key-value, lease or watch path"):
         tenant.request("/v3/lock/lock", "{}")
 
 

@@ -346,8 +346,8 @@ def test_neither_a_sentinel_nor_an_error_gets_the_password():
 @pytest.mark.parametrize(
     ("outcome", "is_wrong"),
     [
-        ({"failure": Failure("refused", "refuses the connection: WRONGPASS invalid", False)}, False),
-        ({"failure": Failure("refused", "refuses the connection", False)}, True),
+        ({"failure": Failure("refused", "refused the connection: WRONGPASS invalid", False)}, False),
+        ({"failure": Failure("refused", "refused the connection", False)}, True),
         ({"failure": Failure("protocol_error", "", True)}, True),
         ({"reply": {"error": "EXECABORT because of previous errors. First error: OOM"}}, False),
         ({"reply": {"error": "EXECABORT because of previous errors."}}, True),

@@ -956,7 +956,7 @@ class Fence:
     >>> fence.admit(3)
     >>> fence.admit(2)
     Traceback (most recent call last):
-    quorate.revision.client.StaleToken: token 2 is stale: 3 was here
+    quorate.revision.client.StaleToken: stale fencing token 2; the highest seen is 3
     """
     def __new__(cls, /) -> Fence: ...
     def admit(self, /, token: SupportsIndex) -> None:

@@ -746,7 +746,7 @@ impl WatchCache {
 /// >>> fence.admit(3)
 /// >>> fence.admit(2)
 /// Traceback (most recent call last):
-/// quorate.revision.client.StaleToken: token 2 is stale: 3 was here
+/// quorate.revision.client.StaleToken: stale fencing token 2; the highest seen is 3
 #[pyclass(frozen, module = "quorate.revision.client")]
 pub(crate) struct Fence(Lock<client::Fence>);
 
