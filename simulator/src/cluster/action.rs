@@ -1,4 +1,4 @@
-//! What can be done to a cluster from outside.
+//! Actions on a Redis Cluster world.
 
 use alloc::string::String;
 use core::fmt;
@@ -6,29 +6,29 @@ use core::fmt;
 use crate::action::{Action, Deed, node};
 use crate::sentinel::action::SentinelAction;
 
-/// What can be done to a cluster. As text, in scripts:
+/// An action on a Redis Cluster world. In scripts:
 ///
-/// | text | what it does |
+/// | text | effect |
 /// |---|---|
-/// | `clock 4 +5s`, `clock 4 -1s` | a machine's clock jumps |
-/// | `command 4 cluster failover` | an operator who sits at the machine says that to its server; an error is a refusal. `@2` is what machine 2 is called, as in `command 4 cluster replicate @2` |
-/// | `move-slot 12182 2` | the administrator moves a slot to that master, with its keys |
-/// | `reshard 1000 4` | the administrator moves so many slots to that master, from all others |
-/// | `fix` | the administrator closes slots that were left open, and gives away up to 64 that have no owner |
+/// | `clock 4 +5s`, `clock 4 -1s` | steps the machine's clock forward or back |
+/// | `command 4 cluster failover` | runs a command locally on the server; an error reply refuses the action. `@2` expands to the node ID of machine 2, as in `command 4 cluster replicate @2` |
+/// | `move-slot 12182 2` | the administrator moves a slot and its keys to master 2 |
+/// | `reshard 1000 4` | the administrator moves 1000 slots from all other masters to master 4 |
+/// | `fix` | the administrator closes slots that were left open, and assigns up to 64 unassigned ones |
 /// | `repair` | the administrator plans a fix from the masters that answer, for any number of slots. A plan that could lose keys is refused |
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ClusterAction {
-    /// What can be done to any server.
+    /// An action on one server: a clock step or a command.
     Machine(SentinelAction),
-    /// What the administrator is asked to do.
+    /// A task for the simulated administrator.
     Order(Order),
 }
 
-/// What an administrator does, with the steps that [`quorate::cluster::planning`] has for it.
+/// A task for the simulated cluster administrator, which runs the steps from [`quorate::cluster::planning`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "the table above says what each does")]
+#[allow(missing_docs, reason = "the table above describes each variant")]
 pub enum Order {
     MoveSlot { slot: u16, to: u64 },
     Reshard { slots: u16, to: u64 },
@@ -37,7 +37,7 @@ pub enum Order {
 }
 
 impl ClusterAction {
-    /// None if no action of this kind begins so.
+    /// Parses an action. Returns `None` if the words are not a cluster action.
     pub(crate) fn parse(words: &[&str]) -> Option<Result<Self, String>> {
         let slots = |word: &str| {
             let slots = word.parse().ok().filter(|slots| *slots <= quorate::cluster::SLOTS);
@@ -53,7 +53,7 @@ impl ClusterAction {
         })
     }
 
-    /// The machine that is told something; none if the administrator is.
+    /// Returns the target machine, or `None` for an action of the administrator.
     pub(crate) fn node(&self) -> Option<u64> {
         match self {
             Self::Machine(action) => Some(action.node()),
@@ -63,7 +63,7 @@ impl ClusterAction {
 }
 
 impl Order {
-    /// The machine that gets slots.
+    /// Returns the machine that receives the slots.
     pub(super) fn to(self) -> Option<u64> {
         match self {
             Self::MoveSlot { to, .. } | Self::Reshard { to, .. } => Some(to),

@@ -1,5 +1,6 @@
-//! The administrator: moves slots and closes those that were left open, by the steps of [`quorate::cluster::planning`], one after the
-//! other, as `redis-cli --cluster` does. What cannot be done is tried again for a while; then it is left as it is, and mended later.
+//! The administrator moves slots and closes those that were left open. It runs the steps of
+//! [`quorate::cluster::planning`] one at a time, as `redis-cli --cluster` does. A failed step is retried a few times;
+//! then the plan is abandoned and the cluster is fixed later.
 
 use alloc::collections::{BTreeSet, VecDeque};
 use alloc::string::{String, ToString};
@@ -21,30 +22,30 @@ use crate::redis::{command, send, text};
 use crate::scene::Here;
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// How long it waits for an answer, and between two tries.
+/// How long to wait for a reply, and between two attempts.
 const PATIENCE: Time = 2 * SECOND;
 const PAUSE: Time = 500 * MILLISECOND;
-/// How often it tries a step.
+/// The most attempts for one step.
 const TRIES: u32 = 5;
-/// How long it lets things settle before it mends what it left.
+/// How long to let the cluster settle before checking whether it needs a fix.
 const REST: Time = 5 * SECOND;
-/// The most slots that it counts the keys of.
+/// The most slots for which a `fix` counts keys.
 const COUNTED: usize = 64;
 
-/// What it asks for next.
+/// A request that the administrator has to send.
 #[derive(Clone, Debug)]
 enum Task {
-    /// What the cluster looks like to the machine that an order is about.
+    /// Reads `CLUSTER NODES` from the target of an order, to plan it.
     Look(Order),
     /// One of the steps of a plan.
     Step(Step),
-    /// Keys of a slot that are to be moved.
+    /// Migrates a batch of a slot's keys.
     Move {
         from: NodeAddress,
         to: NodeAddress,
         keys: Vec<String>,
     },
-    /// Who is a primary; then what each says of itself, and how many keys it has of the slots that something is wrong with.
+    /// Lists the masters. `Inspect` then reads each one's slots, and `Count` its keys in the inconsistent slots.
     Survey {
         is_repair: bool,
     },
@@ -60,18 +61,18 @@ pub(crate) struct Administrator {
     config: ClusterConfig,
     numbers: Numbers,
     tasks: VecDeque<Task>,
-    /// The connection over which the first task is under way.
+    /// The connection on which the first task is in flight.
     connection: Option<(u64, Address)>,
     tries: u32,
-    /// Which config epochs each node knows of those whose epochs are waited for.
+    /// For `AwaitEpochs`: the config epochs of the awaited nodes, as reported by each node so far.
     heard: Vec<Vec<Option<u64>>>,
-    /// What was found out for a plan that mends.
+    /// The survey results from which a fix is planned.
     found: Vec<NodeSlots>,
     /// The maps that a `repair` has read. Other fixes keep none.
     maps: Vec<SlotMap>,
-    /// Whether something was left half done.
+    /// Whether the cluster needs a fix, for example after an abandoned plan.
     left: bool,
-    /// When it goes on.
+    /// The time of the next timeout or attempt.
     due: Option<Time>,
     token: u64,
 }
@@ -93,12 +94,12 @@ impl Administrator {
         }
     }
 
-    /// Whether there is nothing that it still has to do but to look after things.
+    /// Returns whether only the periodic check remains.
     pub(super) fn is_idle(&self) -> bool {
         self.steps() == 0 && !self.left
     }
 
-    /// How many steps it has before it.
+    /// Returns the number of remaining tasks, without those of a survey.
     pub(super) fn steps(&self) -> usize {
         let looks = |task: &&Task| matches!(task, Task::Survey { .. } | Task::Inspect(_) | Task::Count { .. });
         self.tasks.len() - self.tasks.iter().filter(looks).count()
@@ -170,13 +171,13 @@ impl Administrator {
         self.schedule(here, effects);
     }
 
-    // ---- one task after the other
+    // ---- running tasks
 
-    /// Opens a connection for the first task. Whoever serves it answers once.
+    /// Opens a connection for the first task. Each connection carries one command.
     fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
         if self.tasks.is_empty() {
-            // It lets things settle, and looks whether there is something to mend: a server that starts again may have forgotten what it
-            // was told last.
+            // Let the cluster settle, then check whether it needs a fix: a restarted server may have lost its last
+            // change.
             self.due = Some(here.now + REST);
             self.found.clear();
             self.tasks.push_back(Task::Survey { is_repair: false });
@@ -202,10 +203,10 @@ impl Administrator {
         }
     }
 
-    /// It tries again, or leaves the rest as it is.
+    /// Handles a failed task: retries it, or abandons the plan.
     fn fail(&mut self, here: Here<'_>, effects: &mut Effects) {
         self.close(effects);
-        // A repair goes on without a master that does not answer, as `redis-cli` does.
+        // A repair continues without a master that does not answer, as `redis-cli` does.
         if !self.maps.is_empty() && matches!(self.tasks.front(), Some(Task::Inspect(_))) {
             self.tasks.pop_front();
             if self.tasks.is_empty() {
@@ -238,7 +239,7 @@ impl Administrator {
             Task::Step(Step::Command { node, .. }) => Some(node.clone()),
             Task::Step(Step::MigrateKeys { from, .. }) | Task::Move { from, .. } => Some(from.clone()),
             Task::Step(Step::AwaitEpochs { nodes }) => nodes.get(self.heard.len()).cloned(),
-            // Somebody else is asked each time.
+            // Each attempt asks another node.
             Task::Survey { .. } => Some(address(u64::from(self.tries) % self.config.machines() + 1)),
             Task::Inspect(node) => Some(node.clone()),
             Task::Count { place, .. } => self.found.get(*place).map(|node| node.address.clone()),
@@ -266,7 +267,7 @@ impl Administrator {
         })
     }
 
-    /// Says whether it goes on at once, and does not have to ask again later.
+    /// Handles the reply to the first task. Returns false if the task must be retried later.
     fn replied(&mut self, value: &Value, effects: &mut Effects) -> bool {
         let Some(task) = self.tasks.pop_front() else {
             return true;
@@ -287,7 +288,7 @@ impl Administrator {
                     _ => Vec::new(),
                 };
                 if !keys.is_empty() {
-                    // There may be more behind them.
+                    // The slot may have more keys.
                     let (source, target) = (from.clone(), to.clone());
                     self.tasks.push_front(Task::Step(Step::MigrateKeys { slot, from, to }));
                     self.tasks.push_front(Task::Move {
@@ -347,7 +348,7 @@ impl Administrator {
         true
     }
 
-    /// The steps of an order, as the cluster looks to whoever gets the slots. Nothing is done where there is nothing to do.
+    /// Plans an order from the target's view of the cluster. The plan is empty if no slot needs to move.
     fn plan(&self, order: Order, map: &SlotMap) -> Vec<Step> {
         let Some(to) = map.nodes().iter().find(|node| node.myself) else {
             return Vec::new();
@@ -374,7 +375,7 @@ impl Administrator {
             let mut moves = with_databases(move_slot(slot, (source, &from.id), (target, &to.id), &others), 1);
             #[cfg(feature = "broken-rules")]
             if self.config.is_broken(super::config::BrokenCluster::OldOwnerFirst) {
-                // Behind the steps that open the slot and move its keys.
+                // Skip the steps that open the slot and move its keys.
                 moves[3..].rotate_left(1);
             }
             steps.extend(moves);
@@ -382,9 +383,9 @@ impl Administrator {
         steps
     }
 
-    // ---- mending
+    // ---- fixing
 
-    /// Asks for the keys of the slots that are open, or that not exactly one has.
+    /// Queues key counts for the slots that are open or do not have exactly one owner.
     fn count_keys(&mut self, effects: &mut Effects) {
         let open = |slot: &u16| {
             let nodes = self.found.iter();
@@ -407,7 +408,7 @@ impl Administrator {
                 surveyed: self.found.iter().filter_map(|node| at(&node.address)).collect(),
             });
         } else if wrong.len() > COUNTED {
-            // A master is gone with all its slots. That is for nobody to mend but its replicas.
+            // A master is gone with all its slots. Only a failover to its replicas should fix that.
             return;
         }
         for slot in wrong {
@@ -440,7 +441,7 @@ fn primaries(map: &SlotMap) -> impl Iterator<Item = &ClusterNode> {
     map.nodes().iter().filter(|node| node.role == NodeRole::Primary)
 }
 
-/// What a node says of itself.
+/// Returns a node's slots according to its own `CLUSTER NODES` reply.
 fn node_slots(map: &SlotMap, address: NodeAddress) -> Option<NodeSlots> {
     let place = map.nodes().iter().position(|node| node.myself)?;
     let shard = map.shard_of_node(u16::try_from(place).ok()?);

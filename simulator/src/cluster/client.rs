@@ -1,6 +1,6 @@
-//! Clients: [`quorate::cluster::Router`] machines, which send commands where their own map says, and learn from redirects.
+//! Clients built on [`quorate::cluster::Router`], which route commands by their own slot map and learn from redirects.
 //!
-//! A client never tries a write again that may have been done: what became of it it does not know.
+//! A client never retries a write that may have been executed, so the outcome of such a write is unknown.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
@@ -26,28 +26,28 @@ use crate::scene::Here;
 use crate::time::{MILLISECOND, Time};
 use crate::view::ClientView;
 
-/// Whose reply comes next over a connection.
+/// The consumer of an expected reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Wanted {
-    /// One of the router's sends.
+    /// The router's request with this ID.
     Send(u64),
-    /// An operation for a server that a script named.
+    /// An operation that a script addressed directly to a server.
     Own,
-    /// A map.
+    /// A slot map refresh.
     Map,
-    /// Nobody's.
+    /// None: the reply is discarded.
     Nothing,
 }
 
-/// A connection that it opened.
+/// An outbound connection.
 #[derive(Clone, Debug)]
 struct Opened {
     to: u64,
     stands: bool,
     readonly: bool,
-    /// What is said once it stands.
+    /// The commands to send once the connection is established.
     unsaid: Vec<Vec<Bytes>>,
-    /// Whose replies are to come, and until when.
+    /// The expected replies and their deadlines.
     wanted: VecDeque<(Wanted, Time)>,
 }
 
@@ -57,20 +57,20 @@ pub(crate) struct Client {
     router: Option<Router>,
     numbers: Numbers,
     opened: BTreeMap<u64, Opened>,
-    /// Whom it asks next for a map, if the one before does not answer.
+    /// The nodes to try next for a slot map, if the current one does not answer.
     maps: VecDeque<NodeAddress>,
     target: u64,
-    /// How often the last operation was sent.
+    /// The number of times that the last operation was sent.
     attempts: u64,
-    /// When it began.
+    /// The time at which the last operation started.
     began: Time,
     token: u64,
-    /// When it was to be woken.
+    /// The time of the scheduled wake-up.
     wakes: Option<Time>,
 }
 
 impl Either<Client> {
-    /// The machine that it takes for the one that serves a slot.
+    /// Returns the owner of a hash slot according to the client's map.
     pub(super) fn owner(&self, slot: u16) -> Option<u64> {
         match self {
             Self::Parts(client) => client.owner(slot),
@@ -78,7 +78,7 @@ impl Either<Client> {
         }
     }
 
-    /// How often its last operation was sent.
+    /// Returns the number of times that the last operation was sent.
     pub(super) fn attempts(&self) -> u64 {
         match self {
             Self::Parts(client) => client.attempts(),
@@ -87,7 +87,7 @@ impl Either<Client> {
     }
 }
 
-/// Whom a client asks first.
+/// Returns a client's seed nodes.
 pub(super) fn seeds(id: u64, settings: &ClusterConfig) -> Servers {
     let members = settings.members();
     let seeds = (0..members.min(3)).map(|place| address((id - 1 + place) % members + 1));
@@ -97,19 +97,19 @@ pub(super) fn seeds(id: u64, settings: &ClusterConfig) -> Servers {
 impl Client {
     pub(super) fn new(id: u64, config: &Config, settings: &ClusterConfig) -> Self {
         let Servers::Cluster { seeds } = seeds(id, settings) else {
-            unreachable!("they are of a cluster");
+            unreachable!("seeds() returns Servers::Cluster");
         };
         let mut router = Router::new(RouterConfig {
             seeds,
             max_redirects: u32::try_from(settings.max_redirects).unwrap_or(u32::MAX),
             avoid_for_ms: settings.node_timeout / MILLISECOND,
-            // As clients of saved runs had it.
+            // Saved runs depend on this value.
             max_retries: 16,
             seed: config.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15),
             ..RouterConfig::default()
         });
         if let Ok(router) = &mut router {
-            // Who does not answer they give up by a time of their own.
+            // These clients apply their own reply timeout.
             router.set_answer_timeout_ms(0);
         }
         Self {
@@ -127,12 +127,12 @@ impl Client {
         }
     }
 
-    /// The machine that it takes for the one that serves a slot.
+    /// Returns the owner of a hash slot according to the client's map.
     pub(super) fn owner(&self, slot: u16) -> Option<u64> {
         at(self.router.as_ref()?.map().node_for_slot(slot)?.address.as_ref()?)
     }
 
-    /// How often its last operation was sent.
+    /// Returns the number of times that the last operation was sent.
     pub(super) fn attempts(&self) -> u64 {
         self.attempts
     }
@@ -172,7 +172,7 @@ impl Client {
         }
     }
 
-    /// Shows that a server sent it elsewhere, or told it to come back later: `3: MOVED 5798 to 1`, `3: TRYAGAIN`.
+    /// Emits an event if the reply redirects the client or asks it to retry: `3: MOVED 5798 to 1`, `3: TRYAGAIN`.
     fn show_redirect(&self, server: u64, reply: &Value, effects: &mut Effects) {
         let (Value::SimpleError(error) | Value::BulkError(error)) = reply else {
             return;
@@ -186,7 +186,7 @@ impl Client {
             channel: "redirected",
             text: match redirect {
                 Redirect::Moved { slot, address } | Redirect::Ask { slot, address } => {
-                    // Without a host it is the one that was asked.
+                    // An empty host means the server that replied.
                     format!("{server}: {name} {slot} to {}", at(&address).unwrap_or(server))
                 }
                 _ => format!("{server}: {name}"),
@@ -194,7 +194,7 @@ impl Client {
         });
     }
 
-    /// A connection is gone, with all that was to come over it.
+    /// Handles a closed connection, and fails the requests that were pending on it.
     fn closed(&mut self, connection: u64, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         let Some(opened) = self.opened.remove(&connection) else {
             return;
@@ -218,9 +218,9 @@ impl Client {
         }
     }
 
-    // ---- going on
+    // ---- outputs
 
-    /// Does what the router says, and says when to look again.
+    /// Processes the router's outputs and schedules the next wake-up.
     fn go_on(&mut self, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         while let Some(output) = self.router.as_mut().and_then(Router::poll) {
             match output {

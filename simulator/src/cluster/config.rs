@@ -1,4 +1,4 @@
-//! The settings of a world of Redis Cluster.
+//! The settings of a Redis Cluster world.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -15,29 +15,29 @@ use crate::redis::{SERVER_PORT, Settings, host};
 use crate::settings::{number, settings, switch, time};
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// A rule of the machines of a cluster that can be broken, to see which invariant it keeps.
+/// A safety rule of Redis Cluster that can be broken on purpose, to show which invariant depends on it.
 #[cfg(feature = "broken-rules")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BrokenCluster {
-    /// A node does not read back in which epoch it voted.
+    /// A restarted node forgets the epoch in which it last voted.
     ForgetVote,
-    /// A node's file is called durable before it is.
+    /// A node's `nodes.conf` is reported as durable before it is.
     VoteBeforeDurable,
-    /// A server takes writes although the cluster is down to it.
+    /// A server accepts writes although it considers the cluster down.
     ServeWhenDown,
-    /// A replica takes its master's place however old its data is.
+    /// A replica starts a failover regardless of the age of its data.
     IgnoreAge,
-    /// The old owner of a slot is told first that it is another's.
+    /// At the end of a slot migration, the old owner is notified before the new one.
     OldOwnerFirst,
-    /// A server keeps what it should throw away when it loads the snapshot of its primary.
+    /// A replica keeps its old data when it loads its master's snapshot.
     KeepData,
-    /// A restarted node reads a file that lacks the last of those that were in it.
+    /// A restarted node loses the last peer in its `nodes.conf`.
     LoseLine,
 }
 
 #[cfg(feature = "broken-rules")]
 impl BrokenCluster {
-    /// All of them, by name.
+    /// All rules, with their names in scripts.
     pub const ALL: [(&'static str, Self); 7] = [
         ("forget-vote", Self::ForgetVote),
         ("vote-before-durable", Self::VoteBeforeDurable),
@@ -50,49 +50,53 @@ impl BrokenCluster {
 }
 
 settings! {
-    /// The settings of a world of Redis Cluster. [`ClusterConfig::default`] gives three masters with a replica each. Names are those of
-    /// `redis.conf`, without `cluster-`.
+    /// The settings of a Redis Cluster world. [`ClusterConfig::default`] gives three masters with one replica each. The
+    /// names are those of `redis.conf`, without `cluster-`.
     ///
-    /// Machines are numbered as `redis-cli --cluster create` has them: the masters, which share the slots evenly, then the replicas of
-    /// the first, those of the second, and so on; then servers that are in no cluster yet. The cluster stands when the world begins.
+    /// Machines are numbered as by `redis-cli --cluster create`: the masters, which share the slots evenly, then the
+    /// replicas of the first master, those of the second, and so on. Spare servers come last. The cluster is already
+    /// formed when the world starts.
     ClusterConfig {
-        /// How many masters there are at first: 1 to 100.
+        /// The initial number of masters: 1 to 100.
         "masters" masters: u64, number = 3;
-        /// How many replicas each has: 0 to 5.
+        /// The number of replicas per master: 0 to 5.
         "replicas" replicas: u64, number = 1;
-        /// How many more servers run that are in no cluster yet: 0 to 9.
+        /// The number of additional servers that have not joined the cluster: 0 to 9.
         "spares" spares: u64, number = 0;
-        /// Whose rules hold where servers differ: `redis`, as of 7.0, or `valkey`.
+        /// The server to imitate where implementations differ: `redis` (version 7.0) or `valkey`.
         "profile" profile: Profile, profile = Profile::Redis;
-        /// `cluster-node-timeout`: silence after which a node is suspected. Servers have 15s of themselves.
+        /// `cluster-node-timeout`: the time without a reply after which a node is flagged `PFAIL`. Redis defaults to
+        /// 15s.
         "node-timeout" node_timeout: Time, time = 2 * SECOND;
-        /// `cluster-replica-validity-factor`: for how many timeouts a replica may have been without its master to take its place.
+        /// `cluster-replica-validity-factor`: the number of node timeouts for which a replica may be disconnected from
+        /// its master and still fail over.
         "replica-validity-factor" replica_validity_factor: u64, number = 10;
-        /// `cluster-migration-barrier`: how many replicas a master keeps when another takes one of them.
+        /// `cluster-migration-barrier`: the number of replicas that a master must keep when one migrates to another
+        /// master.
         "migration-barrier" migration_barrier: u64, number = 1;
-        /// `cluster-allow-replica-migration`.
+        /// `cluster-allow-replica-migration`: whether replicas migrate to masters that have none.
         "allow-replica-migration" allow_replica_migration: bool, switch = true;
-        /// `cluster-replica-no-failover`: replicas take their master's place only if told to.
+        /// `cluster-replica-no-failover`: whether replicas fail over only on a manual command.
         "replica-no-failover" replica_no_failover: bool, switch = false;
-        /// `cluster-require-full-coverage`: the whole cluster is down if a slot is not served.
+        /// `cluster-require-full-coverage`: whether the whole cluster is down if any slot is not served.
         "require-full-coverage" require_full_coverage: bool, switch = true;
-        /// `cluster-allow-reads-when-down`.
+        /// `cluster-allow-reads-when-down`: whether nodes serve reads while the cluster is down.
         "allow-reads-when-down" allow_reads_when_down: bool, switch = false;
-        /// `repl-ping-replica-period`: how often a master says something to its replicas, at the least.
+        /// `repl-ping-replica-period`: the interval at which a master pings its replicas.
         "repl-ping-replica-period" repl_ping_period: Time, time = 10 * SECOND;
-        /// `min-replicas-to-write` of all servers.
+        /// `min-replicas-to-write` on every server: the number of good replicas that a master needs to accept writes.
         "min-replicas-to-write" min_replicas_to_write: u64, number = 0;
-        /// `min-replicas-max-lag` of all servers, in seconds.
+        /// `min-replicas-max-lag` on every server: the largest lag of a good replica, in seconds.
         "min-replicas-max-lag" min_replicas_max_lag: u64, number = 10;
-        /// How often servers save their data, so that it survives a crash; `0s` is never.
+        /// The interval at which servers save their data to disk, where it survives a crash; `0s` disables saving.
         "save-every" save_every: Time, time = SECOND;
-        /// `repl-diskless-sync-delay`: how long a snapshot for replicas waits for more of them.
+        /// `repl-diskless-sync-delay`: how long a master waits for more replicas before it starts a full sync.
         "sync-delay" sync_delay: Time, time = 5 * SECOND;
-        /// How often clients send a command elsewhere before they give it up.
+        /// The number of redirects that a client follows before it fails a command.
         "max-redirects" max_redirects: u64, number = 16;
     }
     and {
-        /// The rules that are broken. None of them.
+        /// The rules to break. Empty by default.
         #[cfg(feature = "broken-rules")]
         broken: Vec<BrokenCluster> = Vec::new();
     }
@@ -132,28 +136,28 @@ impl ClusterConfig {
         Err(Error::InvalidConfig(reason))
     }
 
-    /// The machines that are in the cluster at first.
+    /// Returns the initial number of cluster members.
     pub(crate) fn members(&self) -> u64 {
         self.masters * (self.replicas + 1)
     }
 
-    /// All machines.
+    /// Returns the number of machines, including spares.
     pub(crate) fn machines(&self) -> u64 {
         self.members() + self.spares
     }
 
-    /// The machine that a replica follows at first.
+    /// Returns a node's initial master, or `None` if it does not start as a replica.
     pub(crate) fn first_master(&self, node: u64) -> Option<u64> {
         (node > self.masters && node <= self.members()).then(|| (node - self.masters - 1) / self.replicas + 1)
     }
 
-    /// The slots that a master has at first, as the server's tool deals them out.
+    /// Returns a master's initial slot range, as `redis-cli --cluster create` assigns it.
     fn first_slots(&self, master: u64) -> (u64, u64) {
         let share = |master: u64| (2 * u64::from(SLOTS) * master + self.masters) / (2 * self.masters);
         (share(master - 1), share(master) - 1)
     }
 
-    /// How a server is set up.
+    /// Returns the settings of server `id`.
     pub(super) fn server(&self, id: u64, seed: u64) -> Settings {
         Settings {
             replication: quorate::replication::Config {
@@ -174,7 +178,7 @@ impl ClusterConfig {
         }
     }
 
-    /// How a node is set up, if no file of it says another name.
+    /// Returns the settings of cluster node `id`. A saved `nodes.conf` overrides `node_id`.
     pub(super) fn node(&self, id: u64, called: NodeId, seed: u64) -> NodeConfig {
         let factor = u32::try_from(self.replica_validity_factor).unwrap_or(u32::MAX);
         #[cfg(feature = "broken-rules")]
@@ -198,7 +202,7 @@ impl ClusterConfig {
         }
     }
 
-    /// The file that a node has at first: all know all.
+    /// Returns a node's initial `nodes.conf`, which lists all members. A spare has none.
     fn first_file(&self, id: u64) -> Option<String> {
         use core::fmt::Write as _;
         if id > self.members() {
@@ -221,10 +225,11 @@ impl ClusterConfig {
         Some(text)
     }
 
-    /// Breaks the rule of that name.
+    /// Breaks the rule with the given name, such as `forget-vote`.
     ///
     /// # Errors
-    /// [`Error::UnknownRule`]; [`Error::BrokenRulesAbsent`] where none can be broken.
+    /// [`Error::UnknownRule`] if there is no such rule; [`Error::BrokenRulesAbsent`] without the feature
+    /// `broken-rules`.
     pub fn break_rule(&mut self, name: &str) -> Result<(), Error> {
         #[cfg(feature = "broken-rules")]
         {
@@ -255,7 +260,7 @@ impl ClusterConfig {
     }
 }
 
-/// A world on a local network, whose nodes look after each other ten times a second.
+/// Creates a world on a local network, whose nodes tick ten times a second.
 impl From<ClusterConfig> for Config {
     fn from(config: ClusterConfig) -> Self {
         Self {

@@ -1,4 +1,4 @@
-//! How members of a cluster look in diagrams.
+//! The diagram style of cluster members.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -20,7 +20,7 @@ fn lane(role: &str) -> char {
     }
 }
 
-/// What decides a failover is drawn, and what clients ask; a ping only if it speaks of somebody who is gone.
+/// Hides all messages except those that decide a failover, slot updates, migrations and client operations.
 fn is_quiet(kind: &str) -> bool {
     !matches!(
         kind,

@@ -1,4 +1,4 @@
-//! What must hold of the members of a cluster, and of what clients were promised.
+//! The invariants of cluster members and acknowledged writes.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -18,7 +18,7 @@ use crate::payload::Effects;
 use crate::redis::{self, Books, Redis, Write, write_name};
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 
-/// What must hold of a world of Redis Cluster.
+/// The invariants of a Redis Cluster world.
 pub(crate) const ALL: [Invariant; 8] = [
     Invariant::OneOwner,
     Invariant::OneWinner,
@@ -34,17 +34,17 @@ pub(crate) const ALL: [Invariant; 8] = [
 pub(crate) struct Checker {
     config: ClusterConfig,
     books: Books,
-    /// Which machines have which slots since which epoch, as they told others last.
+    /// The slots that each machine last claimed, by config epoch.
     claims: BTreeMap<u64, Vec<(u64, SlotSet)>>,
-    /// Who took which epoch without having asked anybody.
+    /// The (node, epoch) pairs of config epochs that were taken without an election.
     taken: BTreeSet<(u64, u64)>,
-    /// Who won in each epoch.
+    /// The election winner of each epoch.
     winners: BTreeMap<u64, u64>,
-    /// For whom each machine voted, by epoch.
+    /// The candidate that received each vote, by (voter, epoch).
     votes: BTreeMap<(u64, u64), u64>,
-    /// When each slot was last seen to be given away.
+    /// When each slot was last seen migrating.
     open: BTreeMap<u16, Time>,
-    /// The first violation of each kind.
+    /// The first violation of each invariant.
     found: Vec<Violation>,
 }
 
@@ -70,7 +70,7 @@ impl Checker {
         &self.books
     }
 
-    /// Who won, in the order of the epochs.
+    /// Returns the (epoch, winner) pairs in epoch order.
     pub(super) fn winners(&self) -> impl Iterator<Item = (u64, u64)> {
         self.winners.iter().map(|(epoch, node)| (*epoch, *node))
     }
@@ -138,7 +138,8 @@ impl Checker {
         }
     }
 
-    /// No repair takes a slot from a master that did not answer, is still a member, and has a key that the others lack.
+    /// Checks that no repair takes a slot from a master that did not answer, is still a member, and has a key that the
+    /// others lack.
     fn check_reassigned(&mut self, slots: &[u16], surveyed: &[u64], servers: &[Redis], members: &[Member]) {
         let views = members
             .iter()
@@ -166,11 +167,11 @@ impl Checker {
 
     // ---- slots and epochs
 
-    /// A master says which slots are its own, and since which epoch.
+    /// Records a master's claim to slots in a config epoch, and checks that no other master has claimed them in it.
     ///
-    /// Who takes a slot over by hand, or takes over as ordered, takes the next epoch without asking (`clusterBumpConfigEpochWithoutConsensus`).
-    /// Another may be elected in the same, knowing nothing of it, and claim the slot too. The server settles that later, by names: it is no
-    /// violation here.
+    /// A manual slot assignment or takeover bumps the epoch without a vote (`clusterBumpConfigEpochWithoutConsensus`).
+    /// Another node may be elected in the same epoch, unaware of that, and claim the slot too. Redis resolves the
+    /// collision later by node ID, so it is not a violation.
     fn claim(&mut self, node: u64, epoch: u64, slots: &SlotSet) {
         if self.taken.contains(&(node, epoch)) {
             return;
@@ -195,8 +196,9 @@ impl Checker {
         }
     }
 
-    /// A replica that asks for votes gives none, but once it has won it is a master that has not voted in this epoch, and may give its vote to
-    /// another (`clusterSendFailoverAuthIfNeeded`): then there are two. The server settles that by names, as any two masters of one epoch.
+    /// Checks that an epoch has one winner. A candidate does not vote, but once it has won it is a master that has not
+    /// voted in this epoch, and may elect a second winner (`clusterSendFailoverAuthIfNeeded`). That is allowed: Redis
+    /// resolves it by node ID, like any epoch collision.
     fn won(&mut self, node: u64, epoch: u64) {
         let first = *self.winners.entry(epoch).or_insert(node);
         if first != node && self.votes.get(&(first, epoch)) != Some(&node) {
@@ -213,8 +215,8 @@ impl Checker {
         }
     }
 
-    /// A client found no server that has its key. While a slot is given away to a master that was replaced meanwhile, the giver goes on
-    /// sending clients there, who are sent back (`getNodeByQuery`), until somebody closes the slot.
+    /// Checks a client that exceeded its redirect limit. That is allowed while the slot is migrating: if the target was
+    /// replaced meanwhile, clients are redirected in a circle (`getNodeByQuery`) until the slot is closed.
     fn check_astray(&mut self, write: Write, slot: u16, since: Time) {
         if self.open.get(&slot).is_some_and(|open| *open >= since) {
             return;
@@ -228,14 +230,14 @@ impl Checker {
 
     // ---- writes
 
-    /// A master that has no word of a majority of the masters, by whatever way, takes no write for longer than it needs to see that: half
-    /// a timeout until it pings, a whole one until it suspects, what clocks of others may be ahead when they speak of each other, and
-    /// three ticks. One that started or stood still begins anew.
+    /// Checks that a master stops accepting writes once it can know that it has not heard of a majority of masters,
+    /// directly or by gossip. The limit is half a timeout until it pings, a whole one until it suspects, the clock skew
+    /// allowed in gossip, and three ticks. It restarts after a start or a pause.
     fn check_late(&mut self, member: &Member, write: Write, now: Time) {
         let Some(node) = member.node() else {
             return;
         };
-        // What came while it stood still is served before it looks at the clock.
+        // Commands that arrived during a pause are served before the next tick.
         if now - member.ticked > GAP {
             return;
         }
@@ -267,9 +269,9 @@ impl Checker {
         self.violated(Invariant::NoLateWrites, Vec::from([member.id]), 0, text);
     }
 
-    /// A replica that takes its master's place by itself lacks no acknowledged write that is older than its data may be: so many
-    /// timeouts, the time between two words of the master, the timeout that it took to find the master gone, and the seconds that are
-    /// not counted in parts.
+    /// Checks that a replica that fails over automatically lacks no acknowledged write older than its data may be. The
+    /// limit is `replica-validity-factor` timeouts, the master's ping period, one timeout to detect the failure, and
+    /// rounding to whole seconds.
     fn check_window(&mut self, member: &Member, history: &History, now: Time) {
         let factor = self.config.replica_validity_factor;
         let (Some(second), true) = (history.second, factor > 0 && !member.ordered) else {

@@ -1,5 +1,5 @@
-//! What makes a `redis-server` a member of the cluster: its node, the connections of the bus, and whom it serves. What it does with keys
-//! and replicas is [`Redis`]'s.
+//! The cluster side of a simulated `redis-server`: its node, its bus connections and command routing. [`Redis`] handles
+//! keys and replication.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -30,26 +30,27 @@ use crate::redis::worst_disk::WorstDisk;
 use crate::redis::{Redis, command, error, host, host_of, node_at, ok, send, text};
 use crate::time::{MILLISECOND, Time};
 
-/// A command that waits: who said it, over which connection.
+/// A queued command, with its sender and connection.
 type Waiting = (Address, u64, Vec<Bytes>);
 
+/// The state of a running cluster node, which a crash discards.
 #[derive(Clone, Debug)]
 pub(super) struct Life {
     pub(super) node: Node,
-    /// The connections of the bus: what the node calls them, and the world.
+    /// The bus connections, by link ID. `wires` is the reverse map.
     links: BTreeMap<LinkId, (u64, Address)>,
     wires: BTreeMap<u64, LinkId>,
-    /// The connections over which `ASKING` came last, and those that said `READONLY`.
+    /// The connections whose last command was `ASKING`, and those in `READONLY` mode.
     pub(super) asking: BTreeSet<u64>,
     pub(super) readonly: BTreeSet<u64>,
-    /// Until when clients' writes wait, by its clock, so that a replica can catch up.
+    /// The end of the write pause that lets a replica catch up, on the server's clock.
     paused: Option<u64>,
     pub(super) waiting: VecDeque<Waiting>,
-    /// Keys on their way to another server, which nobody touches meanwhile.
+    /// The running `MIGRATE`, which blocks all other commands.
     pub(super) transfer: Option<Transfer>,
-    /// What the node was told of replication.
+    /// The replication offset and link state last reported to the node.
     replication: Option<(u64, ReplicationLink)>,
-    /// How many keys it was told of, by their slots.
+    /// The key counts last reported to the node, by slot.
     keys: BTreeMap<u16, u64>,
 }
 
@@ -59,23 +60,23 @@ pub(crate) struct Member {
     pub(super) config: ClusterConfig,
     seed: u64,
     pub(super) life: Option<Life>,
-    /// What it is called.
+    /// The node ID.
     pub(super) name: NodeId,
     lives: u64,
     pub(super) numbers: Numbers,
-    /// How often it told of what.
+    /// The number of emitted events, by channel.
     told: BTreeMap<&'static str, u64>,
-    /// What it answered an operator last.
+    /// The last reply to an operator's command.
     pub(super) reply: String,
     pub(super) news: News,
-    /// When its clock ticked last, and since when it has done so without a gap.
+    /// The time of the last tick, and the time since which it has ticked without a gap.
     pub(super) ticked: Time,
     pub(super) awake: Time,
-    /// Whether somebody ordered it to take its master's place.
+    /// Whether it has started a manual failover.
     pub(super) ordered: bool,
-    /// The epoch in which it was elected last.
+    /// The last epoch in which it won an election.
     won: u64,
-    /// What it told others as a master: since which epoch it has which slots.
+    /// The config epoch and slots that it last announced as a master.
     claimed: (u64, SlotSet),
     worst_disk: Option<WorstDisk>,
     /// The last epoch in which it announced a vote, and the last in which it asked for votes.
@@ -83,7 +84,7 @@ pub(crate) struct Member {
     asked: u64,
 }
 
-/// A clock that ticks ten times a second stood still if it has not for so long.
+/// A longer gap between two ticks, normally 100 ms apart, means that the process was paused.
 pub(super) const GAP: Time = 300 * MILLISECOND;
 
 impl Member {
@@ -114,12 +115,12 @@ impl Member {
         self.life.as_ref().map(|life| &life.node)
     }
 
-    /// How often it told of that.
+    /// Returns the number of events emitted on a channel.
     pub(super) fn told(&self, what: &str) -> u64 {
         self.told.get(what).copied().unwrap_or(0)
     }
 
-    /// What it claims of itself as a master: since which epoch, and which slots.
+    /// Returns the node's config epoch and slots, if it is a running master.
     pub(super) fn claim(&self) -> Option<(u64, &SlotSet)> {
         let node = self.node().filter(|node| node.is_master())?;
         Some((node.config_epoch(), node.slots_of(node.id())?))
@@ -188,7 +189,7 @@ impl Member {
         file.to_string()
     }
 
-    /// What it reads of its file; something else, if a rule is broken.
+    /// Returns the content of `nodes.conf` as read at start, altered by any broken rules.
     #[cfg(feature = "broken-rules")]
     fn read(&self, file: &str) -> String {
         use super::config::BrokenCluster;
@@ -298,7 +299,7 @@ impl Member {
                 if let Address::Node(from) = from {
                     self.news.hear(from, &news, now);
                 }
-                // What comes over a connection that was closed here is for nobody.
+                // Drop messages on a connection that this side has closed.
                 link.map_or(Ok(()), |link| life.node.message(link, &message, clock))
             }
             (body, _) => {
@@ -308,7 +309,7 @@ impl Member {
             }
         };
         match result {
-            // Late news of a connection that it closed.
+            // Late input for a link that the node has closed.
             Ok(()) | Err(NodeError::UnknownLink(_)) => {}
             Err(error) => effects.cluster.push(Fact::Broken(error.to_string())),
         }
@@ -318,7 +319,8 @@ impl Member {
         self.settle(redis, now, effects);
     }
 
-    /// Records an epoch that was taken without an election. Its trace waits behind the write, so a crash may keep the epoch and lose the trace.
+    /// Records an epoch that was taken without an election. Its trace is emitted only after the write is durable, so a
+    /// crash may keep the epoch and lose the trace.
     fn record_bump(&self, before: u64, effects: &mut Effects) {
         if let Some((epoch, _)) = self.claim().filter(|(epoch, _)| *epoch > before) {
             effects.cluster.push(Fact::Took { epoch });
@@ -358,7 +360,7 @@ impl Member {
         }
     }
 
-    /// What an operator says who sits at the machine.
+    /// Executes a command as the local operator.
     pub(super) fn command(
         &mut self,
         redis: &mut Redis,
@@ -372,7 +374,7 @@ impl Member {
         value
     }
 
-    /// Its clock was set. One that went back measures no silence for as long as it does again what it has done.
+    /// Records a clock step. A clock that went back detects no timeouts until it has caught up.
     pub(super) fn clock_jumped(&mut self, back: bool, by: Time, now: Time) {
         if back {
             self.awake = self.awake.max(now.saturating_add(by));
@@ -381,7 +383,7 @@ impl Member {
 
     // ---- commands
 
-    /// Serves those that wait, in order, but for those that have to wait longer and what stands behind them on their connections.
+    /// Executes the queued commands in order. Skips blocked commands and later ones on the same connection.
     fn serve(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
         let mut held: BTreeSet<u64> = BTreeSet::new();
         let mut place = 0;
@@ -405,7 +407,7 @@ impl Member {
         }
     }
 
-    /// Says nothing if the answer comes later.
+    /// Executes a command. Returns `None` if the reply comes later.
     fn execute(
         &mut self,
         redis: &mut Redis,
@@ -467,7 +469,7 @@ impl Member {
         let link = match (server.link_silent_s(), server.link_down_s()) {
             (Some(silent), _) => ReplicationLink::Connected { last_heard: ms(silent) },
             (None, Some(down)) => ReplicationLink::Down { since: ms(down) },
-            // It never stood.
+            // The link has never been up.
             (None, None) => ReplicationLink::Down { since: 0 },
         };
         let told = Some((server.history().offset, link));
@@ -491,7 +493,7 @@ impl Member {
         life.keys = keys;
     }
 
-    /// Does what the node says, and serves who can be served.
+    /// Processes the node's outputs and serves commands until neither makes progress.
     pub(super) fn settle(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
         loop {
             let clock = redis.clock_ms(now);
@@ -682,7 +684,7 @@ impl Member {
         });
     }
 
-    /// What is worth comparing, as text.
+    /// Appends the node's state as text, for the state hash.
     pub(super) fn describe(&self, into: &mut String) {
         let _ = match &self.life {
             None => writeln!(into, "node {} down", self.name),
@@ -700,8 +702,7 @@ impl Member {
     }
 }
 
-/// What a node knows of another, or of itself, and its file does not say, or the other way round: but for when they were heard, and how
-/// they are linked.
+/// Describes a difference between a restored node's table and its `nodes.conf`. Ping times and link states are ignored.
 fn misread(file: &str, node: &Node) -> Option<String> {
     let text = node.nodes_text();
     let known: BTreeSet<Vec<&str>> = text.lines().map(facts_of).collect();
@@ -714,7 +715,7 @@ fn misread(file: &str, node: &Node) -> Option<String> {
 }
 
 fn facts_of(line: &str) -> Vec<&str> {
-    // Of a replica the config epoch is not its own.
+    // A replica's line shows its master's config epoch.
     let replica = line
         .split_ascii_whitespace()
         .nth(2)
@@ -726,7 +727,7 @@ fn facts_of(line: &str) -> Vec<&str> {
         .collect()
 }
 
-/// A value as an operator reads it: text without quotes.
+/// Formats a reply for the operator: strings have no quotes.
 fn value_text(value: &Value) -> String {
     value.as_bytes().map_or_else(|| value.to_string(), text)
 }

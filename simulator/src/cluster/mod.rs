@@ -1,5 +1,5 @@
-//! A world of Redis Cluster: servers that look after each other and share the slots, clients that route by maps of their own, and an
-//! administrator who moves slots.
+//! The Redis Cluster world: servers that monitor each other and share the slots, clients that route by their own maps,
+//! and an administrator that moves slots.
 
 pub(crate) mod action;
 mod administrator;
@@ -26,31 +26,31 @@ use crate::redis::{SERVER_PORT, host, node_at, run_id};
 use crate::time::Time;
 pub(crate) use site::Site;
 
-/// What invariants look at, beside what they do of servers.
+/// An observation about the cluster, for the invariant checker.
 #[derive(Clone, Debug)]
 pub(crate) enum Fact {
-    /// A node gave its vote, in that epoch, to that machine.
+    /// A node voted for machine `to`.
     Voted { epoch: u64, to: u64 },
-    /// A node was elected to take its master's place in that epoch.
+    /// A replica won a failover election.
     Won { epoch: u64 },
-    /// A master told others of another epoch or other slots of its own than before.
+    /// A master announced a changed config epoch or set of slots.
     Claimed { epoch: u64, slots: SlotSet },
-    /// A node took an epoch without having asked anybody: as it took a slot over, was told to take over, or shared one with another.
+    /// A node bumped its epoch without an election: after a slot assignment, a manual takeover or an epoch collision.
     Took { epoch: u64 },
-    /// A client asked at that time, and was sent from one server to the next until it gave up.
+    /// An operation that started at `since` exceeded the client's redirect limit.
     Astray { write: u64, slot: u16, since: Time },
-    /// The administrator is going to give these slots to the masters that answered its survey. The slots are in order.
+    /// The administrator is going to give these slots to the masters that answered its survey. The slots are sorted.
     Reassigns { slots: Vec<u16>, surveyed: Vec<u64> },
-    /// A node read another file than it wrote, or was told what cannot be.
+    /// A node misread its own `nodes.conf`, or received an invalid input.
     Broken(String),
 }
 
-/// What a machine is called, since it last lost its file.
+/// Returns a machine's node ID. `since` is the start at which it last lost its `nodes.conf`, or 0.
 fn name(node: u64, since: u64) -> NodeId {
     NodeId::parse(&run_id(node, since)).unwrap_or(NodeId::NULL)
 }
 
-/// The machine that is called so.
+/// Returns the machine with the given node ID.
 pub(crate) fn machine(id: &NodeId) -> Option<u64> {
     let text = id.text();
     let number = |digits| u64::from_str_radix(text.get(digits)?, 16).ok();
@@ -58,12 +58,12 @@ pub(crate) fn machine(id: &NodeId) -> Option<u64> {
     (name(node, since) == *id).then_some(node)
 }
 
-/// Where clients reach a machine.
+/// Returns the address at which clients reach a machine.
 fn address(node: u64) -> Address {
     Address::new(host(node), SERVER_PORT)
 }
 
-/// The machine at an address.
+/// Returns the machine at an address.
 fn at(address: &Address) -> Option<u64> {
     node_at(&address.host)
 }

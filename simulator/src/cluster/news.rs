@@ -1,14 +1,14 @@
-//! How old the newest word is that a server can have of each other, by whatever way it came.
+//! Tracks when a server could last have heard of each other server, directly or indirectly.
 //!
-//! Servers gossip: one that hears of another through a third takes it to be well, though nothing comes from it directly. Whether somebody
-//! is cut off from a majority can thus only be said with all ways in view.
+//! Servers gossip: one that hears of another through a third considers it healthy, even without direct messages. So
+//! deciding whether a server is cut off from the majority must consider all paths.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::time::Time;
 
-/// When the last word of each machine came, by their order.
+/// The time of the latest information from each machine, in machine order.
 #[derive(Clone, Debug)]
 pub(crate) struct News(Arc<Vec<Time>>);
 
@@ -17,7 +17,7 @@ impl News {
         Self(Arc::new(alloc::vec![0; machines as usize]))
     }
 
-    /// Something came from a machine, with what it knew when it sent it.
+    /// Records a message from a machine, and merges the sender's times.
     pub(super) fn hear(&mut self, from: u64, theirs: &Self, now: Time) {
         let ours = Arc::make_mut(&mut self.0);
         for (our, their) in ours.iter_mut().zip(theirs.0.iter()) {
@@ -28,7 +28,7 @@ impl News {
         }
     }
 
-    /// When the last word of a machine came; 0 if none did.
+    /// Returns the time of the latest information from a machine, or 0 if there is none.
     pub(super) fn of(&self, node: u64) -> Time {
         self.0.get((node as usize).wrapping_sub(1)).copied().unwrap_or(0)
     }

@@ -1,4 +1,4 @@
-//! What can be asked about members of a cluster.
+//! The questions that a Redis Cluster world answers.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -15,7 +15,7 @@ use super::site::Site;
 use crate::predicate::{list, or_none, yes_or_no};
 use crate::redis::{self, Redis};
 
-/// What can be asked, and how many arguments it takes.
+/// The name and argument count of each question.
 pub(crate) const QUESTIONS: [(&str, usize); 40] = [
     ("slot", 1),
     ("owner", 2),
@@ -147,12 +147,12 @@ fn own_slots(member: &Member) -> Option<&SlotSet> {
     member.claim().map(|(_, slots)| slots)
 }
 
-/// Whether it serves, or is in no cluster.
+/// Returns whether a node's cluster state is `ok`, or the node is in no cluster.
 fn is_well(node: &Node) -> bool {
     node.state() == ClusterState::Ok || node.known_nodes().count() == 1
 }
 
-/// The slots that a node gives away or takes over: `12182->2`, `12182<-1`.
+/// Returns a node's migrating and importing slots: `12182->2`, `12182<-1`.
 pub(super) fn open_slots(node: &Node) -> Vec<String> {
     let who = |id: &_| machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
     let given = node.migrating_slots().map(|(slot, to)| format!("{slot}->{}", who(&to)));
@@ -162,12 +162,12 @@ pub(super) fn open_slots(node: &Node) -> Vec<String> {
     given.chain(taken).collect()
 }
 
-/// What one takes another for; none if it does not know it, or is down.
+/// Returns the flags that `viewer` has for `about`; `None` if it is down or does not know that node.
 fn flags(viewer: &Member, about: &Member) -> Option<NodeFlags> {
     viewer.node()?.flags(about.name)
 }
 
-/// The masters with slots, as each knows of itself.
+/// Returns the nodes that consider themselves masters with slots.
 fn masters(site: &Site) -> Vec<u64> {
     let masters = site
         .members
@@ -176,8 +176,8 @@ fn masters(site: &Site) -> Vec<u64> {
     masters.map(|member| member.id).collect()
 }
 
-/// Everybody who is in the cluster is up and serves, all agree whose each slot is, no slot is open, nobody is suspected, and replicas have what their masters
-/// have. What is quickly seen is looked at first.
+/// Returns whether all members are up and serving, all agree on the slot owners, no slot is open, no node is suspected,
+/// and replicas have their masters' data. Cheap checks come first.
 pub(super) fn converged(site: &Site) -> bool {
     let well = site.members.iter().all(|member| member.node().is_some_and(is_well));
     if !well || !site.administrator.is_idle() {

@@ -1,4 +1,4 @@
-//! Whom a member serves, and with what: the slots of keys, and what it answers to a command that it does not serve.
+//! Command routing on a cluster member: keys by slot, and the error replies for commands that it does not serve.
 
 use alloc::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use quorate::resp::{Bytes, Value};
 use super::member::Member;
 use crate::redis::{Data, Redis, error, gate, text};
 
-/// How many keys there are in the slots that have some.
+/// Returns the number of keys in each non-empty slot.
 pub(super) fn count_keys(data: &Data) -> BTreeMap<u16, u64> {
     let mut counts = BTreeMap::new();
     for key in data.keys() {
@@ -17,7 +17,7 @@ pub(super) fn count_keys(data: &Data) -> BTreeMap<u16, u64> {
     counts
 }
 
-/// `CLUSTER GETKEYSINSLOT slot count`, which nodes leave to whoever holds the keys.
+/// Executes `CLUSTER GETKEYSINSLOT slot count`, which the node leaves to its driver. Returns `None` for other commands.
 pub(super) fn keys_in_slot(data: &Data, argv: &[Bytes]) -> Option<Value> {
     let [_, name, slot, count] = argv else {
         return None;
@@ -33,7 +33,7 @@ pub(super) fn keys_in_slot(data: &Data, argv: &[Bytes]) -> Option<Value> {
 }
 
 impl Member {
-    /// What it answers if it does not serve a command (`getNodeByQuery`).
+    /// Checks that this member may serve a command, or returns the error reply (`getNodeByQuery`).
     pub(super) fn judge(&self, redis: &Redis, connection: u64, argv: &[Bytes], asking: bool) -> Result<(), Value> {
         let Some(life) = &self.life else {
             return Ok(());
@@ -42,7 +42,7 @@ impl Member {
             argv.first()
                 .is_some_and(|word| word.eq_ignore_ascii_case(name.as_bytes()))
         };
-        // A write has its name behind it, which the command does not know.
+        // Strip the write's name, which the real command does not accept.
         let argv = if named("APPEND") {
             &argv[..argv.len().min(3)]
         } else {

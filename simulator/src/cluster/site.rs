@@ -1,4 +1,4 @@
-//! The servers and clients of a cluster, as what stands in its world.
+//! The [`Scene`] of a Redis Cluster world: its servers and clients.
 
 use alloc::boxed::Box;
 use alloc::string::{String, ToString};
@@ -29,11 +29,11 @@ use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Site {
-    /// Each server, and beside it what makes it a member.
+    /// The servers. `members` holds the cluster side of each at the same index.
     pub(super) servers: Vec<Redis>,
     pub(super) members: Vec<Member>,
     pub(super) clients: Vec<Either<Client>>,
-    /// The last of the clients.
+    /// Has the last client number.
     pub(super) administrator: Administrator,
     pub(super) history: Vec<Operation>,
     pub(super) checker: Checker,
@@ -41,11 +41,11 @@ pub(crate) struct Site {
     now: Time,
 }
 
-/// How many clients can be told to ask, beside those that ask by themselves.
+/// The minimum number of clients, so that scripts can use those that generate no operations.
 const CLIENTS: u64 = 9;
 
 impl Site {
-    /// `whole`: whether clients are whole ones.
+    /// Creates the scene. `whole` selects the real client (`client whole`).
     pub(crate) fn new(config: &Config, settings: &ClusterConfig, whole: bool) -> Self {
         let clients = config.clients.max(CLIENTS);
         let machines = 1..=settings.machines();
@@ -78,7 +78,7 @@ impl Site {
         self.members.get(usize::try_from(node).ok()?.checked_sub(1)?)
     }
 
-    /// The world names only those that there are.
+    /// Returns a machine. The engine passes only valid node numbers.
     fn machine(&mut self, node: u64) -> (&mut Member, &mut Redis) {
         let place = node as usize - 1;
         (&mut self.members[place], &mut self.servers[place])
@@ -117,7 +117,7 @@ impl Site {
         }
     }
 
-    /// `@2` is what machine 2 is called; all else is as it stands.
+    /// Expands `@2` to the node ID of machine 2. Other words are unchanged.
     fn name(&self, word: &str) -> String {
         let node = word.strip_prefix('@').and_then(|node| self.member(node.parse().ok()?));
         node.map_or_else(|| word.to_string(), |member| member.name.to_string())
@@ -190,7 +190,7 @@ impl Scene for Site {
     }
 
     fn is_waiting(&self, client: u64) -> bool {
-        // The administrator has other things to do than to ask for keys.
+        // The administrator runs no operations, so it always counts as busy.
         let state = self.clients.get((client as usize).wrapping_sub(1));
         state.is_none_or(Asker::is_waiting)
     }

@@ -1,4 +1,4 @@
-//! Storms over clusters: their settings, and faults for them.
+//! Redis Cluster storms: random settings and faults.
 
 use alloc::string::ToString;
 use alloc::vec::Vec;
@@ -17,16 +17,16 @@ use crate::sentinel::action::SentinelAction;
 use crate::storm::{Draw, Fault, Pace, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// How long it is calm at first: masters that started wait for two seconds before they serve.
+/// The time before the first fault. Masters wait two seconds after a start before they serve.
 const CALM: Time = 3 * SECOND;
 
-/// How long it storms, the time before counted.
+/// The duration of a storm, including the warm-up.
 pub(crate) const LASTS: Time = CALM + 12 * SECOND;
 
-/// How long it may take in the calm until everything is right.
+/// The time allowed for convergence after the faults end.
 pub(crate) const PATIENCE: Time = 90 * SECOND;
 
-/// The storm of a seed.
+/// Generates the storm for a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
@@ -37,7 +37,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
     };
     let actions = draw.faults(&config, pace, fault);
     let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
-    // Not drawn, so that the other seeds keep their storms.
+    // Chosen without a random draw, so that the other seeds keep their storms.
     if seed.is_multiple_of(12) {
         // An operator reacts to every outage at once.
         let outages = actions
@@ -61,7 +61,7 @@ fn has_worst_disk(seed: u64) -> bool {
     seed.is_multiple_of(6)
 }
 
-/// Nodes of storms lose their patience a few times sooner than real ones, so that much happens in little time.
+/// Draws the settings. Timeouts are a few times shorter than real ones, so that a short run covers more.
 fn config(draw: &mut Draw, seed: u64) -> Config {
     let masters = draw.pick(&[3, 3, 3, 4, 5]);
     let settings = ClusterConfig {
@@ -89,13 +89,13 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
     }
 }
 
-/// A fault, and what ends it.
+/// Draws a fault and the action that ends it.
 fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let Setup::Cluster(settings) = &config.setup else {
         return (Vec::new(), None);
     };
     let (node, other) = (draw.node(config), draw.node(config));
-    // The first machines are masters at the beginning, and so often what matters.
+    // The first machines start as masters, which makes them good targets.
     let master = 1 + draw.below(settings.masters);
     let (one, two) = (Address::Node(node), Address::Node(other));
     let time = draw.below(80 * MILLISECOND);
@@ -108,7 +108,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             Some(Action::Mend { from: one, to: two }),
         ),
         14 => {
-            // One master alone, or with a client.
+            // Isolate one master, possibly with a client.
             let mut alone = Vec::from([Address::Node(master)]);
             alone.extend(draw.one_in(2).then_some(Address::Client(1)));
             let others = (1..=config.setup.machines())
@@ -146,7 +146,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             (Vec::from([ClusterAction::Machine(jump).into()]), None)
         }
         23 => {
-            // Two masters at once, so that elections meet.
+            // Crash two masters at once, so that elections overlap.
             let next = master % settings.masters + 1;
             (
                 Vec::from([Action::Crash(master), Action::Crash(next)]),

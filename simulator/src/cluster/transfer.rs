@@ -1,5 +1,5 @@
-//! `MIGRATE`: a server sends keys to another, and deletes those that are there. Nobody touches its keys meanwhile, as the server does
-//! nothing else until it is done.
+//! `MIGRATE`: a server sends keys to another and deletes those that arrive. As in Redis, it executes no other command
+//! meanwhile.
 
 use alloc::collections::VecDeque;
 use alloc::format;
@@ -15,19 +15,19 @@ use crate::redis::payload::{Body, kind_of};
 use crate::redis::{Redis, error, node_at, ok, send, text};
 use crate::time::Time;
 
-/// Keys on their way to another server.
+/// A running `MIGRATE`.
 #[derive(Clone, Debug)]
 pub(super) struct Transfer {
     pub(super) connection: u64,
     to: Address,
-    /// Who asked for it, and how.
+    /// The client and connection that sent the command.
     client: (Address, u64),
     argv: alloc::vec::Vec<Bytes>,
-    /// Those that the other has not answered, in order.
+    /// The keys that the target has not confirmed, in order.
     keys: VecDeque<Bytes>,
-    /// What the other said that it did not like.
+    /// The target's first error reply.
     error: Option<String>,
-    /// By the server's clock.
+    /// The timeout, in milliseconds on the server's clock.
     deadline: u64,
 }
 
@@ -38,7 +38,8 @@ impl Transfer {
 }
 
 impl Member {
-    /// `MIGRATE host port key|"" database timeout [REPLACE] [KEYS key ...]`. Says nothing if the answer comes later.
+    /// Starts `MIGRATE host port key|"" database timeout [REPLACE] [KEYS key ...]`. Returns `None` if the reply comes
+    /// later.
     pub(super) fn begin_transfer(
         &mut self,
         redis: &Redis,
@@ -73,7 +74,7 @@ impl Member {
         None
     }
 
-    /// The other server says something.
+    /// Handles a message from the target.
     pub(super) fn go_on_with_transfer(&mut self, redis: &mut Redis, body: Body, now: Time, effects: &mut Effects) {
         let Some(transfer) = self.life.as_mut().and_then(|life| life.transfer.as_mut()) else {
             return;
@@ -108,7 +109,7 @@ impl Member {
         }
     }
 
-    /// Looks whether it takes too long.
+    /// Fails the migration if it has timed out.
     pub(super) fn give_up_transfer(&mut self, redis: &Redis, now: Time, effects: &mut Effects) {
         let clock = redis.clock_ms(now);
         let transfer = self.life.as_ref().and_then(|life| life.transfer.as_ref());
@@ -124,7 +125,7 @@ impl Member {
         transfer.close(effects);
         let (client, connection) = transfer.client;
         match client {
-            // An operator who sits at the machine.
+            // The local operator.
             Address::Node(_) => self.reply = text(answer.as_bytes().unwrap_or_default()),
             Address::Client(_) => {
                 let body = Body::Reply(kind_of(&transfer.argv), answer);
@@ -134,7 +135,7 @@ impl Member {
     }
 }
 
-/// The keys whose answer did not come may be on both sides.
+/// Returns the reply to an interrupted migration. Unconfirmed keys may exist on both servers.
 fn broken() -> Value {
     error("IOERR error or timeout reading to target instance")
 }

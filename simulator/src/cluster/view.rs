@@ -1,4 +1,4 @@
-//! What is shown of the members of a cluster.
+//! Views of cluster members.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -14,44 +14,44 @@ use crate::redis::Redis;
 use crate::redis::view::ServerView;
 use crate::time::Time;
 
-/// A member of a cluster: its server, and what its node knows.
+/// The state of a Redis Cluster member: its server, and its view of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct MemberView {
-    /// The server. Its group is the number of the master whose slots it serves or copies.
+    /// The server's replication state and data. Its group is the node number of the shard's master.
     #[cfg_attr(feature = "serde", serde(flatten))]
     pub server: ServerView,
-    /// What it is called on the bus.
+    /// The node ID, as in `CLUSTER MYID`.
     pub name: String,
-    /// Whether it takes the cluster to be working: `ok`, `fail`, or `down`.
+    /// The cluster state as this node sees it: `ok` or `fail`; `down` if the node is not running.
     pub state: &'static str,
-    /// The epoch that it knows of.
+    /// The node's `currentEpoch`.
     pub epoch: u64,
-    /// Since which epoch it has its slots.
+    /// The node's `configEpoch`, the version of its claim to slots.
     pub config_epoch: u64,
-    /// The epoch in which it gave its last vote.
+    /// The last epoch in which the node voted (`lastVoteEpoch`).
     pub vote_epoch: u64,
-    /// Its slots, as first and last of each range. A replica has none.
+    /// The node's hash slots, as inclusive ranges. A replica has none.
     pub slots: Vec<(u16, u16)>,
-    /// How many there are.
+    /// The number of hash slots that the node owns.
     pub slot_count: u16,
-    /// The slots that it gives away or takes over: `12182->2`, `12182<-1`.
+    /// The open slots: `12182->2` is migrating to node 2, and `12182<-1` is importing from node 1.
     pub open: Vec<String>,
-    /// What it knows of the others.
+    /// The other nodes, as this node sees them.
     pub peers: Vec<PeerView>,
 }
 
-/// What a node knows of another.
+/// A cluster node, as another node sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct PeerView {
-    /// Which machine it is; none for one whose name is not known yet.
+    /// The peer's node number; none while its node ID is unknown, as during a handshake.
     pub node: Option<u64>,
-    /// Its flags, as `CLUSTER NODES` has them: `master`, `slave,fail?`...
+    /// The peer's flags as in `CLUSTER NODES`, such as `master` or `slave,fail?`.
     pub flags: String,
-    /// Since which epoch it has its slots.
+    /// The peer's `configEpoch`, the version of its claim to slots.
     pub config_epoch: u64,
-    /// How many slots it has.
+    /// The number of hash slots that the peer owns.
     pub slot_count: u16,
 }
 

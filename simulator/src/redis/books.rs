@@ -1,4 +1,4 @@
-//! The books of what clients were promised: which writes were acknowledged, where they are, and whether the ledger is right about them.
+//! Tracks acknowledged writes and the servers that hold them, and checks the ledger against that record.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -12,24 +12,25 @@ use crate::event::What;
 use crate::payload::Effects;
 use crate::time::{MILLISECOND, Time};
 
-/// What the ledger says and is not so, and who shows it.
+/// An error of the ledger: the nodes involved and a description.
 pub(crate) type Untruth = (Vec<u64>, String);
 
-/// Of how many writes it is said at once how they stand.
+/// The most writes in one status string.
 const STANDING: usize = 240;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Books {
     ledger: Ledger,
-    /// Who executed a write, in which history, at which offset.
+    /// The server, replication ID and offset at which each write was executed.
     executed: BTreeMap<Write, (u64, ReplicationId, u64)>,
-    /// When clients were told that a write is done.
+    /// The time at which each write was acknowledged to its client.
     acknowledged: BTreeMap<Write, Time>,
-    /// Writes that went elsewhere with their keys, or were deleted with them: the ledger, which knows servers as wholes, is not asked.
+    /// Writes that were migrated or deleted with their keys. The ledger tracks whole servers, so its verdict on these
+    /// is ignored.
     moved: BTreeSet<Write>,
-    /// How many losses were looked at.
+    /// The number of the ledger's losses that were checked.
     losses: usize,
-    /// The writes that the ledger says are lost, as far as they were looked at.
+    /// The writes that the ledger had reported as lost at the last check.
     lost: BTreeSet<Write>,
 }
 
@@ -38,7 +39,8 @@ impl Books {
         &self.ledger
     }
 
-    /// How many writes are lost: not those that no server had any more, and one got later out of what was still on its way to it.
+    /// Returns the number of lost writes. A write that was still in flight when its last holder lost it, and arrived
+    /// later, does not count.
     pub(crate) fn lost(&self, servers: &[Redis]) -> u64 {
         let back = self
             .lost
@@ -50,8 +52,8 @@ impl Books {
         (self.ledger.counts().lost + moved as u64).saturating_sub((known + back.count()) as u64)
     }
 
-    /// How acknowledged writes stand, a letter each, the latest last: `+` on a replica, `1` on one server alone, `?` in a history that was given
-    /// up, `-` lost. They are the latest, or where others are not on a replica, those from the first such one on.
+    /// Returns one character per acknowledged write, oldest first: `+` replicated, `1` on one server only, `?` in an
+    /// abandoned history, `-` lost. Covers the latest writes, or starts at the first unreplicated one if that is older.
     pub(crate) fn standing(&self, servers: &[Redis]) -> String {
         let mut latest: Vec<(Time, Write)> = self.acknowledged.iter().map(|(write, at)| (*at, *write)).collect();
         latest.sort_unstable();
@@ -71,7 +73,7 @@ impl Books {
         all.into_iter().skip(first).take(STANDING).collect()
     }
 
-    /// The first write that was acknowledged in a history behind that offset, and when it was.
+    /// Returns the earliest acknowledged write after `offset` in history `id`, and the time of its acknowledgement.
     pub(crate) fn oldest_behind(&self, id: ReplicationId, offset: u64) -> Option<(Write, Time)> {
         let behind = self
             .executed
@@ -81,7 +83,8 @@ impl Books {
         acknowledged.min_by_key(|(_, at)| *at)
     }
 
-    /// Takes in what happened to a machine or client; `node` is 0 for a client. Says the first thing that the ledger has wrong.
+    /// Records the facts of one input to a machine or client; `node` is 0 for a client. Returns the ledger's first
+    /// error.
     pub(crate) fn look(&mut self, node: u64, effects: &mut Effects, servers: &[Redis], now: Time) -> Option<Untruth> {
         let facts = &effects.redis;
         let ms = now / MILLISECOND;
@@ -90,7 +93,7 @@ impl Books {
             match fact {
                 Fact::Executed { write, id, offset } => {
                     let before = self.executed.insert(*write, (node, *id, *offset));
-                    // Twice: it went elsewhere with its key.
+                    // A write that is executed twice was migrated with its key.
                     self.moved.extend(before.map(|_| *write));
                 }
                 Fact::Acknowledged(write) => {
@@ -107,7 +110,7 @@ impl Books {
                 _ => {}
             }
         }
-        // Only now does the ledger know all of it.
+        // Check replaced data only after the ledger has seen all facts.
         for fact in facts {
             if let Fact::Replaced(before) = fact {
                 let after = server(servers, node).map(Redis::data);
@@ -123,7 +126,7 @@ impl Books {
         wrong.or(untrue)
     }
 
-    /// A write that was acknowledged is somewhere, or the ledger says that it is lost.
+    /// Checks that an acknowledged write is on some server, or that the ledger reports it as lost.
     fn check_there(&self, write: Write, servers: &[Redis]) -> Option<Untruth> {
         let lost = matches!(self.ledger.status(write), Some(WriteStatus::Lost { .. }));
         if lost || self.moved.contains(&write) || holders(write, servers).next().is_some() {
@@ -156,7 +159,7 @@ impl Books {
         Some((Vec::new(), text))
     }
 
-    /// What the ledger says is lost was acknowledged, and no server has it. Whoever watches is told of it.
+    /// Checks that each newly lost write was acknowledged and is on no server, and emits a `loses` event.
     fn check_losses(&mut self, node: u64, servers: &[Redis], effects: &mut Effects) -> Option<Untruth> {
         let losses = self.ledger.losses();
         if losses.len() == self.losses {
@@ -167,7 +170,7 @@ impl Books {
         self.lost.extend(&new);
         let gone = new.iter().filter(|write| !self.moved.contains(write)).count();
         if gone > 0 {
-            // Of a write that was lost before its client heard that it is done, only the server that took it is known.
+            // If a write was lost before it was acknowledged, blame the server that executed it: no other is known.
             let took = |write| self.executed.get(write).map(|(node, ..)| *node);
             let node = if node == 0 {
                 new.iter().find_map(took).unwrap_or(0)
@@ -202,7 +205,7 @@ pub(crate) fn server(servers: &[Redis], node: u64) -> Option<&Redis> {
     servers.get(usize::try_from(node).ok()?.checked_sub(1)?)
 }
 
-/// The servers that have a write; those that are down had it when they went.
+/// Returns the servers that hold a write. A server that is down counts if it held the write when it stopped.
 fn holders(write: Write, servers: &[Redis]) -> impl Iterator<Item = u64> {
     let holds = servers
         .iter()

@@ -1,4 +1,4 @@
-//! What a server holds: registers, and which writes went into them.
+//! A server's dataset: its keys, and the writes that produced them.
 
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
@@ -11,22 +11,22 @@ use super::{Write, write_name, write_named};
 use quorate::resp::Bytes;
 use quorate::saved;
 
-/// Data is shared while nobody changes it: snapshots and checkpoints cost nothing.
+/// A copy-on-write dataset, which makes snapshots and checkpoints cheap.
 pub(crate) type Shared = Arc<Data>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Data {
     pub(crate) keys: BTreeMap<String, String>,
-    /// All writes that are in it, also those whose value is no more to be seen, and to which key they went.
+    /// The key of every applied write, including writes that were overwritten since.
     pub(crate) writes: BTreeMap<Write, Arc<str>>,
-    /// What guests store, by database.
+    /// The keys of guests, by database number.
     pub(super) tables: BTreeMap<u8, Table>,
 }
 
-/// What replicas are sent for a guest's write, before its [`Stamp`] and the command.
+/// The command that replicates a guest's write. Its arguments are the [`Stamp`] and the original command.
 pub(super) const GUEST_WRITE: &[u8] = b"GUEST";
 
-/// All that a guest's command depends on beside the keys.
+/// The inputs of a guest's command other than the keyspace.
 #[derive(Clone, Copy, serde::Serialize, serde::Deserialize)]
 pub(super) struct Stamp {
     pub(super) write: Write,
@@ -34,11 +34,11 @@ pub(super) struct Stamp {
     pub(super) now_ms: u64,
 }
 
-/// In a snapshot or a dump, what guests store follows this byte, which no text has.
+/// Precedes guest data in a snapshot or dump. This byte never occurs in UTF-8.
 const OF_GUESTS: u8 = 0xff;
 
 impl Data {
-    /// Carries out a guest's command. Says the keys that it changed, too.
+    /// Executes a guest's command. Returns the reply and the changed keys.
     pub(super) fn run(&mut self, stamp: Stamp, resp3: bool, name: &str, args: &[&[u8]]) -> (Answer, Vec<Vec<u8>>) {
         let table = self.tables.entry(stamp.database).or_default();
         let (answer, changed) = Db::new(table, stamp.now_ms.cast_signed(), stamp.write, resp3).run(name, args);
@@ -51,7 +51,7 @@ impl Data {
         (answer, changed)
     }
 
-    /// The same on a replica, of what follows [`GUEST_WRITE`].
+    /// Executes a guest's command on a replica. `words` are the arguments of [`GUEST_WRITE`].
     pub(super) fn repeat<T: AsRef<[u8]>>(&mut self, words: &[T]) {
         if let [stamp, name, args @ ..] = &Vec::from_iter(words.iter().map(AsRef::as_ref))[..]
             && let Ok(stamp) = saved::decode(stamp)
@@ -64,8 +64,8 @@ impl Data {
         self.keys.len() + self.tables.get(&0).map_or(0, Table::len)
     }
 
-    /// Executes `SET` or `APPEND` with a key, a value, and the name of the write; `RESTORE-ASKING` with those of all that are in the value;
-    /// or `DEL` with keys. Says whether there is a key more or less.
+    /// Executes `SET` or `APPEND` (key, value, write name), `RESTORE-ASKING` (key, value, the names of all writes to
+    /// the key) or `DEL` (keys). Returns whether the number of keys changed.
     pub(crate) fn apply<T: AsRef<[u8]>>(&mut self, args: &[T]) -> bool {
         let word = |place: usize| {
             args.get(place)
@@ -100,7 +100,7 @@ impl Data {
         self.len() != before
     }
 
-    /// The keys, in order.
+    /// Returns the keys of the simulated clients in order, then those of guests in database 0.
     pub(crate) fn keys(&self) -> impl Iterator<Item = &[u8]> {
         let of_guests = self.tables.get(&0).into_iter().flat_map(Table::keys);
         self.keys
@@ -114,7 +114,7 @@ impl Data {
             || self.tables.get(&0).is_some_and(|table| table.contains_key(key))
     }
 
-    /// What `RESTORE-ASKING` needs of a key: its value, and the names of the writes that are in it.
+    /// Returns the arguments that `RESTORE-ASKING` needs for a key: its value and the names of its writes.
     pub(crate) fn dump(&self, key: &[u8]) -> (Vec<u8>, String) {
         let entry = self.tables.get(&0).and_then(|table| table.get(key));
         let key = &*String::from_utf8_lossy(key);
@@ -131,7 +131,7 @@ impl Data {
         self.keys.get(key).map_or("", String::as_str)
     }
 
-    /// A snapshot of it.
+    /// Serializes the dataset as a snapshot.
     pub(crate) fn encode(&self) -> Vec<u8> {
         if self
             .writes
@@ -174,7 +174,7 @@ impl Data {
 
 const WRITES: [&[u8]; 4] = [b"SET", b"APPEND", b"DEL", b"RESTORE-ASKING"];
 
-/// Whether a command changes data.
+/// Returns whether a command of a simulated client changes data.
 pub(crate) fn is_write(argv: &[Bytes]) -> bool {
     argv.first()
         .is_some_and(|name| WRITES.iter().any(|write| name.eq_ignore_ascii_case(write)))

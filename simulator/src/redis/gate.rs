@@ -1,4 +1,4 @@
-//! Whether a node of a cluster serves commands, or sends their client elsewhere.
+//! Decides whether a cluster node serves a command or redirects the client.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -9,10 +9,10 @@ use quorate::resp::Bytes;
 
 use super::Data;
 
-/// The node of a server that is in a cluster.
+/// The cluster state that a server consults before it serves a guest.
 pub(crate) struct Gate<'a> {
     pub(crate) node: &'a mut Node,
-    /// Whether writes wait for a manual failover.
+    /// Whether writes are paused for a manual failover.
     pub(crate) paused: bool,
     pub(crate) allow_reads_when_down: bool,
 }
@@ -29,7 +29,8 @@ impl Gate<'_> {
     }
 }
 
-/// Judges commands that are done as one. `asked` has what does not follow from their keys.
+/// Checks that the node may serve `commands` as one unit, or returns the error reply. `asked` supplies the fields that
+/// do not depend on the keys.
 pub(crate) fn judge(node: &Node, data: &Data, commands: &[&[Bytes]], asked: Asked) -> Result<(), String> {
     let keys = commands.iter().flat_map(|argv| {
         keys_of(argv)

@@ -1,5 +1,5 @@
-//! What worlds have in common whose machines are `redis-server`s: the server, what is said over connections, and the books of what
-//! clients were promised.
+//! The parts that Sentinel and Cluster worlds share: the simulated `redis-server`, the messages on its connections, and
+//! the tracking of acknowledged writes.
 
 mod books;
 mod data;
@@ -31,59 +31,59 @@ pub(crate) use server::{Redis, Settings, role_name};
 pub(crate) use whole::{Asker, Either, Whole};
 pub(crate) use workload::Workload;
 
-/// A client's write: the client's number and that of its operation.
+/// The ID of a write: the client's number and the operation's serial number.
 pub(crate) type Write = u64;
 
-/// What invariants look at.
+/// An observation about servers and their clients, for the invariant checkers.
 #[derive(Clone, Debug)]
 pub(crate) enum Fact {
-    /// A server executed a client's write: in that history, up to that offset.
+    /// A server executed a client's write, which ends at `offset` in history `id`.
     Executed {
         write: Write,
         id: ReplicationId,
         offset: u64,
     },
-    /// A client was told that its write is done.
+    /// A client received the acknowledgement of its write.
     Acknowledged(Write),
-    /// A guest's command changed something.
+    /// A guest's command changed data.
     GuestWrote(Write),
-    /// A server's data was another before.
+    /// A server's dataset was replaced. Holds the previous one.
     Replaced(data::Shared),
-    /// A server's data is that of this history now.
+    /// A server's current replication ID and offset.
     At(History),
-    /// A server's history has another name.
+    /// A server's replication ID changed.
     Changed(History, HistoryCause),
     /// A server lost its data.
     Gone,
-    /// A server deleted keys with these writes in them.
+    /// A server deleted the keys of these writes.
     Dropped(Vec<Write>),
-    /// A server heard of one of its replicas.
+    /// A server heard from the replica on this connection.
     Heard(u64),
     /// A server's clock ticked.
     Ticked,
-    /// A server takes no notice of what it heard before: it started, or is something else.
+    /// A server started or changed its role, which discards when it last heard from each replica.
     Forgot,
-    /// A server was told what cannot be.
+    /// A server received an invalid input, or reached an invalid state.
     Broken(String),
 }
 
-// ---- who is where
+// ---- addresses and clocks
 
 pub(crate) const SERVER_PORT: u16 = 6_379;
-/// What the clocks of all machines read when the world begins, in milliseconds of Unix time.
+/// The Unix time in milliseconds at which every world starts.
 const BEGINNING_MS: i64 = 1_700_000_000_000;
 
-/// The host that a machine is on.
+/// Returns a machine's IP address.
 pub(crate) fn host(node: u64) -> String {
     format!("10.0.{}.{}", node / 256, node % 256)
 }
 
-/// The name that resolves to a machine's host.
+/// Returns the host name that resolves to a machine's IP address.
 pub(crate) fn host_name(node: u64) -> String {
     format!("node-{node}")
 }
 
-/// The machine on a host, given by its address or its name.
+/// Returns the machine with the given IP address or host name.
 pub(crate) fn node_at(host: &str) -> Option<u64> {
     if let Some(node) = host.strip_prefix("node-") {
         return node.parse().ok();
@@ -93,7 +93,7 @@ pub(crate) fn node_at(host: &str) -> Option<u64> {
     high.checked_mul(256)?.checked_add(low)
 }
 
-/// The host of whoever opens a connection.
+/// Returns the IP address of a machine or client.
 pub(crate) fn host_of(address: Address) -> String {
     match address {
         Address::Node(node) => host(node),
@@ -101,7 +101,7 @@ pub(crate) fn host_of(address: Address) -> String {
     }
 }
 
-/// The run id of a machine, in one of its lives if it has another in each.
+/// Returns a machine's run ID. `life` numbers its starts, and is constant if the ID survives restarts.
 pub(crate) fn run_id(node: u64, life: u64) -> String {
     let hash = crate::hash::hash(format!("{node} {life}").as_bytes());
     format!(
@@ -110,7 +110,7 @@ pub(crate) fn run_id(node: u64, life: u64) -> String {
     )
 }
 
-/// What a clock reads that is ahead by so much.
+/// Returns the Unix time in milliseconds on a clock that is `ahead_ms` ahead.
 pub(crate) fn clock_ms(now: Time, ahead_ms: i64) -> i64 {
     BEGINNING_MS
         .saturating_add((now / 1_000).cast_signed())
@@ -159,7 +159,7 @@ pub(crate) fn send(to: Address, connection: u64, body: Body, effects: &mut Effec
     effects.sends.push((to, crate::payload::Payload::Redis(payload)));
 }
 
-/// The name of the `nth` command of a guest's connection, from 1 on. Both ends count.
+/// Returns the write ID of the `nth` command on a guest's connection, counted from 1. Both ends count the commands.
 pub(crate) fn guest_write(connection: u64, nth: u64) -> Write {
     write_of(1_000 + u64::from(connection as u32), nth)
 }

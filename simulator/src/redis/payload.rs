@@ -1,4 +1,4 @@
-//! What servers, sentinels and clients say to each other over connections.
+//! The messages that servers, sentinels and clients exchange over connections.
 
 use alloc::boxed::Box;
 use alloc::string::{String, ToString};
@@ -12,7 +12,8 @@ use quorate::resp::{Bytes, Value};
 use crate::cluster::news::News;
 use crate::payload::MessageKind;
 
-/// Numbers from 128 on are of worlds of servers. Those of commands are even, and the one behind is that of the reply.
+/// The names of the Redis message kinds, which are numbered from 128. A command has an even number, and its reply the
+/// next one.
 const NAMES: [&str; 35] = [
     "Connect",
     "Accept",
@@ -81,10 +82,10 @@ const VOTE: MessageKind = MessageKind(FIRST + 32);
 const UPDATE: MessageKind = MessageKind(FIRST + 33);
 const TAKEOVER: MessageKind = MessageKind(FIRST + 34);
 
-/// Something that goes over a connection.
+/// A message on a connection.
 #[derive(Clone, Debug)]
 pub(crate) struct Payload {
-    /// Which connection. No two have the same number.
+    /// The connection's number, unique in the world.
     pub(crate) connection: u64,
     kind: MessageKind,
     pub(crate) body: Body,
@@ -92,26 +93,26 @@ pub(crate) struct Payload {
 
 #[derive(Clone, Debug)]
 pub(crate) enum Body {
-    /// Somebody wants to speak.
+    /// A request to open a connection.
     Connect,
-    /// And may.
+    /// The connection was accepted.
     Accept,
-    /// The end: by whoever was there, or by the host if nobody is.
+    /// The connection was closed by the peer, or reset by its host if the peer is down.
     Close,
     Command(Vec<Bytes>),
-    /// The answer to a command of that kind, or a message out of turn.
+    /// The reply to a command of this kind, or a push message.
     Reply(MessageKind, Value),
-    /// A message that a server gives to all who have subscribed.
+    /// A Pub/Sub message, shared by all subscribers.
     Message(Arc<Value>),
-    /// Bytes of replication.
+    /// Bytes on a replication link.
     Stream(Vec<u8>),
-    /// A node of a cluster wants to speak to another.
+    /// A request to open a cluster bus connection.
     ConnectBus,
-    /// What it says; and, for invariants, of whom it had heard when.
+    /// A cluster bus message. For the invariants, it also carries when the sender last heard of each node.
     Bus(Box<Message>, News),
 }
 
-/// What kind of command it is.
+/// Returns the message kind of a command.
 pub(crate) fn kind_of(argv: &[Bytes]) -> MessageKind {
     let is = |place: usize, word: &str| {
         argv.get(place)
@@ -178,13 +179,13 @@ impl Payload {
         self.kind
     }
 
-    /// A host says so in place of a machine that is not there.
+    /// Returns the reset that a host sends back if the recipient is down.
     pub(crate) fn reset(&self) -> Option<Self> {
         (!matches!(self.body, Body::Close)).then(|| Self::new(self.connection, Body::Close))
     }
 }
 
-/// The most characters of a text that is shown.
+/// The most characters of a message that are displayed.
 const SHOWN: usize = 120;
 
 impl fmt::Display for Payload {
@@ -214,7 +215,7 @@ impl fmt::Display for Payload {
     }
 }
 
-/// What a node says of itself, and whom it speaks of as gone.
+/// Describes a bus message: the sender's epochs, and the nodes that it reports as failing.
 fn on_bus(message: &Message) -> String {
     let header = &message.header;
     let mut text = alloc::format!("epoch {}, config epoch {}", header.current_epoch, header.config_epoch);
@@ -234,7 +235,7 @@ fn on_bus(message: &Message) -> String {
     text
 }
 
-/// The first line of what is sent, and how many bytes there are.
+/// Describes replication bytes by their first textual line and their length.
 fn stream(bytes: &[u8]) -> String {
     let printable = |byte: &&u8| (b' '..=b'~').contains(*byte);
     let words = bytes.split(|byte| b"\r\n".contains(byte));

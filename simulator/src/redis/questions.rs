@@ -1,4 +1,4 @@
-//! What can be asked about servers, whatever watches over them.
+//! The questions about servers that Sentinel and Cluster worlds share.
 
 use alloc::string::{String, ToString};
 
@@ -6,7 +6,7 @@ use super::{Books, Redis, role_name, server, write_of};
 use crate::operation::{Fate, Operation};
 use crate::predicate::or_none;
 
-/// Answers a question about a server, or about what clients were promised.
+/// Answers a question about a server or about acknowledged writes.
 pub(crate) fn answer(servers: &[Redis], books: &Books, words: &[&str]) -> Option<String> {
     let counts = || books.ledger().counts();
     let known = |node: &str| server(servers, node.parse().ok()?);
@@ -42,7 +42,8 @@ pub(crate) fn answer(servers: &[Redis], books: &Books, words: &[&str]) -> Option
     })
 }
 
-/// How many writes some server has, or had when it went down, of which clients were told that they are not done.
+/// Returns the number of writes that were reported as refused although a server holds them, or held them when it
+/// stopped.
 pub(crate) fn undone(servers: &[Redis], history: &[Operation]) -> String {
     let refused = history.iter().filter(|operation| operation.fate == Fate::Refused);
     let writes = refused.map(|operation| write_of(operation.client, operation.serial));

@@ -1,4 +1,4 @@
-//! What is shown of servers.
+//! Views of simulated Redis servers.
 
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
@@ -9,67 +9,68 @@ use quorate::replication::{Ledger, WriteStatus};
 use super::{Redis, role_name, write_name};
 use crate::time::Time;
 
-/// A server.
+/// The state of a simulated Redis server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct ServerView {
-    /// The name of its group.
+    /// The server's group: the monitored master's name, such as `m1`, or in a cluster the master's node number.
     pub group: String,
-    /// `master`, `slave`, or `down`.
+    /// The role: `master`, `slave`, or `down` if the server is not running.
     pub role: &'static str,
-    /// What its clock reads, in milliseconds.
+    /// The server's clock, in milliseconds of Unix time.
     pub clock_ms: u64,
-    /// The machine that it follows; none for a master.
+    /// The node number of the server's master; none if it is a master.
     pub follows: Option<u64>,
-    /// How far it is with following: `none`, `connect`, `connecting`, `handshake`, `sync`, `connected`.
+    /// The state of the link to the master: `none`, `connect`, `connecting`, `handshake`, `sync` or `connected`.
     pub link: &'static str,
-    /// The id of the history that its data is of; empty while it is down.
+    /// The replication ID (`master_replid`); empty while the server is down.
     pub history: String,
-    /// How many bytes of that history are behind its data.
+    /// The replication offset in bytes (`master_repl_offset`).
     pub offset: u64,
-    /// The id of the history that its own grew out of, and up to which offset.
+    /// The previous replication ID and the first offset at which the histories differ (`master_replid2`,
+    /// `second_repl_offset`).
     pub second: Option<(String, u64)>,
-    /// Its replicas, as it knows them.
+    /// The replicas connected to this server.
     pub replicas: Vec<ReplicaView>,
-    /// How many of them count for `min-replicas-to-write`.
+    /// The number of replicas that count toward `min-replicas-to-write`.
     pub good_replicas: u64,
-    /// `replica-priority`.
+    /// The server's `replica-priority`.
     pub priority: u64,
-    /// How many connections it serves.
+    /// The number of inbound connections.
     pub connections: usize,
-    /// Its registers.
+    /// The keys and values that the simulated clients wrote.
     pub values: BTreeMap<String, String>,
-    /// Clients' writes that it has, by client, the latest of each last: at most 64 of them.
+    /// The client writes in the dataset, sorted by client and then by age, oldest first. Only the last 64 are listed.
     pub writes: Vec<WrittenView>,
-    /// How many clients' writes it has.
+    /// The total number of client writes in the dataset.
     pub write_count: usize,
-    /// How many writes it refused for want of replicas.
+    /// The number of writes refused because of `min-replicas-to-write`.
     pub refused: u64,
 }
 
-/// What a server knows of one of its replicas.
+/// A replica, as its master sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct ReplicaView {
-    /// Its host.
+    /// The replica's IP address or announced host name.
     pub host: String,
-    /// `handshake`, `wait_bgsave`, `send_bulk` or `online`.
+    /// The synchronization state: `handshake`, `wait_bgsave`, `send_bulk` or `online`.
     pub state: &'static str,
-    /// How much of the history it has said that it has.
+    /// The replication offset that the replica has acknowledged, in bytes.
     pub offset: u64,
 }
 
-/// A client's write that a server has.
+/// A client write in a server's dataset.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct WrittenView {
-    /// Which: `c1#5`.
+    /// The name of the write: `c1#5` is operation 5 of client 1.
     pub write: String,
-    /// How it stands: `unacknowledged`, `replicated`, `one-copy`, `forked` or `lost`.
+    /// The durability status: `unacknowledged`, `replicated`, `one-copy`, `forked` or `lost`.
     pub status: &'static str,
 }
 
-/// The most writes that are shown of a server.
+/// The most writes that a view lists.
 const SHOWN: usize = 64;
 
 impl Redis {

@@ -1,4 +1,4 @@
-//! Whole clients, as [`quorate::client::Client`] is one: what they are told of connections and clocks is the world's, all else they decide.
+//! Runs the real [`quorate::client::Client`] in a world (`client whole`). The world supplies only connections and time.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -18,24 +18,24 @@ use crate::scene::Here;
 use crate::time::{MILLISECOND, Time};
 use crate::view::ClientView;
 
-/// A client of a world of servers, whatever machines it is made of.
+/// A simulated Redis client, whichever machines it is built from.
 pub(crate) trait Asker {
-    /// Whether an operation has no answer yet.
+    /// Returns whether an operation is pending.
     fn is_waiting(&self) -> bool;
-    /// It asks for nothing more of itself.
+    /// Stops generating operations.
     fn stop(&mut self);
-    /// None for one that neither asks of itself nor ever asked.
+    /// Returns `None` for a client that generates no operations and has never run one.
     fn view(&self, history: &[Operation]) -> Option<ClientView>;
     fn begin(&mut self, here: Here<'_>, effects: &mut Effects);
-    /// Asks for something, of that machine if one is named.
+    /// Starts an operation, on `node` if one is given.
     fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects);
-    /// Says whether it was to be woken by that.
+    /// Handles a timer. Returns false if `token` is stale.
     fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool;
-    /// A message arrives.
+    /// Handles an incoming message.
     fn answer(&mut self, payload: Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects);
 }
 
-/// A client of the parts that worlds had first, or a whole one.
+/// A client built on a router or a discovery (`client parts`), or the real client (`client whole`).
 #[derive(Clone, Debug)]
 pub(crate) enum Either<P> {
     Parts(P),
@@ -81,7 +81,7 @@ impl<P: Asker> Asker for Either<P> {
     }
 }
 
-/// Who opened a connection: the client itself, or the one that speaks with a machine which a script named; and what it is called there.
+/// The local end of a connection: the key of its client in `clients`, and that client's link ID.
 type End = (Option<u64>, u64);
 
 #[derive(Clone, Debug)]
@@ -94,15 +94,15 @@ struct Opened {
 pub(crate) struct Whole {
     workload: Workload,
     config: client::Config,
-    /// The client, and under their numbers those of single machines.
+    /// The main client under `None`, and one client for each node that a script addressed directly.
     clients: BTreeMap<Option<u64>, client::Client>,
     opened: BTreeMap<u64, Opened>,
     numbers: Numbers,
     target: u64,
-    /// How often something was sent since the last operation began.
+    /// The number of sends since the last operation started.
     attempts: u64,
     token: u64,
-    /// When it was to be woken.
+    /// The time of the scheduled wake-up.
     wakes: Option<Time>,
 }
 
@@ -128,13 +128,13 @@ impl Whole {
         }
     }
 
-    /// The machine that it takes for the one that serves a slot of a cluster.
+    /// Returns the owner of a hash slot according to the client's map.
     pub(crate) fn owner(&self, slot: u16) -> Option<u64> {
         let map = self.clients.get(&None)?.map()?;
         node_at(&map.node_for_slot(slot)?.address.as_ref()?.host)
     }
 
-    /// How often its last operation was sent.
+    /// Returns the number of times that the last operation was sent.
     pub(crate) fn attempts(&self) -> u64 {
         self.attempts
     }
@@ -158,7 +158,7 @@ impl Whole {
         let now = here.now / MILLISECOND;
         let taken = match argv.len() {
             2 => client.submit(&argv, now),
-            // With the name of a write it is a command that no table has.
+            // The write's name is an extra argument, so the command table cannot find the key.
             _ => client.submit_for(&key, &argv, now),
         };
         if taken.is_err() {
@@ -166,7 +166,7 @@ impl Whole {
         }
     }
 
-    /// Does what the clients say, and says when to look again.
+    /// Processes the outputs of the clients and schedules the next wake-up.
     fn go_on(&mut self, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         let now = here.now / MILLISECOND;
         let mut over = Vec::new();
@@ -281,7 +281,7 @@ impl Asker for Whole {
         let Some(client) = self.clients.get_mut(&which) else {
             return;
         };
-        // What it has given up meanwhile it takes no news of.
+        // The client rejects input for a link that it has abandoned meanwhile.
         let _ = match payload.body {
             Body::Accept => client.connected(link, now),
             Body::Close => {
@@ -298,7 +298,7 @@ impl Asker for Whole {
 
 fn written(value: &Value) -> Vec<u8> {
     let mut encoder = Encoder::new(Protocol::Resp3);
-    // What servers of a world say can be written.
+    // Replies of simulated servers can always be encoded.
     let _ = encoder.value(value);
     encoder.take()
 }

@@ -1,4 +1,4 @@
-//! What a client asks for: operations of its own, or those that a script names, one at a time. How they get to a server is the client's.
+//! A client's operations, generated or scripted, one at a time. Sending them to a server is the client's job.
 
 use alloc::format;
 use alloc::string::String;
@@ -16,7 +16,7 @@ use crate::scene::Here;
 use crate::time::Time;
 use crate::view::ClientView;
 
-/// The operation that has no answer yet.
+/// The operation in progress.
 #[derive(Clone, Debug)]
 struct Pending {
     place: usize,
@@ -28,11 +28,11 @@ struct Pending {
 pub(crate) struct Workload {
     client: u64,
     random: Random,
-    /// Whether the client asks of itself, all the time.
+    /// Whether the client generates operations continuously.
     busy: bool,
     serial: u64,
     pending: Option<Pending>,
-    /// When it asks next of itself.
+    /// The time of the next generated operation.
     next: Option<Time>,
 }
 
@@ -60,30 +60,30 @@ impl Workload {
         self.next
     }
 
-    /// The name of the latest write.
+    /// Returns the write ID of the latest operation.
     pub(crate) fn write(&self) -> u64 {
         write_of(self.client, self.serial)
     }
 
-    /// The key that is asked for.
+    /// Returns the key of the pending operation.
     pub(crate) fn key(&self) -> &str {
         self.pending.as_ref().map_or("", |pending| pending.op.key())
     }
 
-    /// It asks for nothing more of itself.
+    /// Stops generating operations.
     pub(crate) fn stop(&mut self) {
         self.busy = false;
         self.next = None;
     }
 
-    /// Chooses when it asks next.
+    /// Schedules the next operation after a random think time.
     pub(crate) fn think(&mut self, here: Here<'_>) {
         if self.busy {
             self.next = Some(here.now + 1 + self.random.below(here.config.think));
         }
     }
 
-    /// The operation whose time has come, if there is one.
+    /// Generates the next operation, if it is due.
     pub(crate) fn due(&mut self, here: Here<'_>) -> Option<Op> {
         if self.next.is_none_or(|next| next > here.now) || self.is_waiting() {
             return None;
@@ -99,7 +99,8 @@ impl Workload {
         })
     }
 
-    /// An operation begins. Its command has the name of its write with it, which no real server would take: so it is known where it is.
+    /// Starts an operation and returns its command. A write carries its name as an extra argument, which real Redis
+    /// would reject, so that it can be tracked across servers.
     pub(crate) fn begin(
         &mut self,
         op: Op,
@@ -139,7 +140,7 @@ impl Workload {
         argv
     }
 
-    /// What a server's reply means for the operation.
+    /// Returns the outcome that a reply gives the pending operation.
     pub(crate) fn fate(&self, reply: &Value) -> Fate {
         match reply {
             Value::SimpleError(_) | Value::BulkError(_) => Fate::Refused,
@@ -150,7 +151,7 @@ impl Workload {
         }
     }
 
-    /// The operation is over, if there is one.
+    /// Completes the pending operation, if there is one.
     pub(crate) fn end(&mut self, fate: Fate, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         let Some(pending) = self.pending.take() else {
             return;
@@ -175,7 +176,7 @@ impl Workload {
         self.think(here);
     }
 
-    /// None for a client that neither asks of itself nor ever asked.
+    /// Returns `None` for a client that generates no operations and has never run one.
     pub(crate) fn view(&self, target: u64, attempts: u64, history: &[Operation]) -> Option<ClientView> {
         let mut latest = history.iter().rev();
         let last = latest.find(|operation| operation.client == self.client).cloned();

@@ -1,4 +1,4 @@
-//! The disk of `driver worst`: it delays and loses all that the contract of `Persist` allows.
+//! The disk of `driver worst`: it delays and loses every write that the contract of `Persist` allows it to.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,7 +13,7 @@ const MAX_CRASHES: u8 = 3;
 #[derive(Clone, Debug)]
 pub(crate) struct WorstDisk {
     random: Random,
-    /// The tickets of finished writes that the machine has not been told of.
+    /// The tickets of finished writes that have not been reported to the machine.
     unreported: Vec<u64>,
     /// One of the files written without `fsync` since the last synced one. A crash may leave it on the disk.
     unsynced: Option<String>,

@@ -1,4 +1,4 @@
-//! What can be done to a world of etcd from outside.
+//! Actions on an etcd world.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -11,36 +11,36 @@ use crate::action::{Action, Deed};
 use crate::network::Address;
 use crate::raft::action::RaftAction;
 
-/// What can be done to a world of etcd. As text, in scripts, beside what can be done to members of a Raft group:
+/// An action on an etcd world. Scripts can use the actions on Raft members, and these:
 ///
-/// | text | what it does |
+/// | text | effect |
 /// |---|---|
-/// | `txn c1 a=1 b=2 -c` | a client writes `a` and `b` and deletes `c`, as one |
-/// | `txn c1 a=2 if a@5` | the same, if `a` was changed last in revision 5; `a@0`: if it is not there |
-/// | `txn c1 a=1 guarded` | the same, if the client still has the lock, or leads |
-/// | `compact c1 20` | a client has history forgotten up to a revision |
-/// | `lock c2`, `unlock c2` | a client queues for the lock, or gives it back |
-/// | `campaign c2 n2`, `resign c2` | a client stands for election and says `n2`, or leads no more |
-/// | `sleep c2`, `wake c2` | a client stands still, and takes everything in when it goes on |
-/// | `revoke c1 c2` | a client, as an operator would, has etcd end the lease of another's session |
-/// | `kill c2`, `start c2` | a client's process ends, and says nothing; or another begins |
+/// | `txn c1 a=1 b=2 -c` | the client writes `a` and `b` and deletes `c` in one transaction |
+/// | `txn c1 a=2 if a@5` | the same, if the mod revision of `a` is 5; `a@0` requires that `a` does not exist |
+/// | `txn c1 a=1 guarded` | the same, if the client still holds the lock or is the leader |
+/// | `compact c1 20` | the client compacts the history up to a revision |
+/// | `lock c2`, `unlock c2` | the client queues for the lock, or releases it |
+/// | `campaign c2 n2`, `resign c2` | the client campaigns in the election with the value `n2`, or resigns |
+/// | `sleep c2`, `wake c2` | pauses the client, or resumes it and delivers its backlog |
+/// | `revoke c1 c2` | `c1` revokes the lease of the session of `c2`, as an operator would |
+/// | `kill c2`, `start c2` | ends the client's process without notice, or starts a new one |
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum RevisionAction {
-    /// What can be done to a member of a Raft group.
+    /// A Raft action on an etcd member.
     Member(RaftAction),
-    /// What a client does, or what is done to it.
+    /// An action by or on the client with this number.
     Client(u64, ClientAction),
 }
 
-/// What a client of etcd does, or what is done to it.
+/// An action by or on a simulated etcd client. [`RevisionAction`] lists the script syntax.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "the table above says what each does")]
+#[allow(missing_docs, reason = "the table above describes each variant")]
 pub enum ClientAction {
     Txn {
         changes: Vec<Change>,
-        /// Keys, and in which revisions they must have been changed last.
+        /// The conditions: each key with its required mod revision.
         conditions: Vec<(String, i64)>,
         guarded: bool,
     },
@@ -56,9 +56,9 @@ pub enum ClientAction {
     Start,
 }
 
-/// A change of one key.
+/// A put or delete of one key in a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[allow(missing_docs, reason = "each is what it is called")]
+#[allow(missing_docs, reason = "the names are self-explanatory")]
 pub enum Change {
     Put { key: String, value: String },
     Delete { key: String },
@@ -92,7 +92,7 @@ impl Change {
 }
 
 impl RevisionAction {
-    /// None if no action of this kind begins so.
+    /// Parses an action. Returns `None` if the words are not an etcd or Raft action.
     pub(crate) fn parse(words: &[&str]) -> Option<Result<Self, String>> {
         let client = |word: &str| match Address::parse(word) {
             Some(Address::Client(client)) => Ok(client),
@@ -115,7 +115,7 @@ impl RevisionAction {
         Some(client(who).and_then(|who| Ok(Self::Client(who, action?))))
     }
 
-    /// Who does it, or to whom it is done.
+    /// Returns the member or client that the action concerns.
     pub(crate) fn address(&self) -> Address {
         match self {
             Self::Member(action) => Address::Node(action.node()),
@@ -124,7 +124,7 @@ impl RevisionAction {
     }
 }
 
-/// Actions that need nothing more than a client.
+/// The actions whose only argument is a client.
 const SIMPLE: [(&str, ClientAction); 7] = [
     ("lock", ClientAction::Lock),
     ("unlock", ClientAction::Unlock),

@@ -1,4 +1,4 @@
-//! The settings of a world of etcd.
+//! The settings of an etcd world.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,41 +11,42 @@ use crate::raft::config::RaftConfig;
 use crate::settings::{number, settings, share, switch, time};
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// A rule of members or clients of etcd that can be broken, to see which invariant it keeps.
+/// A safety rule of etcd members or clients that can be broken on purpose, to show which invariant depends on it.
 #[cfg(feature = "broken-rules")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BrokenRevision {
-    /// A leader ends leases by its own clock, and has nobody else do it.
+    /// A leader revokes expired leases locally, without replicating the revocation.
     EndAlone,
-    /// A leader keeps leases alive without asking whether it still leads.
+    /// A leader renews leases without confirming its leadership with a quorum.
     RenewAlone,
-    /// News are lost within a stream.
+    /// A member drops some responses of a watch stream.
     LoseNews,
-    /// The changes of one revision come in two parts, and each looks whole.
+    /// A member splits the events of one revision into two responses that each look complete.
     SplitNews,
-    /// A watch begins behind where it should.
+    /// A watch starts after its requested revision.
     LateStart,
-    /// A member says that a watch is further than it is.
+    /// A progress notification reports a revision that the watch has not reached.
     EarlyProgress,
-    /// A client is told everything twice.
+    /// A client receives every watch event twice.
     TellTwice,
-    /// A client is told of a revision after the next one.
+    /// A client receives some revisions after their successors.
     TellBackwards,
-    /// All clients use one lease.
+    /// All clients share one lease.
     ShareLease,
-    /// Clients delete their keys in queues on no condition, so that a late repeat deletes the next one.
+    /// Clients delete their lock and election keys unconditionally, so a late retry deletes the key of their next
+    /// attempt.
     DeleteBlindly,
-    /// Who waits in a queue hears nothing of its watch, nor of the time.
+    /// A mutex or election receives neither watch responses nor ticks.
     DeafLocks,
-    /// Keys in queues live by no lease.
+    /// Lock and election keys are not attached to a lease.
     KeysWithoutLease,
-    /// A client gives up its session as soon as it is refused to keep it alive.
+    /// A client abandons its session as soon as a keep-alive is refused.
     EndAtRefusal,
 }
 
 #[cfg(feature = "broken-rules")]
 impl BrokenRevision {
-    /// All of them, by name.
+    /// All rules, with their names in scripts.
     pub const ALL: [(&'static str, Self); 13] = [
         ("end-alone", Self::EndAlone),
         ("renew-alone", Self::RenewAlone),
@@ -64,28 +65,30 @@ impl BrokenRevision {
 }
 
 settings! {
-    /// The settings of a world of etcd: those of its Raft group, and these. [`RevisionConfig::default`] gives five members, as etcd sets them up.
+    /// The settings of an etcd world, including those of its Raft group. [`RevisionConfig::default`] gives five members
+    /// with etcd's defaults.
     ///
-    /// Clients are numbered: first those that write and read of themselves (`clients`), then the consumers, then the watchers, then the candidates,
-    /// then those who do what they are told.
+    /// Clients are numbered in this order: those that generate reads and writes (`clients`), consumers, watchers,
+    /// candidates, and clients that only run scripted actions.
     ///
-    /// Of themselves members are kinder than real ones, and nobody looks at what clients promise: [`RevisionExtras`] has the settings for that.
+    /// By default, members behave better than real ones, and the guarantees of clients are not checked.
+    /// [`RevisionExtras`] has the settings for both.
     RevisionConfig {
-        /// How many clients queue for a lock, each by a session of its own: 0 to 16.
+        /// The number of clients that compete for a lock, each with its own session: 0 to 16.
         "consumers" consumers: u64, number = 0;
-        /// How many clients watch all keys: 0 to 16.
+        /// The number of clients that watch all keys: 0 to 16.
         "watchers" watchers: u64, number = 0;
-        /// How long leases last that are not kept alive: whole seconds, from 2 on.
+        /// The TTL of session leases: whole seconds, at least 2.
         "ttl" ttl: Time, time = 10 * SECOND;
-        /// How long before that a client thinks its lease lost.
+        /// How long before the end of the TTL a client considers its lease lost.
         "margin" margin: Time, time = SECOND;
-        /// How often whoever holds the lock writes its token to `work`; `0s` is never.
+        /// The interval at which the lock holder writes its fencing token to the key `work`; `0s` disables the writes.
         "work-every" work_every: Time, time = 500 * MILLISECOND;
-        /// Whether it writes on the condition that it still has the lock.
+        /// Whether the lock holder's writes are conditional on still holding the lock.
         "guard" guard: bool, switch = true;
-        /// How long a consumer keeps the lock, on average; `0s` is for as long as it can.
+        /// The average time for which a consumer holds the lock; `0s` means as long as it can.
         "hold" hold: Time, time = 0;
-        /// How many revisions the leader keeps when it forgets history, once a second; 0 for all.
+        /// The number of revisions that the leader keeps when it compacts, once a second; 0 disables compaction.
         "retention" retention: u64, number = 0;
     }
     and {
@@ -97,52 +100,55 @@ settings! {
             check_quorum: true,
             ..RaftConfig::default()
         };
-        /// The rules that are broken, beside those of Raft. None of them.
+        /// The etcd rules to break; Raft's are set in `raft`. Empty by default.
         #[cfg(feature = "broken-rules")]
         broken: Vec<BrokenRevision> = Vec::new();
     }
 }
 
 settings! {
-    /// More settings of a world of etcd: members that are as unkind as real ones, and what is looked at of clients. [`Config::set`] sets them by name like
-    /// any other.
+    /// Additional settings of an etcd world: faults that real members have, and checks of the clients' guarantees.
+    /// [`Config::set`] sets them by name, like any other setting.
     #[non_exhaustive]
     RevisionExtras {
-        /// How many clients stand for election, each by a session of its own, and lead as long as consumers keep the lock: 0 to 16.
+        /// The number of clients that campaign in an election, each with its own session: 0 to 16. The setting `hold`
+        /// limits their time as leader.
         "candidates" candidates: u64, number = 0;
-        /// Whether watches ask to be ended when their member has long known of no leader, by the metadata `hasleader` (`WithRequireLeader` of
-        /// etcd's client). One that does not ask stays, and is told nothing.
+        /// Whether watches send the metadata `hasleader` (`WithRequireLeader` in etcd's client), so that a member that
+        /// stays leaderless cancels them. Without it, such a watch stays open and receives no events.
         "hasleader" hasleader: bool, switch = true;
-        /// Whether members refuse as etcd's do. While nobody leads they take no watch that asks for a leader, refuse to keep leases alive, and keep
-        /// all else for a while; a new leader ends what was being read. Off, they say at once that nobody leads.
+        /// Whether members refuse requests as etcd does. Without a leader, they reject keep-alives and `hasleader`
+        /// watches, and hold other requests for a while; a new leader fails pending reads. If off, they reply at once
+        /// that there is no leader.
         "refusals" refusals: bool, switch = false;
-        /// How many requests wait in their member for up to three seconds while later ones pass, and are then carried out, whether or not their
-        /// client has given up on them and sent them again.
+        /// The share of requests, in parts per million, that a member delays by up to three seconds while later ones
+        /// pass. They are executed even if the client has timed out and retried.
         "late" late: u64, share = 0;
-        /// How many news of a watch wait in their member for its next tick. More than none, and answers to progress requests do not wait for them, as in
-        /// etcd before 3.4.25 and 3.5.8 (etcd-io/etcd#15220).
+        /// The share of watch responses, in parts per million, that a member delays until its next tick. Above 0,
+        /// progress notifications overtake them, as in etcd before 3.4.25 and 3.5.8 (etcd-io/etcd#15220).
         "overtaking" overtaking: u64, share = 0;
-        /// After how long without news a watcher asks how far it is.
+        /// The time without a watch response after which a watcher requests a progress notification.
         "progress-every" progress_every: Time, time = SECOND;
-        /// Whether the driver of a watch looks by itself whether that stands, and gives it up after three seconds of silence. Off, it is for the
-        /// clients' machines to do.
+        /// Whether the driver probes silent watches and abandons them after three seconds. If off, the client machines
+        /// must detect dead watches.
         "probing" probing: bool, switch = true;
-        /// Whether locks and candidates have sessions of their own, which they take and end with their places in the queue; off, they live by the one
-        /// session of their client, and it tells them when that ends.
+        /// Whether each lock or election owns a session, which lasts as long as its key in the queue. If off, they use
+        /// their client's session, and the client notifies them when it ends.
         "own-session" own_session: bool, switch = false;
-        /// How late the timers of a client that wakes up may be: it reads its sockets first.
+        /// The longest delay of a resumed client's timers. The client reads its sockets first.
         "drowsy" drowsy: Time, time = 0;
-        /// How long after `stop-clients` everybody who waits was served, every watcher was told all, and no key is left in a queue. From then on who
-        /// holds a lock or leads gives it back, and ends its session. `0s` is never; else it is also looked at whether who holds has a key, and whether
-        /// sessions last as long as their leases.
+        /// The time after `stop-clients` by which every waiter must be served, every watcher must have all events, and
+        /// all queues must be empty. After `stop-clients`, each holder or leader releases and closes its session. Also
+        /// checks that holders have a key and that sessions last as long as their leases. `0s` disables all of this.
         "served-within" served_within: Time, time = 0;
-        /// How many clients, behind the candidates, claim a worker's number and make an id every `work-every`. Default 0.
+        /// The number of clients, numbered after the candidates, that claim a worker number and generate an ID every
+        /// `work-every`. Default 0.
         "workers" workers: u64, number = 0;
-        /// Whether all clients speak to a proxy, which stands behind them as one more client. Default no.
+        /// Whether all clients connect through a proxy, which is numbered after them as one more client. Default off.
         "proxy" proxy: bool, switch = false;
     }
     and {
-        /// All others.
+        /// The basic settings of the etcd world.
         config: RevisionConfig = RevisionConfig::default();
     }
 }
@@ -180,7 +186,7 @@ impl RevisionConfig {
         RevisionExtras::from(self.clone()).validate()
     }
 
-    /// Whether all clients use one lease.
+    /// Returns whether all clients share one lease.
     pub(super) fn shares_lease(&self) -> bool {
         #[cfg(feature = "broken-rules")]
         return self.broken.contains(&BrokenRevision::ShareLease);
@@ -188,10 +194,11 @@ impl RevisionConfig {
         false
     }
 
-    /// Breaks the rule of that name.
+    /// Breaks the etcd or Raft rule with the given name, such as `end-alone`.
     ///
     /// # Errors
-    /// [`Error::UnknownRule`]; [`Error::BrokenRulesAbsent`] where none can be broken.
+    /// [`Error::UnknownRule`] if there is no such rule; [`Error::BrokenRulesAbsent`] without the feature
+    /// `broken-rules`.
     pub fn break_rule(&mut self, name: &str) -> Result<(), Error> {
         #[cfg(feature = "broken-rules")]
         if let Some((_, rule)) = BrokenRevision::ALL.iter().find(|(known, _)| *known == name) {
@@ -260,7 +267,7 @@ impl RevisionExtras {
         Err(Error::InvalidConfig(reason))
     }
 
-    /// How many clients do something of themselves, beside those that write and read.
+    /// Returns the number of active clients other than those that generate reads and writes.
     pub(crate) fn companions(&self) -> u64 {
         self.consumers + self.watchers + self.candidates + self.workers + u64::from(self.proxy)
     }
@@ -279,7 +286,7 @@ impl From<RevisionExtras> for Config {
     }
 }
 
-/// A world on a local network, whose clocks tick as etcd's do.
+/// Creates a world on a local network, with etcd's tick interval.
 impl From<RevisionConfig> for Config {
     fn from(config: RevisionConfig) -> Self {
         Self {

@@ -1,4 +1,4 @@
-//! How members of etcd look in diagrams: as members of a Raft group, whose routine is counted and not drawn.
+//! The diagram style of etcd members. As for Raft, routine messages are counted instead of drawn.
 
 use alloc::string::{String, ToString};
 

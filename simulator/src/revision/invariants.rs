@@ -1,5 +1,5 @@
-//! What must hold of a world of etcd: all that must of its Raft group, what watches promise, that nobody writes with an old lock, and what else
-//! programs rely on.
+//! The invariants of an etcd world: those of Raft, the watch guarantees, fencing of stale lock holders, and the
+//! guarantees of clients.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -20,7 +20,7 @@ use crate::raft::RaftMachine;
 use crate::raft::invariants::Checker as RaftChecker;
 use crate::time::{MILLISECOND, Time};
 
-/// What must hold of a world of etcd.
+/// The invariants of an etcd world.
 pub(crate) const ALL: [Invariant; 22] = [
     Invariant::ElectionSafety,
     Invariant::LeaderAppendOnly,
@@ -48,15 +48,15 @@ pub(crate) const ALL: [Invariant; 22] = [
 
 #[derive(Clone, Debug)]
 pub(super) struct Checker {
-    /// It keeps all that was found.
+    /// Also stores the violations of the etcd invariants.
     raft: RaftChecker,
     truth: Truth,
     promises: Promises,
-    /// Whether members may say that a watch is further than it is, as old ones do. Then what they say of it binds nobody.
+    /// Whether progress notifications may overtake events, as in old etcd versions. If so, they are not checked.
     overtaking: bool,
-    /// Who had which token.
+    /// The client that held each fencing token.
     tokens: BTreeMap<i64, u64>,
-    /// Who made the last id of each worker's number, and the time in it.
+    /// The client and timestamp of the last ID, by worker number.
     ids: BTreeMap<u32, (u64, u64)>,
 }
 
@@ -84,7 +84,7 @@ impl Checker {
         &self.promises
     }
 
-    /// No client asks anything new of itself from now on.
+    /// Records that clients have stopped generating operations.
     pub(super) fn stop_clients(&mut self, now: Time) {
         self.promises.stop_clients(now);
     }
@@ -184,7 +184,8 @@ impl Checker {
         }
     }
 
-    /// A token is one client's alone; and who has the lock, and may act on it by its own clock, has it alone.
+    /// Checks that a token belongs to one client, and that at most one client with a locally valid session holds the
+    /// lock.
     fn check_holder(&mut self, client: u64, token: i64, clients: &[Client], now: Time) -> Option<(Invariant, String)> {
         let first = *self.tokens.entry(token).or_insert(client);
         if self.promises.are_asked()
@@ -192,12 +193,13 @@ impl Checker {
         {
             return Some(found);
         }
-        // Who slept may hear only now that it had the lock, and sees next that its session is over.
+        // A resumed client may learn only now that it had the lock, just before it notices that its session has
+        // expired.
         let (ours, theirs): (Vec<&Client>, Vec<&Client>) = clients
             .iter()
             .filter(|other| other.may_act(now / MILLISECOND))
             .partition(|other| other.id == client);
-        // Who leads does not keep anybody from having the lock.
+        // The election and the lock do not exclude each other.
         let same_queue = |other: &&&Client| ours.iter().all(|ours| ours.wants_lock() == other.wants_lock());
         let other = theirs
             .iter()

@@ -1,4 +1,4 @@
-//! A store of revisions as what a group replicates, and those who wait for it.
+//! The replicated state machine of an etcd member: its store, and the requests that await a reply.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -17,20 +17,21 @@ use crate::network::Address;
 use crate::payload::{self, Effects};
 use crate::raft::Replicated;
 
-/// After how many entries the whole state is compared, and not its revision alone: it costs as much as there is.
+/// The interval, in log entries, at which the full state is compared. Other entries compare only the revisions, because
+/// hashing takes time linear in the store's size.
 const COMPARE_EVERY: u64 = 16;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Keys {
     pub(super) store: Store,
-    /// What the machine's clock reads, in milliseconds.
+    /// The member's clock, in milliseconds.
     pub(super) now: u64,
-    /// Whether the machine leads: it alone knows when leases end.
+    /// Whether the member is the leader, which alone tracks lease expiry.
     pub(super) leads: bool,
     config: Config,
-    /// Who waits for which request, and on which stream.
+    /// The client and stream that await each request, by request number.
     waiting: BTreeMap<u64, (Address, u64)>,
-    /// The last number that a request got here.
+    /// The last request number assigned on this member.
     last: u64,
 }
 
@@ -51,7 +52,8 @@ impl Keys {
         }
     }
 
-    /// A request as an entry, or a context: first for people, then for machines. Whoever is named waits for it.
+    /// Encodes a request as a log entry or read context: a readable description, a NUL, then the serialized request.
+    /// Registers `from` as waiting for the reply, and also returns the request number.
     pub(super) fn entry(&mut self, request: &Request, from: Option<(Address, u64)>) -> (u64, Vec<u8>) {
         self.last += 1;
         if let Some(from) = from {
@@ -63,12 +65,12 @@ impl Keys {
         (self.last, entry)
     }
 
-    /// Nobody waits for it any more. Says who did, and on which stream.
+    /// Cancels the wait for a request. Returns the client and stream that were waiting.
     pub(super) fn forget(&mut self, number: u64) -> Option<(Address, u64)> {
         self.waiting.remove(&number)
     }
 
-    /// Whether somebody waits for that request.
+    /// Returns whether a client is waiting for the request.
     pub(super) fn is_waited_for(&self, number: u64) -> bool {
         self.waiting.contains_key(&number)
     }
@@ -80,7 +82,8 @@ impl Keys {
         }
     }
 
-    /// What `tell` says of a key as it was at a revision; `none`, or the code of the error, if it was not there.
+    /// Formats a key as of `revision` with `format`. Returns `none` if the key did not exist, or the error code if the
+    /// read fails.
     pub(super) fn at(&self, key: &str, revision: i64, tell: impl Fn(&KeyValue) -> String) -> String {
         let request = RangeRequest {
             key: key.as_bytes().into(),
@@ -111,16 +114,16 @@ impl Replicated for Keys {
     }
 
     fn load(&mut self, snapshot: &[u8]) {
-        // What is founded with has no state.
+        // The bootstrap snapshot is empty.
         if !snapshot.is_empty() {
-            // It is what a member wrote, or the hash of the state will tell.
+            // A member wrote this snapshot. If it is invalid, the state hashes will differ.
             let _ = self.store.restore(snapshot);
         }
     }
 
     fn hash_at(&self, index: u64) -> u64 {
         match index {
-            // What every group begins with is nothing.
+            // Every group starts with the empty state.
             0 | 1 => hash(b""),
             index if index.is_multiple_of(COMPARE_EVERY) => self.store.state_hash(),
             _ => hash(format!("{} {}", self.store.revision(), self.store.compact_revision()).as_bytes()),

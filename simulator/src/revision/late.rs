@@ -1,8 +1,8 @@
-//! What waits in a member: requests that it carries out late, and news of watches that it has not sent yet.
+//! Delays inside a member: requests that it executes late, and watch responses that it has not sent yet.
 //!
-//! A server of etcd does not do everything in the order in which it came. A request waits for a leader, a disk or its turn while later ones pass it,
-//! and its client may have given up on it and sent it again: then it is carried out twice, and the first time last. News of a watch wait behind the
-//! loop that sends them.
+//! etcd does not process requests in arrival order. A request can wait for a leader, a disk or its turn while later
+//! ones pass. If its client times out and retries meanwhile, it is executed twice, the original last. Watch responses
+//! queue in the loop that sends them.
 
 use alloc::vec::Vec;
 
@@ -13,25 +13,25 @@ use crate::network::Address;
 use crate::random::Random;
 use crate::time::{SECOND, Time};
 
-/// How long a request waits at the most.
+/// The longest delay of a request.
 const LONGEST: Time = 3 * SECOND;
 
-/// A request, and who waits for its answer on which stream.
+/// A request, with the client and stream that await its reply.
 #[derive(Clone, Debug)]
 pub(super) struct Call {
     pub(super) client: Address,
     pub(super) stream: u64,
     pub(super) request: Request,
-    /// When it is refused if nobody leads by then.
+    /// The time at which the request fails if there is still no leader.
     pub(super) until: Time,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Late {
     random: Random,
-    /// Each with the time from which on it is carried out, in the order in which they came.
+    /// The delayed requests with their earliest execution times, in arrival order.
     calls: Vec<(Time, Call)>,
-    /// Each with its stream, in order.
+    /// The delayed watch responses with their streams, in order.
     news: Vec<(u64, WatchResponse)>,
 }
 
@@ -44,7 +44,7 @@ impl Late {
         }
     }
 
-    /// How long a request waits that has just come: so many in a million do.
+    /// Draws the delay of a new request. `share` in a million are delayed.
     pub(super) fn delay(&mut self, share: u64) -> Time {
         match self.random.chance(share) {
             true => 1 + self.random.below(LONGEST),
@@ -56,7 +56,7 @@ impl Late {
         self.calls.push((from, call));
     }
 
-    /// The requests whose time has come.
+    /// Removes and returns the requests that are due.
     pub(super) fn calls(&mut self, now: Time) -> Vec<Call> {
         let (due, calls) = core::mem::take(&mut self.calls)
             .into_iter()
@@ -66,7 +66,8 @@ impl Late {
         due.into_iter().map(|(_, call)| call).collect()
     }
 
-    /// Gives news back that are sent at once. So many in a million wait, and all that come behind them on their stream.
+    /// Returns the response if it is to be sent now. `share` in a million are delayed, and so are all later ones on
+    /// their stream.
     pub(super) fn pass(&mut self, share: u64, stream: u64, news: WatchResponse) -> Option<WatchResponse> {
         let waits = self.news.iter().any(|(other, _)| *other == stream);
         if waits || !news.events.is_empty() && self.random.chance(share) {
@@ -76,12 +77,12 @@ impl Late {
         Some(news)
     }
 
-    /// The news that waited.
+    /// Removes and returns the delayed watch responses.
     pub(super) fn news(&mut self) -> Vec<(u64, WatchResponse)> {
         core::mem::take(&mut self.news)
     }
 
-    /// The member stopped.
+    /// Drops all delayed requests and responses.
     pub(super) fn crash(&mut self) {
         self.calls.clear();
         self.news.clear();

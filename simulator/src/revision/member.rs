@@ -1,4 +1,4 @@
-//! A member of etcd: what stands between its node, its store and its clients.
+//! An etcd member: connects its Raft node, its store and its clients.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -24,10 +24,11 @@ use crate::raft::RaftMachine;
 use crate::raft::config::Reads;
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// After how many election timeouts without a leader a member ends the watches that asked for one (`maxNoLeaderCnt`), for it hears of nothing.
+/// The number of election timeouts without a leader after which a member cancels `hasleader` watches
+/// (`maxNoLeaderCnt`), because it receives no changes.
 const LEADERLESS: u64 = 3;
 
-/// Who watches over a stream.
+/// The client of a watch stream.
 #[derive(Clone, Copy, Debug)]
 struct Watcher {
     client: Address,
@@ -37,24 +38,25 @@ struct Watcher {
 #[derive(Clone, Debug)]
 pub(super) struct Member {
     config: RevisionExtras,
-    /// How long a lease lasts longer at first by a new leader's clock: for so long nobody may have led, who could keep it alive.
+    /// The time by which a new leader extends each lease, since there may have been no leader to renew it for that
+    /// long.
     extra_ms: u64,
-    /// By the stream.
+    /// The watchers, by stream.
     streams: BTreeMap<u64, Watcher>,
-    /// The term in which it leads, or 0.
+    /// The term in which this member is the leader, or 0.
     leads_in: u64,
-    /// Who leads, as far as it knows, or 0.
+    /// The known leader, or 0.
     lead: u64,
-    /// Reads that wait for a quorum, by their numbers, and whether they ask the leader's clock.
+    /// The reads that await a quorum: each request number, and whether the request needs the leader's lease clock.
     reads: Vec<(u64, bool)>,
     late: Late,
-    /// How many requests it was sent.
+    /// The number of requests received.
     pub(super) calls: u64,
-    /// For how many ticks nobody leads.
+    /// The number of consecutive ticks without a leader.
     leaderless: u64,
-    /// When it forgets history next, if it leads.
+    /// The time of the next compaction, if this member is the leader.
     compacts: Time,
-    /// How many news it sent.
+    /// The number of watch responses with events so far.
     #[cfg(feature = "broken-rules")]
     news: u64,
 }
@@ -86,7 +88,7 @@ impl Member {
         self.streams.len()
     }
 
-    /// It stopped. Clients find out when they say something.
+    /// Discards the volatile state. Clients notice the crash when they next send.
     pub(super) fn crash(&mut self) {
         self.streams.clear();
         self.reads.clear();
@@ -159,7 +161,7 @@ impl Member {
                 let client = from;
                 self.watch(raft, stream, &request, Watcher { client, hasleader }, effects);
             }
-            // Servers did not look whether everything was sent before they said how far they are.
+            // Old etcd versions reported progress without checking that all events were sent.
             Body::Progress if self.streams.contains_key(&stream) && self.config.overtaking > 0 => {
                 let header = ResponseHeader {
                     revision: store.revision(),
@@ -173,7 +175,7 @@ impl Member {
                 send(from, stream, Body::News(news), effects);
             }
             Body::Progress if self.streams.contains_key(&stream) => store.request_progress(stream),
-            // It was made before the member started.
+            // The stream predates the member's restart.
             Body::Progress => send(from, stream, Body::End, effects),
             Body::End => {
                 self.streams.remove(&stream);
@@ -184,7 +186,7 @@ impl Member {
         self.settle(raft, effects);
     }
 
-    /// Something else happened to its node.
+    /// Handles leadership changes and the store's outputs. Call this after every input to the Raft node.
     pub(super) fn settle(&mut self, raft: &mut RaftMachine<Keys>, effects: &mut Effects) {
         self.look_who_leads(raft, effects);
         while let Some(output) = raft.state_mut().store.poll() {
@@ -249,7 +251,7 @@ impl Member {
             keys.leads = leads_in != 0;
             keys.store.set_primary(keys.leads, self.extra_ms, keys.now);
         }
-        // What was being read is not known to be so under a new leader (`requestCurrentIndex`, `LeaseRenew` in etcd's `v3_server.go`).
+        // A new leader invalidates pending reads (`requestCurrentIndex`, `LeaseRenew` in etcd's `v3_server.go`).
         if core::mem::replace(&mut self.lead, lead) != lead && lead != 0 {
             for (number, by_clock) in core::mem::take(&mut self.reads) {
                 let error = match by_clock {
@@ -267,7 +269,7 @@ impl Member {
         let lead = raft.node().map_or(0, |node| node.soft_state().lead);
         let by_clock = matches!(call.request, Request::LeaseKeepAlive(_) | Request::LeaseTimeToLive(_));
         if self.config.refusals && lead == 0 {
-            // Clients ask for a leader where they keep a lease alive, and there alone.
+            // Clients require a leader only for keep-alives.
             let error = match by_clock {
                 true => Error::NoLeader,
                 false if now >= call.until => Error::Timeout,
@@ -284,7 +286,7 @@ impl Member {
         if !is_read || self.config.raft.reads == Reads::Log && !by_clock {
             return self.propose(raft, request, Some((from, stream)), effects);
         }
-        // A leader that others have replaced does not know it, and would answer what is not so any more: a quorum is asked.
+        // A deposed leader may not know that it was replaced and would return stale data, so confirm with a quorum.
         let alone = self.config.raft.reads == Reads::Local && !by_clock;
         #[cfg(feature = "broken-rules")]
         let alone = alone || by_clock && self.is_broken(Broken::RenewAlone);
@@ -330,7 +332,7 @@ impl Member {
         send(client, stream, Body::News(news), effects);
     }
 
-    /// What a server does that breaks what it promises of watches.
+    /// Applies the broken watch rules to a response. Returns `None` to drop it.
     #[cfg(feature = "broken-rules")]
     fn distorted(
         &mut self,

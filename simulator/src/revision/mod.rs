@@ -1,5 +1,4 @@
-//! A world of etcd: a Raft group each of whose members applies its log to a store of revisions, and clients who write, wait for a lock, or
-//! watch.
+//! The etcd world: a Raft group whose members apply the log to an MVCC store, and clients that write, lock and watch.
 
 pub(crate) mod action;
 mod client;
@@ -27,51 +26,51 @@ use crate::time::Time;
 
 pub(crate) use site::Site;
 
-/// What invariants look at, beside what they do of Raft.
+/// An observation about etcd members or clients, for the invariant checker.
 #[derive(Clone, Debug)]
 pub(crate) enum Fact {
-    /// A member applied the request at that index of the log.
+    /// A member applied the request at this log index.
     Applied { index: u64, request: Arc<Request> },
-    /// A client that watches was told what changed in a revision, or, if `relisted`, since the last one.
+    /// A watcher received the changes of a revision or, if `relisted`, all differences since its last revision.
     Told {
         revision: i64,
         events: Vec<Event>,
         relisted: bool,
     },
-    /// It was told that nothing else happened up to a revision.
+    /// A watcher was notified that it has all changes up to a revision.
     Bookmark { revision: i64 },
-    /// It begins, and knows nothing yet.
+    /// A watcher started with no state.
     Began,
-    /// Its watch was lost.
+    /// A watcher lost its watch stream.
     Lost,
-    /// A client was told that it has the lock, by that token.
+    /// A client acquired the lock or leadership with this fencing token.
     Held { token: i64 },
-    /// A worker made an id, with that number and time in it.
+    /// A worker generated an ID with this worker number and timestamp.
     Id { number: u32, unix_ms: u64 },
-    /// A client's session failed, and might have lasted for so much longer.
+    /// A client's session failed while it was still valid for `left`.
     GaveUp { lease: i64, left: Time },
-    /// A member took what a snapshot cannot hold.
+    /// A member could not decode a log entry.
     Broken(String),
 }
 
 /// The name of the lock for which clients queue.
 const LOCK: &[u8] = b"queue";
-/// The name by which they are elected.
+/// The name of the election.
 const ELECTION: &[u8] = b"leader";
-/// The key that whoever holds the lock writes its token to.
+/// The key to which the lock holder writes its token.
 const WORK: &[u8] = b"work";
 
-/// The number of a client's lease in one of its sessions.
+/// Returns the lease ID of a client's session.
 fn lease(client: u64, session: u64) -> i64 {
     (session << 8 | client).cast_signed()
 }
 
-/// Whose lease it is.
+/// Returns the client that owns a lease.
 fn owner(lease: i64) -> u64 {
     lease.cast_unsigned() & 0xff
 }
 
-/// Bytes as people read them.
+/// Converts bytes to readable text, without NULs.
 fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).replace('\0', "")
 }

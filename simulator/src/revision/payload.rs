@@ -1,4 +1,4 @@
-//! What clients and members of etcd say to each other: each call, and each watch, over a stream of its own.
+//! The messages between etcd clients and members. Each call and each watch has its own stream.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -12,7 +12,7 @@ use quorate::revision::{
 use super::text;
 use crate::payload::MessageKind;
 
-/// Numbers from 96 on are of worlds of etcd.
+/// The names of the etcd message kinds, which are numbered from 96.
 const NAMES: [&str; 7] = ["Call", "Answer", "Refusal", "Watch", "Progress", "News", "End"];
 
 const FIRST: u8 = 96;
@@ -23,30 +23,30 @@ pub(crate) fn name(kind: MessageKind) -> Option<&'static str> {
 
 #[derive(Clone, Debug)]
 pub(crate) struct Payload {
-    /// Which stream. No two have the same number.
+    /// The stream's number, unique in the world.
     pub(crate) stream: u64,
     pub(crate) body: Body,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) enum Body {
-    /// A client asks for something.
+    /// A client's request.
     Call(Request),
-    /// It was carried out, or refused by the store.
+    /// The store's response or error.
     Answer(Result<Response, Error>),
-    /// The member cannot do it, and did nothing. It names who leads, or 0.
+    /// The member rejected the request without executing it. `lead` is the leader, or 0.
     Refusal { lead: u64 },
-    /// A client wants to know what changes.
+    /// A request to create a watch.
     Watch {
         request: WatchCreateRequest,
-        /// Whether the stream's metadata says `hasleader`.
+        /// Whether the stream's metadata contains `hasleader`.
         hasleader: bool,
     },
-    /// It asks how far the watch is.
+    /// A request for a progress notification.
     Progress,
-    /// What changed, or how far it is.
+    /// A watch response: events or a progress notification.
     News(WatchResponse),
-    /// The end of the stream: by either side, or by the host if nobody is there.
+    /// The stream was closed by either side, or reset by the host if the peer is down.
     End,
 }
 
@@ -86,7 +86,7 @@ impl Payload {
         )
     }
 
-    /// A host says so in place of a machine that is not there.
+    /// Returns the reset that a host sends back if the recipient is down.
     pub(crate) fn reset(&self) -> Option<Self> {
         let stream = self.stream;
         (!matches!(self.body, Body::End)).then_some(Self {
@@ -114,7 +114,7 @@ impl fmt::Display for Payload {
     }
 }
 
-/// A request in a few words.
+/// Returns a short description of a request.
 pub(super) fn describe(request: &Request) -> String {
     match request {
         Request::Range(request) => format!("get {}", text(&request.key)),
@@ -160,7 +160,7 @@ fn answer(response: &Response) -> String {
     }
 }
 
-/// What changed, by revision: `7: a=1 -b`.
+/// Describes events, grouped by revision: `7: a=1 -b`.
 pub(super) fn changes(events: &[Event]) -> String {
     let mut words = String::new();
     let mut last = 0;

@@ -1,5 +1,5 @@
-//! What programs rely on that use etcd's clients for locks, elections and watches, and whether it is so: who holds has a key, sessions last as long as
-//! their leases, and in the end everybody is served, told all, and gone from the queues.
+//! Checks the guarantees of the lock, election and watch clients: a holder has a key, a session lasts as long as its
+//! lease, and eventually all waiters are served, all events are delivered and the queues are empty.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -26,14 +26,15 @@ struct Place {
 
 #[derive(Clone, Debug)]
 pub(super) struct Promises {
-    /// How long after clients stopped all must be well; 0 if nobody looks.
+    /// The time allowed for completion after clients stop; 0 disables these checks.
     within: Time,
-    /// How old an answer can be: its client gives up on it then.
+    /// The largest age of a reply: the client times out after that.
     timeout: Time,
-    /// For how long a client may not know that its lease was ended by others: until it hears of it, or its time is over.
+    /// The longest time for which a client may be unaware that its lease was revoked: until its session expires
+    /// locally.
     unaware: Time,
     places: BTreeMap<Arc<[u8]>, Place>,
-    /// When the keys went that are gone, by their tokens.
+    /// The deletion times of removed keys, by token.
     gone: BTreeMap<i64, Time>,
     stopped: Option<Time>,
     is_judged: bool,
@@ -52,17 +53,17 @@ impl Promises {
         }
     }
 
-    /// Whether anybody looks.
+    /// Returns whether these checks are enabled.
     pub(super) fn are_asked(&self) -> bool {
         self.within > 0
     }
 
-    /// No client asks anything new of itself from now on.
+    /// Records that clients have stopped generating operations.
     pub(super) fn stop_clients(&mut self, now: Time) {
         self.stopped = self.stopped.or(Some(now));
     }
 
-    /// Something changed, and no member had applied it before.
+    /// Records a change when the first member applies it.
     pub(super) fn changed(&mut self, event: &Event, now: Time) {
         let key = &event.kv.key;
         let is_place = [LOCK, ELECTION]
@@ -81,14 +82,14 @@ impl Promises {
             }
             EventType::Delete => self.places.remove(key),
         };
-        // A key that got another value is the same key.
+        // A key whose value was updated keeps its token.
         let is_there = |place: &Place| self.places.get(key).is_some_and(|now| now.token == place.token);
         if let Some(place) = before.filter(|place| !is_there(place)) {
             self.gone.insert(place.token, now);
         }
     }
 
-    /// A client was told that it has a lock, or leads.
+    /// Checks that a client is not granted the lock or leadership long after its key was deleted.
     pub(super) fn check_told(&self, client: u64, token: i64, now: Time) -> Option<Found> {
         let since = now - *self.gone.get(&token)?;
         (since > self.timeout).then(|| {
@@ -100,7 +101,7 @@ impl Promises {
         })
     }
 
-    /// Something happened to a client: what it believes must be so, or must have been a moment ago.
+    /// Checks, after an input to a client, that it does not act on a token whose key was deleted too long ago.
     pub(super) fn check_belief(&self, client: &Client, now: Time) -> Option<Found> {
         let token = client.holds().filter(|_| client.may_act(now / MILLISECOND))?;
         let since = now - *self.gone.get(&token)?;
@@ -114,7 +115,7 @@ impl Promises {
         })
     }
 
-    /// A client's session failed before its time.
+    /// Checks that a session that failed early has really lost its lease.
     pub(super) fn check_session(client: u64, lease: i64, left: Time, truth: &Truth) -> Option<Found> {
         truth.has_lease(lease).then(|| {
             let text = format!(
@@ -125,13 +126,13 @@ impl Promises {
         })
     }
 
-    /// Whether all is well in the end, if that is asked for and the clients have stopped.
+    /// Returns false if the checks are enabled, the clients have stopped, and a key or waiter remains.
     pub(super) fn are_kept(&self, clients: &[Client]) -> bool {
         let in_the_end = self.are_asked() && self.stopped.is_some();
         !in_the_end || self.places.is_empty() && !clients.iter().any(waits)
     }
 
-    /// What is not well when the time for it is over.
+    /// Returns the remaining violations, once, after the deadline has passed.
     pub(super) fn judge(&mut self, clients: &[Client], truth: &Truth, now: Time) -> Vec<Found> {
         let is_over = self.stopped.is_some_and(|at| now > at + self.within);
         if !self.are_asked() || !is_over || core::mem::replace(&mut self.is_judged, true) {
@@ -157,12 +158,12 @@ impl Promises {
     }
 }
 
-/// Whether a client wants something of a queue that it has not got, or not given back.
+/// Returns whether a running client still awaits or holds the lock or leadership.
 fn waits(client: &Client) -> bool {
     client.is_awake() && client.queues()
 }
 
-/// A time to the millisecond.
+/// Formats a time, rounded down to milliseconds.
 fn about(time: Time) -> String {
     print_time(time / MILLISECOND * MILLISECOND)
 }

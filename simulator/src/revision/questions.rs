@@ -1,4 +1,4 @@
-//! What can be asked about a world of etcd, beside what can be asked of its Raft group.
+//! The questions that an etcd world answers, in addition to those about Raft.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -12,7 +12,7 @@ use super::{ELECTION, LOCK, owner, text};
 use crate::predicate::{list, or_none};
 use crate::raft::questions as raft;
 
-/// What can be asked, and how many arguments it takes.
+/// The name and argument count of each question.
 pub(crate) const QUESTIONS: [(&str, usize); 18] = [
     ("watches", 1),
     ("calls", 1),
@@ -91,7 +91,7 @@ fn get(store: &Store, key: &str) -> Option<KeyValue> {
     store.range(&request).ok()?.kvs.into_iter().next()
 }
 
-/// Who stands in a queue, as whoever leads has it, with their tokens.
+/// Lists the clients in a queue with their tokens, according to the leader.
 fn queue(site: &Site, name: &[u8]) -> String {
     let prefix = [name, b"/"].concat();
     let request = RangeRequest {
@@ -110,7 +110,7 @@ fn queue(site: &Site, name: &[u8]) -> String {
     )
 }
 
-/// Who believes to have the lock; of several, who got it last.
+/// Returns the client that believes it holds the lock; of several, the one with the highest token.
 fn holder(site: &Site) -> Option<&Client> {
     let holders = site.clients().iter().filter(|client| client.wants_lock());
     holders
@@ -118,8 +118,9 @@ fn holder(site: &Site) -> Option<&Client> {
         .filter(|client| client.holds().is_some())
 }
 
-/// Whether all members have applied all, and of the clients who do anything those who watch were told all, and one has the lock if any wants it. Where it is
-/// asked for, everybody must also have been served once clients have stopped, and be gone from the queues.
+/// Returns whether all members have applied all entries, all running watchers have all events, and a running client
+/// holds the lock if any wants it. With `served-within`, all waiters must also be served and gone from the queues once
+/// clients have stopped.
 pub(super) fn converged(site: &Site) -> bool {
     let mut awake = site.clients().iter().filter(|client| client.is_awake());
     let waits = awake.clone().any(Client::wants_lock);

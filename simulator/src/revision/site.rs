@@ -1,4 +1,4 @@
-//! Members of etcd and their clients, as what stands in a world.
+//! The [`Scene`] of an etcd world: its members and clients.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -29,7 +29,7 @@ use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Site {
-    /// Each node with its store, and beside it what makes it a member.
+    /// The Raft nodes with their stores. `members` holds the etcd side of each at the same index.
     machines: Vec<RaftMachine<Keys>>,
     members: Vec<Member>,
     clients: Vec<Client>,
@@ -39,7 +39,7 @@ pub(crate) struct Site {
     now: Time,
 }
 
-/// How many clients there are at least.
+/// The minimum number of clients.
 const CLIENTS: u64 = 9;
 
 impl Site {
@@ -87,13 +87,13 @@ impl Site {
         self.checker.promises()
     }
 
-    /// The world names only those that there are.
+    /// Returns a machine. The engine passes only valid node numbers.
     fn at(&mut self, node: u64) -> (&mut Member, &mut RaftMachine<Keys>) {
         let place = node as usize - 1;
         (&mut self.members[place], &mut self.machines[place])
     }
 
-    /// Has a client do something, and keeps what is wrong with what it was answered.
+    /// Runs `act` on a client, and records the violation that it returns.
     fn with_client<T>(
         &mut self,
         client: u64,
@@ -225,7 +225,7 @@ impl Scene for Site {
     }
 
     fn is_waiting(&self, client: u64) -> bool {
-        // Who does nothing at all cannot be asked either.
+        // A paused or dead client cannot start an operation either.
         self.client(client)
             .is_none_or(|client| client.is_waiting() || !client.is_awake())
     }

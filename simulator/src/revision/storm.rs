@@ -1,4 +1,4 @@
-//! Storms over members of etcd and their clients.
+//! etcd storms: random settings and faults.
 
 use alloc::format;
 use alloc::string::ToString;
@@ -15,13 +15,13 @@ use crate::raft::config::RaftConfig;
 use crate::storm::{Draw, Fault, Pace, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// How long it storms: long enough for leases to end.
+/// The duration of a storm: long enough for leases to expire.
 pub(crate) const LASTS: Time = 12 * SECOND;
 
-/// How long it may take in the calm until everything is right.
+/// The time allowed for convergence after the faults end.
 pub(crate) const PATIENCE: Time = 40 * SECOND;
 
-/// The storm of a seed.
+/// Generates the storm for a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
@@ -31,7 +31,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         fault: 4 * SECOND,
     };
     let actions = draw.faults(&config, pace, fault);
-    // The members are the disks of the id workers too.
+    // The members also serve as the disks of the ID workers.
     config.setup.set_worst_driver(seed % 3 == 2);
     Storm { config, actions }
 }
@@ -82,7 +82,7 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
     }
 }
 
-/// Members and clients as they are at their worst, and all that programs rely on is looked at.
+/// Draws the worst behavior of members and clients, and enables the checks of the clients' guarantees.
 fn unkind(draw: &mut Draw, settings: RevisionConfig) -> RevisionExtras {
     let own_session = draw.one_in(2);
     RevisionExtras {
@@ -93,14 +93,14 @@ fn unkind(draw: &mut Draw, settings: RevisionConfig) -> RevisionExtras {
         overtaking: draw.pick(&[0, 0, 100_000, 500_000]),
         progress_every: draw.pick(&[50 * MILLISECOND, SECOND]),
         probing: draw.one_in(4),
-        // Who has only the number of a lease does not know by itself that it slept.
+        // A machine that has only a lease ID cannot detect that it was paused.
         drowsy: if own_session { 300 * MILLISECOND } else { 0 },
         served_within: 30 * SECOND,
         ..settings.into()
     }
 }
 
-/// A fault, and what ends it.
+/// Draws a fault and the action that ends it.
 fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let (node, other) = (draw.node(config), draw.node(config));
     let client = 1 + draw.below(config.busy_clients());
@@ -116,7 +116,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             Some(Action::Mend { from: one, to: two }),
         ),
         11 => {
-            // A client hears nothing any more from the member that it asks.
+            // The client stops receiving from one member.
             let (from, to) = (one, Address::Client(client));
             (Vec::from([Action::Cut { from, to }]), Some(Action::Mend { from, to }))
         }
@@ -155,7 +155,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
     }
 }
 
-/// Several changes as one, of keys that nobody else writes.
+/// Draws a multi-key transaction on keys that other operations do not write.
 fn several(draw: &mut Draw) -> ClientAction {
     let changes = (1..=2 + draw.below(3)).map(|key| {
         let key = format!("t{key}");

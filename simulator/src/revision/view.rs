@@ -1,4 +1,4 @@
-//! What is shown of the members of etcd.
+//! Views of etcd members.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,52 +11,52 @@ use super::{owner, text};
 use crate::raft::RaftMachine;
 use crate::raft::view::RaftView;
 
-/// A member of etcd: its node, and what its store holds.
+/// The state of a simulated etcd member: its Raft node and its store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct StoreView {
-    /// The node.
+    /// The state of the member's Raft node.
     #[cfg_attr(feature = "serde", serde(flatten))]
     pub raft: RaftView,
-    /// The store's revision.
+    /// The store's current revision.
     pub revision: i64,
-    /// Up to which revision history is forgotten; -1 if it never was.
+    /// The revision up to which the history is compacted; -1 if it never was.
     pub compact_revision: i64,
-    /// The keys, in order.
+    /// The current keys, in sorted order.
     pub keys: Vec<KeyView>,
-    /// The leases, in the order of their numbers.
+    /// The leases, sorted by ID.
     pub leases: Vec<LeaseView>,
-    /// How many watches it serves.
+    /// The number of watch streams that the member serves.
     pub watches: usize,
 }
 
-/// A key of a store.
+/// A key in an etcd member's store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct KeyView {
-    /// Its name.
+    /// The key, as text.
     pub key: String,
-    /// Its value.
+    /// The value, as text.
     pub value: String,
-    /// The revision in which it was created last.
+    /// The revision of the key's last creation.
     pub create_revision: i64,
-    /// The revision in which it was changed last.
+    /// The revision of the key's last modification.
     pub mod_revision: i64,
-    /// How often it was put since it was created.
+    /// The number of puts since the key was created.
     pub version: i64,
-    /// Whose lease it lives by: the client's number, or 0.
+    /// The number of the client whose lease the key is attached to; 0 if it has no lease.
     pub owner: u64,
 }
 
-/// A lease.
+/// A lease in an etcd member's store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct LeaseView {
-    /// Its number.
+    /// The lease ID.
     pub id: i64,
-    /// Whose it is: the client's number.
+    /// The number of the client that owns the lease.
     pub owner: u64,
-    /// How many seconds it has left, as this member would have it. Only the leader's word counts.
+    /// The remaining TTL in seconds, according to this member. Only the leader's value is authoritative.
     pub left_s: i64,
 }
 

@@ -1,7 +1,7 @@
-//! What etcd promises of watches, and whether it is so: that what a client is told is ordered, unique, reliable, atomic, resumable and
-//! bookmarkable (`learning/api_guarantees` of its documentation).
+//! Checks etcd's watch guarantees: ordered, unique, reliable, atomic, resumable and bookmarkable
+//! (`learning/api_guarantees` in its documentation).
 //!
-//! The truth is one more store, to which each request is applied once, in the order of the log.
+//! The reference is one more store, to which each request is applied once, in log order.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -15,16 +15,16 @@ use super::payload::changes;
 use super::{WORK, text};
 use crate::invariant::Invariant;
 
-/// What a client was told.
+/// The notifications that a watcher has received.
 #[derive(Clone, Debug, Default)]
 struct Told {
-    /// The last revision whose changes it was told.
+    /// The last revision whose changes it received.
     last: i64,
-    /// Up to where it was told that there is nothing more.
+    /// The highest revision of a progress notification.
     bookmark: i64,
-    /// Whether its watch was lost since.
+    /// Whether its watch was lost or relisted since revision `last`.
     lost: bool,
-    /// The revision of each key's last change, as it knows.
+    /// The mod revision of each key, as the watcher knows it.
     keys: BTreeMap<Arc<[u8]>, i64>,
 }
 
@@ -33,14 +33,14 @@ pub(super) struct Truth {
     store: Store,
     /// The index of the last request that was applied.
     index: u64,
-    /// The changes of each revision, from 2 on.
+    /// The changes of each revision, starting at revision 2.
     changes: Vec<Vec<Event>>,
     told: BTreeMap<u64, Told>,
-    /// The greatest token that somebody worked with.
+    /// The highest token that a lock holder has written.
     token: i64,
 }
 
-/// What does not hold, and why.
+/// A violated invariant and its description.
 pub(super) type Found = (Invariant, String);
 
 impl Truth {
@@ -63,7 +63,7 @@ impl Truth {
         }
     }
 
-    /// The changes of a revision.
+    /// Returns the changes of a revision.
     fn at(&self, revision: i64) -> &[Event] {
         let place = usize::try_from(revision - 2).ok();
         place
@@ -71,23 +71,23 @@ impl Truth {
             .map_or(&[], Vec::as_slice)
     }
 
-    /// The first revision in which something changed, behind one and up to another.
+    /// Returns the first revision with changes that is greater than `after` and at most `to`.
     fn changed(&self, behind: i64, to: i64) -> Option<i64> {
         (behind.max(1) + 1..=to).find(|revision| !self.at(*revision).is_empty())
     }
 
-    /// Whether a client that watches was told all.
+    /// Returns whether a watcher has received all changes.
     pub(super) fn is_told_all(&self, client: u64) -> bool {
         self.untold(client).is_none()
     }
 
-    /// The first revision that a client which watches was not told of.
+    /// Returns the first revision that a watcher has not received.
     pub(super) fn untold(&self, client: u64) -> Option<i64> {
         let told = self.told.get(&client)?;
         self.changed(told.last, self.store.revision())
     }
 
-    /// What changed behind a revision, in order.
+    /// Returns the changes after a revision, in order.
     pub(super) fn since(&self, revision: i64) -> impl Iterator<Item = &Event> {
         (revision + 1..=self.store.revision()).flat_map(|revision| self.at(revision))
     }
@@ -100,9 +100,9 @@ impl Truth {
         self.store.lease_leases().leases.iter().any(|lease| lease.id == id)
     }
 
-    /// A member applied a request; others will, or did.
+    /// Applies a request when the first member applies it, and ignores repeats.
     pub(super) fn apply(&mut self, index: u64, request: &Request) -> Option<Found> {
-        // Nothing is forgotten here.
+        // The reference store never compacts.
         if index <= self.index || matches!(request, Request::Compact(_)) {
             return None;
         }
@@ -127,7 +127,7 @@ impl Truth {
         found
     }
 
-    /// Whoever holds the lock writes its token: none may follow a greater one.
+    /// Checks that the tokens that lock holders write never decrease.
     fn check_work(&mut self, event: &Event) -> Option<Found> {
         if *event.kv.key != *WORK || event.kind == EventType::Delete {
             return None;
@@ -154,7 +154,7 @@ impl Truth {
         Some((Invariant::Bookmarkable, text))
     }
 
-    // ---- what a client is told
+    // ---- notifications of watchers
 
     pub(super) fn began(&mut self, client: u64) {
         self.told.insert(client, Told::default());
@@ -192,7 +192,7 @@ impl Truth {
             true => self.check_difference(client, &told, revision),
             false => None,
         });
-        // After a difference too it must go on where it is.
+        // After a relist, the watch must also resume without a gap.
         (told.last, told.lost) = (told.last.max(revision), relisted);
         self.told.insert(client, told);
         wrong
@@ -203,7 +203,7 @@ impl Truth {
         let what = || changes(events);
         if revision <= last {
             let text = format!("c{client} was told {}, and of revision {last} before", what());
-            // Once more what it knows, or something that it should have known before.
+            // Either a duplicate, or an event that should have arrived earlier.
             let again = events.iter().all(|event| {
                 told.keys
                     .get(&event.kv.key)
@@ -231,7 +231,7 @@ impl Truth {
         Some((if part { Invariant::Atomic } else { Invariant::Reliable }, text))
     }
 
-    /// After a difference the client must know what there was in that revision.
+    /// Checks that after a relist the watcher has exactly the keys of that revision.
     fn check_difference(&self, client: u64, told: &Told, revision: i64) -> Option<Found> {
         let all = RangeRequest {
             key: Vec::from([0]),
@@ -261,7 +261,7 @@ mod tests {
 
     use super::*;
 
-    /// A truth of three revisions: 2 and 4 change one key, 3 two.
+    /// Returns a store with three revisions: 2 and 4 change one key, and 3 changes two.
     fn truth() -> (Truth, Vec<Vec<Event>>) {
         let mut truth = Truth::new();
         let put = |key: &str| PutRequest {
@@ -282,8 +282,8 @@ mod tests {
         (truth, changes)
     }
 
-    /// The invariants that fail, a letter for each thing that is told: `2`, `3` and `4` a whole revision, `h` half of 3, `l` a loss, `b` a
-    /// bookmark at 3.
+    /// Returns the invariants that a sequence of notifications violates. `2`, `3` and `4` are whole revisions, `h` is
+    /// half of 3, `l` a lost watch, and `b` a bookmark at 3.
     fn failures(told: &str) -> Vec<Invariant> {
         let (mut truth, changes) = truth();
         let mut failures = Vec::new();

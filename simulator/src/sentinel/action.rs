@@ -1,4 +1,4 @@
-//! What can be done to servers and sentinels from outside.
+//! Actions on servers and sentinels.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -7,22 +7,22 @@ use core::fmt;
 use crate::action::{Action, Deed, node};
 use crate::time::{Time, parse_time, print_time};
 
-/// What can be done to a machine of a world of Sentinel. As text, in scripts:
+/// An action on a Redis server or a sentinel. In scripts:
 ///
-/// | text | what it does |
+/// | text | effect |
 /// |---|---|
-/// | `clock 4 +5s`, `clock 4 -1s` | its clock jumps, as when somebody sets it |
-/// | `command 4 sentinel failover m1` | an operator who sits at the machine says that to the sentinel or server; an error is a refusal |
+/// | `clock 4 +5s`, `clock 4 -1s` | steps the machine's clock forward or back |
+/// | `command 4 sentinel failover m1` | runs a command locally on the sentinel or server; an error reply refuses the action |
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "the table above says what each does")]
+#[allow(missing_docs, reason = "the table above describes each variant")]
 pub enum SentinelAction {
     Clock { node: u64, back: bool, by: Time },
     Command { node: u64, words: Vec<String> },
 }
 
 impl SentinelAction {
-    /// None if no action of this kind begins so.
+    /// Parses an action. Returns `None` if the words are not a Sentinel action.
     pub(crate) fn parse(words: &[&str]) -> Option<Result<Self, String>> {
         let (name, rest) = words.split_first()?;
         Some(match (*name, rest) {

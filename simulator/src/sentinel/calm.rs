@@ -1,4 +1,4 @@
-//! Whether a sentinel has had any reason to think that an instance is down.
+//! Detects false alarms: tracks whether a sentinel has had any reason to consider an instance down.
 
 use alloc::collections::{BTreeMap, VecDeque};
 
@@ -6,14 +6,14 @@ use quorate::sentinel::{EventKind, LinkId};
 
 use crate::time::{MILLISECOND, Time};
 
-/// A longer time between two ticks means that the process stood still.
+/// A longer gap between two ticks means that the process was paused.
 const MAX_TICK_GAP: Time = 150 * MILLISECOND;
 
 /// With a shorter `down-after`, the time until a new instance's first tick counts as silence.
 const MIN_DOWN_AFTER: Time = 400 * MILLISECOND;
 
-/// Exists from a sentinel's first start until its first trouble: a slow or failed request, a pause, a change of its clock or its settings.
-/// Its own disk is no such trouble, however slow it is.
+/// Exists from a sentinel's first start until its first fault: a slow or failed request, a pause, or a change of its
+/// clock or settings. A slow disk of its own does not count as a fault.
 #[derive(Clone, Debug)]
 pub(super) struct Calm {
     /// The longest wait for a reply that cannot lead to `+sdown`.

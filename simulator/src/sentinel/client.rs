@@ -1,6 +1,6 @@
-//! Clients: they find the master through sentinels, as [`quorate::sentinel::discovery::Discovery`] has it, and write to it.
+//! Clients that find the master with [`quorate::sentinel::discovery::Discovery`] and write to it.
 //!
-//! A client never tries a write again: what it was not answered it knows nothing of.
+//! A client never retries a write, so the outcome of an unanswered one is unknown.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -23,23 +23,23 @@ use crate::scene::Here;
 use crate::time::Time;
 use crate::view::ClientView;
 
-/// A connection that it opened.
+/// An outbound connection.
 #[derive(Clone, Debug)]
 struct Opened {
-    /// What discovery calls it; None for one to a server that a script named.
+    /// The discovery's link ID; `None` for a connection to a server that a script addressed directly.
     link: Option<LinkId>,
     to: u64,
     stands: bool,
     waiting: Vec<Vec<Bytes>>,
 }
 
-/// A command that is on its way, or will be.
+/// A command that is in flight or waiting to be sent.
 #[derive(Clone, Debug)]
 struct Pending {
     argv: Vec<Bytes>,
-    /// The machine that a script named.
+    /// The node that a script addressed directly.
     to: Option<u64>,
-    /// Over which connection it went.
+    /// The connection on which the command was sent.
     over: Option<u64>,
     deadline: Time,
 }
@@ -50,17 +50,17 @@ pub(crate) struct Client {
     discovery: Option<Discovery>,
     numbers: Numbers,
     opened: BTreeMap<u64, Opened>,
-    /// The connection to the master, once discovery handed one out.
+    /// The connection to the master, once discovery has resolved it.
     master: Option<u64>,
     looking: bool,
     target: u64,
     pending: Option<Pending>,
     token: u64,
-    /// When it was to be woken.
+    /// The time of the scheduled wake-up.
     wakes: Option<Time>,
 }
 
-/// The sentinels that a client asks, and for which group.
+/// Returns a client's sentinels and the name of its master.
 pub(super) fn sentinels(id: u64, settings: &SentinelConfig) -> Servers {
     let first = settings.all_servers() + 1;
     let sentinels = (0..settings.sentinels).map(|place| first + (place + id - 1) % settings.sentinels);
@@ -88,7 +88,7 @@ impl Client {
         });
         Self {
             workload: Workload::new(id, config),
-            // Its settings are right whatever those of the world.
+            // The discovery's settings are valid for any world settings.
             discovery: discovery.ok().map(Discovery::with_legacy_rules),
             numbers: Numbers::of(Address::Client(id)),
             opened: BTreeMap::new(),
@@ -150,7 +150,7 @@ impl Client {
         }
     }
 
-    /// Closes a connection over which no answer came.
+    /// Closes a connection whose reply timed out.
     fn close(&mut self, connection: u64, here: Here<'_>, effects: &mut Effects) {
         if let Some(opened) = self.opened.remove(&connection) {
             send(Address::Node(opened.to), connection, Body::Close, effects);
@@ -168,9 +168,9 @@ impl Client {
         self.workload.end(fate, here, history, effects);
     }
 
-    // ---- going on
+    // ---- outputs
 
-    /// Does what there is to do, and says when to look again.
+    /// Processes outputs, sends the pending command and schedules the next wake-up.
     fn go_on(&mut self, here: Here<'_>, effects: &mut Effects) {
         self.drain(here, effects);
         self.send_pending(here, effects);
@@ -316,7 +316,7 @@ impl Asker for Client {
         self.wakes = None;
         if let Some(pending) = self.pending.as_ref().filter(|pending| pending.deadline <= here.now) {
             let over = pending.over;
-            // What was sent may be done one day.
+            // A command that was sent may still be executed.
             let fate = if over.is_some() { Fate::Unknown } else { Fate::Refused };
             self.end(fate, here, history, effects);
             if let Some(connection) = over {
@@ -358,7 +358,7 @@ impl Asker for Client {
                 if own {
                     self.answered(&value, link, here, history, effects);
                 } else if let (Some(link), Some(discovery)) = (link, &mut self.discovery) {
-                    // What comes over a connection that was handed out is for nobody any more.
+                    // Discovery rejects a late reply on a connection that it has handed over.
                     let _ = discovery.reply(link, &value, now);
                 }
             }

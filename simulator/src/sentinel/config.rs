@@ -1,4 +1,4 @@
-//! The settings of a world of Sentinel.
+//! The settings of a Sentinel world.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -12,25 +12,25 @@ use crate::redis::Settings;
 use crate::settings::{number, settings, time};
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// A rule of the machines of a world of Sentinel that can be broken, to see which invariant it keeps.
+/// A safety rule of sentinels or servers that can be broken on purpose, to show which invariant depends on it.
 #[cfg(feature = "broken-rules")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum BrokenSentinel {
-    /// A sentinel does not read back in which epochs it voted.
+    /// A restarted sentinel forgets the epochs in which it voted.
     ForgetVote,
-    /// A sentinel's lines are called durable before they are.
+    /// A sentinel's configuration is reported as durable before it is.
     VoteBeforeDurable,
-    /// A server keeps what it should throw away when it loads the snapshot of its primary.
+    /// A replica keeps its old data when it loads its master's snapshot.
     KeepData,
-    /// A server does not count its replicas before it takes a write.
+    /// A master accepts writes without checking `min-replicas-to-write`.
     IgnoreLag,
-    /// A restarted sentinel reads other lines than those that were written.
+    /// A restarted sentinel loses the `known-sentinel` lines of its configuration.
     LoseLines,
 }
 
 #[cfg(feature = "broken-rules")]
 impl BrokenSentinel {
-    /// All of them, by name.
+    /// All rules, with their names in scripts.
     pub const ALL: [(&'static str, Self); 5] = [
         ("forget-vote", Self::ForgetVote),
         ("vote-before-durable", Self::VoteBeforeDurable),
@@ -41,54 +41,56 @@ impl BrokenSentinel {
 }
 
 settings! {
-    /// The settings of a world of Sentinel. [`SentinelConfig::default`] gives one group of three servers, and three sentinels.
+    /// The settings of a Sentinel world. [`SentinelConfig::default`] gives one group of three servers, and three
+    /// sentinels.
     ///
-    /// Machines are numbered group by group: the servers of the first, of which the first is the master at the beginning, those of the
-    /// second, and so on; then the sentinels. Groups are called `m1`, `m2` and so on.
+    /// Servers are numbered group by group, each group starting with its initial master. The sentinels follow. Groups
+    /// are named `m1`, `m2` and so on.
     SentinelConfig {
-        /// How many servers each group has, its master counted: 1 to 9.
+        /// The number of servers in each group, including the master: 1 to 9.
         "servers" servers: u64, number = 3;
-        /// How many sentinels there are: 1 to 9.
+        /// The number of sentinels: 1 to 9.
         "sentinels" sentinels: u64, number = 3;
-        /// How many groups there are: 1 to 200.
+        /// The number of groups, each a master with its replicas: 1 to 200.
         "groups" groups: u64, number = 1;
-        /// How many sentinels must hold a master for down before a failover is tried.
+        /// The number of sentinels that must consider a master down before a failover is attempted.
         "quorum" quorum: u64, number = 2;
-        /// `down-after-milliseconds`: silence after which an instance counts as down.
+        /// `down-after-milliseconds`: the time without a valid reply after which an instance counts as down.
         "down-after" down_after: Time, time = 3 * SECOND;
-        /// `failover-timeout`.
+        /// `failover-timeout`: the time limit of a failover's stages. A failover is retried after twice this time.
         "failover-timeout" failover_timeout: Time, time = 10 * SECOND;
-        /// `parallel-syncs`: how many replicas are pointed to the new master at once.
+        /// `parallel-syncs`: the number of replicas that are reconfigured for the new master at once.
         "parallel-syncs" parallel_syncs: u64, number = 1;
-        /// Which epoch elections are counted by: `compat`, as real sentinels do, or `strict`.
+        /// The epoch in which votes are counted: `compat` behaves like Redis Sentinel, `strict` uses the failover's own
+        /// epoch.
         "profile" profile: Profile, profile = Profile::Compat;
-        /// `min-replicas-to-write` of all servers.
+        /// `min-replicas-to-write` on every server: the number of good replicas that a master needs to accept writes.
         "min-replicas-to-write" min_replicas_to_write: u64, number = 0;
-        /// `min-replicas-max-lag` of all servers, in seconds.
+        /// `min-replicas-max-lag` on every server: the largest lag of a good replica, in seconds.
         "min-replicas-max-lag" min_replicas_max_lag: u64, number = 10;
-        /// `replica-priority` of the servers of each group, in their order; the last is that of all others.
+        /// `replica-priority` for each server of a group, in order. The last value applies to all remaining servers.
         "priorities" priorities: Vec<u64>, priorities = Vec::from([100]);
-        /// How often servers save their data, so that it survives a crash; `0s` is never.
+        /// The interval at which servers save their data to disk, where it survives a crash; `0s` disables saving.
         "save-every" save_every: Time, time = SECOND;
-        /// `repl-diskless-sync-delay`: how long a snapshot for replicas waits for more of them.
+        /// `repl-diskless-sync-delay`: how long a master waits for more replicas before it starts a full sync.
         "sync-delay" sync_delay: Time, time = 5 * SECOND;
-        /// How long clients trust a connection before they ask again who is master.
+        /// How long clients trust their connection before they ask the sentinels for the master again.
         "check-every" check_every: Time, time = 10 * SECOND;
-        /// `info-period` of sentinels.
+        /// `info-period`: the interval at which sentinels send `INFO`.
         "info-period" info_period: Time, time = 10 * SECOND;
-        /// `ping-period` of sentinels.
+        /// `ping-period`: the interval at which sentinels send `PING`.
         "ping-period" ping_period: Time, time = SECOND;
-        /// `ask-period` of sentinels.
+        /// `ask-period`: the interval at which sentinels ask each other whether a master is down.
         "ask-period" ask_period: Time, time = SECOND;
-        /// `publish-period` of sentinels.
+        /// `publish-period`: the interval at which sentinels publish hello messages.
         "publish-period" publish_period: Time, time = 2 * SECOND;
-        /// `tilt-trigger` of sentinels.
+        /// `tilt-trigger`: the gap between two ticks beyond which a sentinel enters TILT mode.
         "tilt-trigger" tilt_trigger: Time, time = 2 * SECOND;
-        /// `tilt-period` of sentinels.
+        /// `tilt-period`: how long a sentinel stays in TILT mode.
         "tilt-period" tilt_period: Time, time = 30 * SECOND;
     }
     and {
-        /// The rules that are broken. None of them.
+        /// The rules to break. Empty by default.
         #[cfg(feature = "broken-rules")]
         broken: Vec<BrokenSentinel> = Vec::new();
     }
@@ -141,22 +143,22 @@ impl SentinelConfig {
         Err(Error::InvalidConfig(reason))
     }
 
-    /// All servers.
+    /// Returns the number of servers in all groups.
     pub(crate) fn all_servers(&self) -> u64 {
         self.groups * self.servers
     }
 
-    /// All machines.
+    /// Returns the number of servers and sentinels.
     pub(crate) fn machines(&self) -> u64 {
         self.all_servers() + self.sentinels
     }
 
-    /// The machine that is master of a group at the beginning. Groups are counted from 0 on.
+    /// Returns the initial master of a group. Groups are numbered from 0.
     pub(crate) fn first_master(&self, group: u64) -> u64 {
         group * self.servers + 1
     }
 
-    /// How a server is set up.
+    /// Returns the settings of server `id`.
     pub(super) fn server(&self, id: u64, seed: u64) -> Settings {
         let place = usize::try_from((id - 1) % self.servers).unwrap_or(usize::MAX);
         let priority = self.priorities.get(place).or(self.priorities.last());
@@ -181,10 +183,11 @@ impl SentinelConfig {
         }
     }
 
-    /// Breaks the rule of that name.
+    /// Breaks the rule with the given name, such as `forget-vote`.
     ///
     /// # Errors
-    /// [`Error::UnknownRule`]; [`Error::BrokenRulesAbsent`] where none can be broken.
+    /// [`Error::UnknownRule`] if there is no such rule; [`Error::BrokenRulesAbsent`] without the feature
+    /// `broken-rules`.
     pub fn break_rule(&mut self, name: &str) -> Result<(), Error> {
         #[cfg(feature = "broken-rules")]
         {
@@ -212,7 +215,7 @@ impl SentinelConfig {
     }
 }
 
-/// A world on a local network, whose sentinels tick ten to twenty times a second.
+/// Creates a world on a local network, whose sentinels tick ten to twenty times a second.
 impl From<SentinelConfig> for Config {
     fn from(config: SentinelConfig) -> Self {
         Self {
@@ -248,7 +251,7 @@ mod profile {
     }
 }
 
-/// `100,50,0`.
+/// Parses and prints a list such as `100,50,0`.
 mod priorities {
     use super::*;
 

@@ -1,4 +1,4 @@
-//! How servers and sentinels look in diagrams.
+//! The diagram style of servers and sentinels.
 
 use alloc::string::{String, ToString};
 
@@ -19,7 +19,7 @@ fn lane(role: &str) -> char {
     }
 }
 
-/// What decides a failover is drawn, and what clients ask.
+/// Hides all messages except those that decide a failover, and client operations.
 fn is_quiet(kind: &str) -> bool {
     !matches!(
         kind,
@@ -30,7 +30,7 @@ fn is_quiet(kind: &str) -> bool {
 fn label(kind: &str, text: &str) -> String {
     let last = || text.rsplit(' ').next().unwrap_or_default().to_string();
     match kind {
-        // With a run id it is a request for a vote.
+        // With a run ID instead of `*`, it requests a vote.
         "Ask" if text.ends_with('*') => "down?".to_string(),
         "Ask" => "vote?".to_string(),
         "AskReply" if text.contains("\"*\"") => if text.starts_with("[1") { "down" } else { "up" }.to_string(),

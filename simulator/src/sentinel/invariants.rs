@@ -1,4 +1,4 @@
-//! What must hold of sentinels, of servers, and of what clients were promised.
+//! The invariants of sentinels, servers and acknowledged writes.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -15,7 +15,7 @@ use crate::payload::Effects;
 use crate::redis::{self, Books, Redis, Write, host, node_at, write_name};
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 
-/// What must hold of a world of Sentinel.
+/// The invariants of a Sentinel world.
 pub(crate) const ALL: [Invariant; 6] = [
     Invariant::OneLeader,
     Invariant::ConfigAgreement,
@@ -25,7 +25,7 @@ pub(crate) const ALL: [Invariant; 6] = [
     Invariant::Fence,
 ];
 
-/// When a server last heard of its replicas.
+/// When a server last heard from each replica, and when it last ticked.
 #[derive(Clone, Debug, Default)]
 struct Ear {
     heard: BTreeMap<u64, Time>,
@@ -36,12 +36,12 @@ struct Ear {
 pub(crate) struct Checker {
     books: Books,
     leaders: BTreeMap<(u64, u64), u64>,
-    /// Failovers that somebody ordered: nobody was asked for votes.
+    /// Manual failovers, which need no votes, as (sentinel, group, epoch).
     ordered: BTreeSet<(u64, u64, u64)>,
     settled: BTreeMap<(String, u64), (String, u64)>,
     votes: BTreeMap<(u64, u64, u64), String>,
     ears: BTreeMap<u64, Ear>,
-    /// The first violation of each kind.
+    /// The first violation of each invariant.
     found: Vec<Violation>,
 }
 
@@ -66,13 +66,13 @@ impl Checker {
         &self.books
     }
 
-    /// Who was elected for a group, in the order of the epochs.
+    /// Returns the (epoch, leader) pairs of a group's elections, in epoch order.
     pub(super) fn leaders(&self, group: u64) -> impl Iterator<Item = (u64, u64)> {
         let range = self.leaders.range((group, 0)..=(group, u64::MAX));
         range.map(|((_, epoch), node)| (*epoch, *node))
     }
 
-    /// Somebody ordered a failover, in that epoch.
+    /// Records a manual failover.
     pub(super) fn ordered(&mut self, node: u64, group: u64, epoch: u64) {
         self.ordered.insert((node, group, epoch));
     }
@@ -130,8 +130,9 @@ impl Checker {
 
     // ---- writes
 
-    /// A server that must have replicas takes no write for longer than it may be without word of them: the age that it accepts in whole
-    /// seconds, one more for the second in which it counts, and one for the age of its last count.
+    /// Checks that a master with `min-replicas-to-write` accepts no write after its replicas have been silent for too
+    /// long. The limit is `min-replicas-max-lag`, plus one second because lag is counted in whole seconds, plus one for
+    /// the age of the last count.
     fn check_window(&mut self, node: u64, write: Write, servers: &[Redis], now: Time) {
         let Some(config) = redis::server(servers, node)
             .and_then(Redis::server)
@@ -141,7 +142,7 @@ impl Checker {
         };
         let (needed, lag) = (config.min_replicas_to_write, config.min_replicas_max_lag_s);
         let ear = self.ears.entry(node).or_default();
-        // One that stood still counts when it goes on.
+        // A server that was paused recounts its replicas only at its next tick.
         let slept = now - ear.ticked > SECOND + 100 * MILLISECOND;
         if needed == 0 || lag == 0 || slept {
             return;

@@ -1,4 +1,5 @@
-//! A world of Sentinel: servers that replicate, sentinels that watch them, and clients that ask sentinels where to write.
+//! The Sentinel world: replicating servers, sentinels that monitor them, and clients that ask the sentinels for the
+//! master.
 
 pub(crate) mod action;
 mod calm;
@@ -19,20 +20,20 @@ use quorate::sentinel::EventKind;
 
 pub(crate) use site::Site;
 
-/// What invariants look at, beside what they do of servers.
+/// An observation about a sentinel, for the invariant checker.
 #[derive(Clone, Debug)]
 pub(crate) enum Fact {
-    /// A sentinel told of something, about that group, in that epoch of its failover.
+    /// A sentinel published an event, possibly about a group.
     Told { kind: EventKind, group: Option<String> },
-    /// A sentinel voted, for that run id in that epoch.
+    /// A sentinel voted for the run ID `leader`.
     Voted { group: u64, leader: String, epoch: u64 },
-    /// A sentinel read other lines than it wrote, or was told what cannot be.
+    /// A sentinel misbehaved, for example by misreading its own configuration, or received an invalid input.
     Broken(String),
 }
 
 const SENTINEL_PORT: u16 = 26_379;
 
-/// The name of a group.
+/// Returns the master name of a group: `m1` for group 0.
 fn group_name(group: u64) -> String {
     format!("m{}", group + 1)
 }
@@ -41,7 +42,7 @@ fn group_named(name: &str) -> Option<u64> {
     name.strip_prefix('m')?.parse::<u64>().ok()?.checked_sub(1)
 }
 
-/// The machine of a run id.
+/// Returns the node number encoded in a run ID.
 fn node_of(run_id: &str) -> Option<u64> {
     u64::from_str_radix(run_id.get(..4)?, 16).ok()
 }

@@ -1,4 +1,4 @@
-//! What can be asked about servers and sentinels.
+//! The questions that a Sentinel world answers.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -12,7 +12,7 @@ use super::watcher::{Watcher, voted_for};
 use crate::predicate::{list, or_none, yes_or_no};
 use crate::redis::{self, Redis, node_at};
 
-/// What can be asked, and how many arguments it takes.
+/// The name and argument count of each question.
 pub(crate) const QUESTIONS: [(&str, usize); 36] = [
     ("master", 2),
     ("masters", 1),
@@ -100,7 +100,7 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
     })
 }
 
-/// What a sentinel knows of a group; None if nothing of that name is asked so.
+/// Answers a question about a sentinel's view of a group. The outer `None` means that `question` is not of this type.
 fn of_group(site: &Site, what: &str, sentinel: &str, group: &str) -> Option<Option<String>> {
     let about: fn(&MasterStatus) -> String = match what {
         "master" => |master| or_none(node_at(master.current_address.target())),
@@ -135,7 +135,7 @@ fn watcher<'a>(site: &'a Site, word: &str) -> Option<&'a Watcher> {
     site.sentinel(word.parse().ok()?)
 }
 
-/// The flags that a sentinel has for a machine.
+/// Returns the flags that a sentinel has for a node.
 fn flags(watcher: &Watcher, node: u64) -> Option<String> {
     let status = watcher.status()?;
     let instances = status.masters.iter().flat_map(|master| {
@@ -147,7 +147,7 @@ fn flags(watcher: &Watcher, node: u64) -> Option<String> {
     found.next().map(|instance| instance.flags.join(","))
 }
 
-/// Whom the sentinels that are up hold for the master, and as of which epoch.
+/// Returns the distinct (master, config epoch) pairs that the running sentinels have for a group.
 fn masters(site: &Site, group: &str) -> BTreeSet<(Option<u64>, u64)> {
     let known = site.sentinels.iter().filter_map(|watcher| watcher.master(group));
     known
@@ -155,8 +155,8 @@ fn masters(site: &Site, group: &str) -> BTreeSet<(Option<u64>, u64)> {
         .collect()
 }
 
-/// Everybody is up and well, all sentinels agree who is master of each group, and all other servers of it follow that one and have what
-/// it has.
+/// Returns whether all machines are up and healthy, the sentinels agree on each group's master, and the other servers
+/// replicate it and have the same data.
 pub(super) fn converged(site: &Site) -> bool {
     site.groups().all(|(group, name)| {
         let masters = masters(site, &name);
@@ -184,7 +184,8 @@ pub(super) fn converged(site: &Site) -> bool {
     })
 }
 
-/// It knows everybody, and finds nothing wrong.
+/// Returns whether a sentinel knows all instances of a group, flags none as down, and is in neither a failover nor
+/// TILT.
 fn is_calm(site: &Site, watcher: &Watcher, group: &str) -> bool {
     let Some(master) = watcher.master(group) else {
         return false;

@@ -1,4 +1,4 @@
-//! The servers, sentinels and clients of a world, as what stands in it.
+//! The [`Scene`] of a Sentinel world: its servers, sentinels and clients.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -38,17 +38,17 @@ pub(crate) struct Site {
     groups: u64,
 }
 
-/// How many clients can be told to ask, beside those that ask by themselves.
+/// The minimum number of clients, so that scripts can use those that generate no operations.
 const CLIENTS: u64 = 9;
 
-/// A machine is one or the other.
+/// A server or a sentinel.
 enum Machine<'a> {
     Server(&'a mut Redis),
     Sentinel(&'a mut Watcher),
 }
 
 impl Site {
-    /// `whole`: whether clients are whole ones.
+    /// Creates the scene. `whole` selects the real client (`client whole`).
     pub(crate) fn new(config: &Config, settings: &SentinelConfig, whole: bool) -> Self {
         let servers = settings.all_servers();
         Self {
@@ -84,12 +84,12 @@ impl Site {
         (0..self.groups).map(|group| (group, group_name(group)))
     }
 
-    /// The group of a server.
+    /// Returns the group of a server.
     pub(super) fn group_of(&self, node: u64) -> u64 {
         (node - 1) / (self.servers.len() as u64 / self.groups)
     }
 
-    /// The world names only those that there are.
+    /// Returns a machine. The engine passes only valid node numbers.
     fn machine(&mut self, node: u64) -> Machine<'_> {
         let (place, servers) = (node as usize - 1, self.servers.len());
         match place.checked_sub(servers) {

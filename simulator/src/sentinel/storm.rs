@@ -1,4 +1,4 @@
-//! Storms over servers and sentinels: their settings, and faults for them.
+//! Sentinel storms: random settings and faults.
 
 use alloc::format;
 use alloc::string::ToString;
@@ -17,17 +17,18 @@ use crate::redis::host_name;
 use crate::storm::{Draw, Fault, Pace, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// How long it is calm at first, until sentinels know each other and all replicas. Before that, nothing holds of them: each may believe
-/// that it is a majority of one (redis/redis#6459), and nobody ever hears of a replica that was not known when its master died.
+/// The time before the first fault, in which sentinels discover each other and all replicas. No invariant holds
+/// earlier: each sentinel may consider itself a majority of one (redis/redis#6459), and a replica that is unknown when
+/// its master dies is never discovered.
 const CALM: Time = 5 * SECOND;
 
-/// How long it storms, the time before counted.
+/// The duration of a storm, including the warm-up.
 pub(crate) const LASTS: Time = CALM + 12 * SECOND;
 
-/// How long it may take in the calm until everything is right.
+/// The time allowed for convergence after the faults end.
 pub(crate) const PATIENCE: Time = 90 * SECOND;
 
-/// The storm of a seed.
+/// Generates the storm for a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
@@ -38,7 +39,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
     };
     let actions = draw.faults(&config, pace, fault);
     let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
-    // Not drawn, so that the other seeds keep their storms.
+    // Chosen without a random draw, so that the other seeds keep their storms.
     if seed.is_multiple_of(12) {
         actions.extend(deployment(&mut draw, &config));
         actions.sort_by_key(|(at, _)| *at);
@@ -47,8 +48,9 @@ pub(crate) fn draw(seed: u64) -> Storm {
     Storm { config, actions }
 }
 
-/// What real deployments have: replicas that announce names, transactions in the stream, snapshots that take longer to load than
-/// `repl-timeout`, and a sentinel's disk that stalls for longer than `down-after`.
+/// Returns actions that imitate real deployments: replicas that announce host names, transactions in the stream,
+/// snapshots that take longer to load than `repl-timeout`, and a sentinel's disk that stalls for longer than
+/// `down-after`.
 fn deployment(draw: &mut Draw, config: &Config) -> Vec<(Time, Action)> {
     let Setup::Sentinel(settings) = &config.setup else {
         return Vec::new();
@@ -90,7 +92,7 @@ fn deployment(draw: &mut Draw, config: &Config) -> Vec<(Time, Action)> {
     actions
 }
 
-/// Sentinels of storms do everything a few times faster than real ones, so that much happens in little time.
+/// Draws the settings. Sentinels run a few times faster than real ones, so that a short run covers more.
 fn config(draw: &mut Draw, seed: u64) -> Config {
     let groups = draw.pick(&[1, 1, 1, 2]);
     let servers = draw.pick(&[2, 3, 3, 4]);
@@ -131,7 +133,7 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
     }
 }
 
-/// A fault, and what ends it.
+/// Draws a fault and the action that ends it.
 fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let Setup::Sentinel(settings) = &config.setup else {
         return (Vec::new(), None);
@@ -139,7 +141,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let (node, other) = (draw.node(config), draw.node(config));
     let first = settings.all_servers() + 1;
     let sentinel = first + draw.below(settings.sentinels);
-    // The first machines of groups are masters at the beginning, and so often what matters.
+    // The first machine of each group starts as its master, which makes it a good target.
     let master = settings.first_master(draw.below(settings.groups));
     let (one, two) = (Address::Node(node), Address::Node(other));
     let time = draw.below(80 * MILLISECOND);
@@ -179,7 +181,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             (Vec::from([jump.into()]), None)
         }
         21 => {
-            // Several masters at once, so that elections meet.
+            // Crash several masters at once, so that elections overlap.
             let masters = (0..settings.groups).map(|group| settings.first_master(group));
             (masters.map(Action::Crash).collect(), Some(Action::Restart(master)))
         }

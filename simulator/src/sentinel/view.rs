@@ -1,4 +1,4 @@
-//! What is shown of sentinels.
+//! Views of sentinels.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,15 +8,15 @@ use quorate::sentinel::Status;
 use super::watcher::Watcher;
 use crate::time::Time;
 
-/// A sentinel. Of one that is down it shows what its disk holds.
+/// The state of a simulated sentinel. While it is down, only its clock and its saved configuration are shown.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 pub struct SentinelView {
-    /// What its clock reads, in milliseconds: times in `status` are of this clock.
+    /// The sentinel's clock, in milliseconds of Unix time. The times in `status` use this clock.
     pub clock_ms: i64,
-    /// All that it knows; none while it is down.
+    /// The sentinel's view of its masters, replicas and peers; none while it is down.
     pub status: Option<Status>,
-    /// The lines of its configuration that are durable.
+    /// The durable lines of the sentinel's configuration file.
     pub lines: Vec<String>,
 }
 

@@ -1,4 +1,4 @@
-//! A sentinel as a machine of the world: its connections and its disk.
+//! A simulated sentinel process, with its connections and its disk.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::string::{String, ToString};
@@ -28,7 +28,7 @@ use crate::redis::worst_disk::WorstDisk;
 use crate::redis::{SERVER_PORT, clock_ms, host, node_at, run_id, send, text};
 use crate::time::Time;
 
-/// A connection that it opened.
+/// An outbound connection.
 #[derive(Clone, Debug)]
 struct Opened {
     to: Address,
@@ -36,23 +36,24 @@ struct Opened {
     waiting: Vec<Vec<Bytes>>,
 }
 
-/// A connection that somebody opened to it.
+/// An inbound connection.
 #[derive(Clone, Debug)]
 struct Peer {
     address: Address,
-    /// What it was asked and has not answered: which command, and about which group if votes are asked for.
+    /// The unanswered commands: the kind of each, and the group if it is `is-master-down-by-addr`.
     asked: VecDeque<(MessageKind, Option<u64>)>,
 }
 
+/// The state of a running sentinel, which a crash discards.
 #[derive(Clone, Debug)]
 struct Life {
     sentinel: Sentinel,
-    /// By the sentinel's number of the link.
+    /// The outbound connections, by link ID.
     opened: Numbered<Opened>,
-    /// What is added to that for the number of the connection, which no life before has used.
+    /// Added to a link ID to get a connection number that no earlier start has used.
     first: u64,
     peers: BTreeMap<u64, Peer>,
-    /// What the operator was answered.
+    /// The reply to the operator's command.
     answer: Option<Value>,
     /// The names that are resolved at the next tick.
     lookups: Vec<String>,
@@ -72,18 +73,18 @@ pub(crate) struct Watcher {
     /// The last epoch in which it announced a vote, by group.
     voted: BTreeMap<u64, u64>,
     lives: u64,
-    /// By how many milliseconds its clock is ahead.
+    /// The offset of its clock from the world's, in milliseconds.
     pub(super) ahead_ms: i64,
     numbers: Numbers,
-    /// How often it told of what.
+    /// The number of published events of each kind.
     told: BTreeMap<EventKind, u64>,
 }
 
-/// Who sits at the machine.
+/// The client ID of the local operator.
 const OPERATOR: u64 = u64::MAX;
 
 impl Watcher {
-    /// A sentinel that is down, and knows the first masters.
+    /// Creates a stopped sentinel that is configured with the initial masters.
     pub(super) fn new(id: u64, config: &Config, settings: &SentinelConfig) -> Self {
         Self {
             id,
@@ -119,7 +120,7 @@ impl Watcher {
         clock_ms(now, self.ahead_ms)
     }
 
-    /// How often it told of that.
+    /// Returns the number of published events of a kind.
     pub(super) fn told(&self, kind: EventKind) -> u64 {
         self.told.get(&kind).copied().unwrap_or(0)
     }
@@ -222,7 +223,7 @@ impl Watcher {
         })
     }
 
-    /// Whether the disk holds all that was written.
+    /// Returns whether `lines` holds a complete saved configuration.
     fn has_whole_lines(&self) -> bool {
         #[cfg(feature = "broken-rules")]
         if self.config.broken.contains(&super::config::BrokenSentinel::ForgetVote) {
@@ -232,7 +233,7 @@ impl Watcher {
     }
 
     pub(super) fn crash(&mut self, random: &mut Random, torn: bool, effects: &mut Effects) {
-        // A new file takes the place of the old one, or does not.
+        // The new file replaces the old one atomically, or not at all.
         let reached = random.below(2) == 1;
         if let Some((_, lines)) = self.writing.pop_front()
             && torn
@@ -386,14 +387,14 @@ impl Watcher {
             Body::Stream(_) | Body::ConnectBus | Body::Bus(..) => send(from, connection, Body::Close, effects),
         }
         match result {
-            // Late news of a connection that it closed, and whose end was not told yet.
+            // Late input for a link that the sentinel has closed, before the peer knew.
             Ok(()) | Err(SentinelError::UnknownLink(_)) => {}
             Err(error) => effects.sentinel.push(Fact::Broken(error.to_string())),
         }
         self.settle(now, effects);
     }
 
-    /// What an operator says who sits at the machine; the answer, if it came at once.
+    /// Executes a command as the local operator. Returns the reply if it is immediate.
     pub(super) fn command(&mut self, argv: &[Bytes], now: Time, effects: &mut Effects) -> Option<Value> {
         let clock = self.clock_ms(now);
         let argv: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
@@ -545,7 +546,7 @@ impl Watcher {
         effects.sentinel.push(Fact::Told { kind, group: master });
     }
 
-    /// What is worth comparing, as text.
+    /// Appends the sentinel's state as text, for the state hash.
     pub(super) fn describe(&self, into: &mut String) {
         let Some(status) = self.status() else {
             let _ = writeln!(into, "sentinel {} down", self.id);
@@ -602,7 +603,7 @@ impl Watcher {
     }
 }
 
-/// Whom a sentinel voted for, as it knows it itself.
+/// Returns the node that a sentinel voted for, according to its own state.
 pub(super) fn voted_for(master: &MasterStatus) -> Option<u64> {
     master.leader.as_deref().and_then(node_of)
 }

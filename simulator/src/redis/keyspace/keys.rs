@@ -55,7 +55,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
     }))
 }
 
-/// How many milliseconds a command's unit has.
+/// Returns the command's time unit in milliseconds.
 fn scale(name: &str) -> i64 {
     if name.starts_with('p') { 1 } else { 1_000 }
 }

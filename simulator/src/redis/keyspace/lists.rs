@@ -1,4 +1,4 @@
-//! Lists (`t_list.c`). A blocking command answers here as if its time were over; the connection decides whether it waits.
+//! Lists (`t_list.c`). A blocking command replies here as if it had timed out; the session decides whether to block.
 
 use alloc::string::String;
 

@@ -1,6 +1,8 @@
-//! What guests store, and the commands on it. The answers are a `redis-server`'s; `tests/live/python/test_guest_commands.py` holds them together.
+//! The keyspace of guests and its commands. `tests/live/python/test_guest_commands.py` compares the replies with those
+//! of `redis-server`.
 //!
-//! A command depends on nothing but the keys, a time and a seed. So a replica that is told those two does what its master did.
+//! A command depends only on the keys, a time and a seed, so a replica that receives the time and seed gets the same
+//! result as its master.
 
 mod hashes;
 mod keys;
@@ -30,7 +32,7 @@ type Hash = BTreeMap<Text, Text>;
 type List = VecDeque<Text>;
 type Set = BTreeSet<Text>;
 
-/// The keys of one database. Those whose time is over stay until they are written to, and nobody sees them.
+/// The keys of one database. Expired keys are hidden, and stay until they are overwritten.
 pub(super) type Table = BTreeMap<Arc<[u8]>, Entry>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +41,7 @@ pub(super) struct Entry {
     expires_ms: Option<i64>,
 }
 
-/// One of the types of values.
+/// A Redis data type.
 trait Type: Default {
     fn of(object: &Object) -> Option<&Self>;
     fn of_mut(object: &mut Object) -> Option<&mut Self>;
@@ -87,7 +89,7 @@ types!(
 
 const WRONG_TYPE: &str = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
-/// A database, for the time of one command.
+/// A database, borrowed for one command.
 pub(super) struct Db<'a> {
     table: &'a mut Table,
     now_ms: i64,
@@ -110,7 +112,7 @@ impl<'a> Db<'a> {
         }
     }
 
-    /// Carries out a command, by its name in small letters. Says the keys that it changed, too.
+    /// Executes a command; `name` is in lower case. Returns the reply and the changed keys.
     pub(super) fn run(mut self, name: &str, args: &[&[u8]]) -> (Answer, Vec<Text>) {
         let families = [
             strings::run,
@@ -151,7 +153,7 @@ impl<'a> Db<'a> {
             .transpose()
     }
 
-    /// A value to be changed, which is made if there is none. Whoever changes it says so.
+    /// Opens a value for writing, and creates it if it is missing. The caller must record any change.
     fn open<T: Type>(&mut self, key: &[u8]) -> Result<&mut T, &'static str> {
         if self.get::<T>(key)?.is_none() {
             self.table.insert(key.into(), Entry::of(T::default(), None));
@@ -163,14 +165,14 @@ impl<'a> Db<'a> {
             .ok_or(WRONG_TYPE)
     }
 
-    /// The same, for who surely changes it.
+    /// Opens a value for writing and marks the database as changed.
     fn change<T: Type>(&mut self, key: &[u8]) -> Result<&mut T, &'static str> {
         self.get::<T>(key)?;
         self.changed = true;
         self.open(key)
     }
 
-    /// The reply that so many things changed.
+    /// Records that `amount` items changed, and returns that number as the reply.
     fn changes(&mut self, so_many: usize) -> Value {
         self.changed |= so_many > 0;
         count(so_many)
@@ -195,9 +197,9 @@ impl<'a> Db<'a> {
         }
     }
 
-    /// One of so many, by chance.
-    fn any(&self, of: usize) -> usize {
-        crate::random::Random::new(self.seed, 0).below(of.max(1) as u64) as usize
+    /// Returns a pseudo-random index below `len`, or 0 if `len` is 0.
+    fn any(&self, len: usize) -> usize {
+    crate::random::Random::new(self.seed, 0).below(len.max(1) as u64) as usize
     }
 }
 
@@ -214,7 +216,7 @@ impl Entry {
     }
 }
 
-/// The error for what a real server has, and a simulated one has not.
+/// Returns the error for a Redis command or option that the simulated server lacks.
 pub(super) fn absent(name: &str) -> String {
     alloc::format!("ERR unknown command '{name}': a simulated server does not have it, or not with these arguments")
 }

@@ -1,4 +1,5 @@
-//! `SCAN` and its like. A cursor is a place in the order of hashes, so what is there all the time comes once, whatever else changes.
+//! `SCAN`, `HSCAN`, `SSCAN` and `ZSCAN`. A cursor is a position in hash order, so an element that exists during the
+//! whole scan is returned exactly once.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -9,7 +10,7 @@ use quorate::text::glob;
 use super::words::*;
 use super::{Db, Hash, Set, SortedSet};
 
-/// Each page looks at everything, so there are few.
+/// Bounds the number of pages of a scan, because each page visits every element.
 const PAGES: usize = 16;
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {

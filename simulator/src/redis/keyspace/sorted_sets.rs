@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::words::*;
 use super::{Answer, Db, Text, absent};
 
-/// A double, as a number that has the same order. The next one is the next double.
+/// A double encoded as an integer with the same order. Adding 1 gives the next double.
 type Score = i64;
 type Member = (Score, Text);
 
@@ -189,7 +189,7 @@ fn add_members(db: &mut Db<'_>, key: &[u8], words: &[&[u8]]) -> Answer {
     })
 }
 
-/// What the name and the options of a command about a range say.
+/// A range query, parsed from a command's name and options.
 struct Query {
     by_score: bool,
     reverse: bool,
@@ -221,7 +221,7 @@ impl Query {
         Ok(query)
     }
 
-    /// A wrong bound is told before a wrong type.
+    /// Returns the members in the range. An invalid bound is reported before a wrong type.
     fn find(&self, set: Result<&SortedSet, &'static str>, from: &[u8], to: &[u8]) -> Result<Vec<Member>, &'static str> {
         if !self.by_score {
             let places = span(int(from)?, int(to)?, set?.order.len());

@@ -16,7 +16,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         ("getrange", [key, start, stop]) => {
             let (start, stop) = (int(start)?, int(stop)?);
             let text = db.get::<Text>(key)?.map_or(&[][..], AsRef::as_ref);
-            // Unlike in a list, an end before the beginning is the first byte.
+            // Unlike in a list, a negative end that precedes the start of the string selects the first byte.
             let last = stop.max(-(text.len() as i64));
             bulk(
                 text.get(span(start, last, text.len()))

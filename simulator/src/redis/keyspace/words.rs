@@ -1,4 +1,4 @@
-//! Arguments and replies, as a server reads and writes them.
+//! Parses arguments and builds replies as Redis does.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -12,7 +12,7 @@ pub(in crate::redis) fn is(word: &[u8], name: &str) -> bool {
     word.eq_ignore_ascii_case(name.as_bytes())
 }
 
-/// `string2ll`: only as it would be written.
+/// Parses an integer, accepting only the canonical form (`string2ll`).
 pub(in crate::redis) fn int(word: &[u8]) -> Result<i64, &'static str> {
     let number = core::str::from_utf8(word)
         .ok()
@@ -51,7 +51,7 @@ pub(super) fn add_floats(number: f64, more: f64) -> Result<String, &'static str>
         .ok_or("ERR increment would produce NaN or Infinity")
 }
 
-/// The places from `start` to `stop`, which count from the end if they are negative.
+/// Returns the indexes from `start` to `stop` inclusive. Negative values count from the end.
 pub(super) fn span(start: i64, stop: i64, length: usize) -> Range<usize> {
     let length = length as i64;
     let [start, stop] = [start, stop].map(|place| if place < 0 { place + length } else { place });

@@ -1,4 +1,4 @@
-//! What guests ask of a server beside keys: the words that clients send when they connect.
+//! Dispatches the commands of guests, and implements the connection and server commands (`HELLO`, `INFO`, `COMMAND`).
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -68,10 +68,10 @@ impl Turn<'_, '_> {
         })
     }
 
-    /// The commands that are answered with OK. Says whether it is one.
+    /// Executes a command whose reply is `OK`. Returns false if `name` is not such a command.
     fn set(&mut self, name: &str, args: &[&[u8]]) -> Result<bool, String> {
         match (name, args) {
-            // Any password is right, so that a program runs with the settings that it has.
+            // Every password is accepted, so that a program can keep its usual settings.
             ("auth" | "client|setinfo" | "client|no-evict" | "client|no-touch", _) => {}
             ("client|setname", [_, name]) => self.session.name = (*name).into(),
             ("quit", _) => self.quits = true,
@@ -149,7 +149,8 @@ fn commands() -> impl Iterator<Item = &'static CommandInfo> {
     CommandInfo::ALL.iter().filter(|info| !info.name.contains('|'))
 }
 
-/// A command as `COMMAND` tells it, without categories and key specifications: keys are found by their first, last and step.
+/// Returns a command's entry in the `COMMAND` reply. It has no ACL categories or key specifications: keys are given as
+/// first, last and step.
 fn describe(info: &CommandInfo) -> Value {
     let mut keys = [0; 3];
     for spec in info.keys {

@@ -1,4 +1,4 @@
-//! A `redis-server` as a machine of the world: its replication is [`quorate::replication::Server`], all else is here.
+//! A simulated `redis-server`. Replication comes from [`quorate::replication::Server`]; this module adds the rest.
 
 mod config_set;
 mod greeting;
@@ -28,21 +28,21 @@ use crate::payload::Effects;
 use crate::random::Random;
 use crate::time::Time;
 
-/// Somebody who opened a connection to a server.
+/// An inbound connection.
 #[derive(Clone, Debug)]
 struct Peer {
     address: Address,
     subscribed: bool,
-    /// What was said since `MULTI`.
+    /// The commands queued since `MULTI`.
     queued: Option<Vec<Vec<Bytes>>>,
-    /// It replicates: what it says comes as bytes.
+    /// Present if the peer is a replica, whose requests arrive as bytes.
     requests: Option<RequestDecoder>,
-    /// What waits for the end of a pause, and what came behind it.
+    /// A command that waits for the end of a pause, and the commands after it.
     held: VecDeque<payload::Payload>,
 }
 
 impl Peer {
-    /// Whether a command would reach replicas.
+    /// Returns whether a command would be propagated to replicas.
     fn may_replicate(&self, argv: &[Bytes]) -> bool {
         let is = |argv: &[Bytes], word: &[u8]| argv.first().is_some_and(|name| name.eq_ignore_ascii_case(word));
         let spreads = |argv: &[Bytes]| is_write(argv) || is(argv, b"PUBLISH");
@@ -58,17 +58,18 @@ struct Link {
     node: u64,
 }
 
+/// The state of a running server, which a crash discards.
 #[derive(Clone, Debug)]
 struct Life {
     server: Server,
     run_id: String,
     peers: BTreeMap<u64, Peer>,
-    /// More of those peers that are guests.
+    /// Additional state for the peers that are guests.
     guests: BTreeMap<u64, session::Session>,
     link: Option<Link>,
-    /// The data of a snapshot that replicas are sent.
+    /// The snapshot that is sent to replicas.
     frozen: Shared,
-    /// The pieces of one that is received.
+    /// The bytes of an incoming snapshot received so far.
     loading: Vec<u8>,
     /// When a slow load of that snapshot ends.
     load_ends: Option<Time>,
@@ -76,9 +77,9 @@ struct Life {
     in_transaction: bool,
     saved_at: Time,
     was_master: bool,
-    /// Until when `CLIENT PAUSE` holds writes back.
+    /// The end of the current `CLIENT PAUSE`.
     paused_until: Time,
-    /// Whether anything is held back.
+    /// Whether any command is held back by a pause.
     holds: bool,
 }
 
@@ -88,33 +89,34 @@ impl Life {
     }
 }
 
+/// A disk write in progress.
 #[derive(Clone, Debug)]
 enum Writing {
     /// A snapshot for replicas.
     Frozen,
     /// A snapshot that survives a crash.
     Saved(Shared, Stored),
-    /// The file that is kept beside it.
+    /// The auxiliary file.
     File { ticket: u64, text: String },
 }
 
-/// How a server is set up.
+/// A server's settings.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Settings {
-    /// Of its replication. The seed is another in each of its lives.
+    /// The replication settings. Each start derives a new seed from this one.
     pub(crate) replication: ServerConfig,
-    /// How often it saves its data, so that it survives a crash; 0 is never.
+    /// The interval between saves of the dataset to disk; 0 disables them.
     pub(crate) save_every: Time,
-    /// Whose history its data is of at first.
+    /// The node whose replication history the initial dataset belongs to.
     pub(crate) founder: u64,
-    /// Whom it replicates at first.
+    /// The initial master, if the server starts as a replica.
     pub(crate) follows: Option<u64>,
-    /// What is in the file that whoever drives it keeps beside the data, as a cluster's node does.
+    /// The initial content of the auxiliary file, which a cluster node uses as `nodes.conf`.
     pub(crate) file: Option<String>,
-    /// It keeps what it should throw away when it loads the snapshot of its primary.
+    /// Broken rule: keeps old data when loading the master's snapshot.
     #[cfg(feature = "broken-rules")]
     pub(crate) keeps_data: bool,
-    /// It does not count its replicas before it takes a write.
+    /// Broken rule: accepts writes without checking `min-replicas-to-write`.
     #[cfg(feature = "broken-rules")]
     pub(crate) ignores_lag: bool,
 }
@@ -125,35 +127,35 @@ pub(crate) struct Redis {
     pub(crate) id: u64,
     settings: Settings,
     life: Option<Life>,
-    /// What it holds; while it is down, what it held.
+    /// The dataset. While the server is down, the dataset that it had when it stopped.
     data: Shared,
     saved: Option<(Shared, Stored)>,
     file: Option<String>,
-    /// Whether there were other keys when it was last asked.
+    /// Whether the set of keys may have changed since the last `take_keys_changed`.
     keys_changed: bool,
-    /// Whether guests wrote since the last tick. Keys are not counted for each of their writes.
+    /// Whether guests wrote since the last tick. This avoids recounting the keys after each of their writes.
     guests_wrote: bool,
-    /// Whether a node of a cluster says when guests are served.
+    /// Whether a cluster node decides when guests are served.
     pub(crate) in_cluster: bool,
-    /// `replicaof` of its configuration file.
+    /// `replicaof` in the configuration file.
     follows: Option<u64>,
     writing: VecDeque<Writing>,
     lives: u64,
-    /// By how many milliseconds its clock is ahead.
+    /// The offset of its clock from the world's, in milliseconds.
     pub(crate) ahead_ms: i64,
     numbers: Numbers,
-    /// Where invariants know it to be.
+    /// The history last reported to the invariant checkers.
     told: Option<History>,
     /// `key-load-delay`: how long each key of a primary's snapshot takes to load.
     key_load_delay: Time,
     /// `stream-transactions`: whether each write reaches replicas between `MULTI` and `EXEC`.
     wraps_writes: bool,
-    /// How many writes it refused.
+    /// The number of writes refused with `NOREPLICAS`.
     pub(crate) refused: u64,
 }
 
 impl Redis {
-    /// A server that is down, and whose replicas and primary already know each other.
+    /// Creates a stopped server. Its saved dataset shares a history with its master and replicas.
     pub(crate) fn new(id: u64, settings: Settings) -> Self {
         let founding = ReplicationId::parse(run_id(settings.founder, 0).as_bytes());
         let saved = founding.map(|id| (Shared::default(), Stored { id, offset: 0 }));
@@ -169,7 +171,7 @@ impl Redis {
             follows: settings.follows,
             writing: VecDeque::new(),
             lives: 0,
-            // No two clocks turn over to the next second together.
+            // Stagger the clocks, so that they do not all reach the next second together.
             ahead_ms: Random::new(settings.replication.seed, 500 + id)
                 .below(1_000)
                 .cast_signed(),
@@ -194,7 +196,7 @@ impl Redis {
         clock_ms(now, self.ahead_ms).max(0).cast_unsigned()
     }
 
-    /// The machine that it follows, if it is a replica.
+    /// Returns the master's node number, if this server is a replica.
     pub(crate) fn follows(&self) -> Option<u64> {
         match &self.life {
             Some(life) => life.server.primary().and_then(|primary| node_at(&primary.host)),
@@ -274,7 +276,7 @@ impl Redis {
         let Some(life) = self.life.take() else {
             return;
         };
-        // A snapshot takes the place of the one before when it is whole, or not at all.
+        // Each write replaces the previous snapshot or file atomically.
         let reached = random.below(self.writing.len() as u64 + 1);
         for writing in core::mem::take(&mut self.writing)
             .into_iter()
@@ -286,7 +288,7 @@ impl Redis {
                 Writing::Frozen => {}
             }
         }
-        // The host closes what the process had open.
+        // The host closes the connections of the process.
         for (connection, peer) in &life.peers {
             send(peer.address, *connection, Body::Close, effects);
         }
@@ -306,7 +308,7 @@ impl Redis {
         let wait = self
             .server()
             .map_or(0, |server| server.next_tick_ms().saturating_sub(clock));
-        // Blocking commands end with a tick, as with a server's `hz`.
+        // Blocking commands time out on a tick, as with Redis's `hz`.
         let has_guests = self.life.as_ref().is_some_and(|life| !life.guests.is_empty());
         wait.clamp(1, if has_guests { 100 } else { 1_000 }) * 1_000
     }
@@ -335,7 +337,7 @@ impl Redis {
         self.settle(now, effects);
     }
 
-    /// Its oldest write is durable. Says the ticket, if it was that of the file.
+    /// Completes the oldest disk write. Returns its ticket if it wrote the auxiliary file.
     pub(crate) fn durable(&mut self, now: Time, effects: &mut Effects) -> Option<u64> {
         let writing = self.writing.pop_front()?;
         effects.see(|| What::Durable { node: self.id });
@@ -356,41 +358,41 @@ impl Redis {
         None
     }
 
-    // ---- for whoever drives it
+    // ---- for the cluster node
 
-    /// The file that is kept beside the data, as far as it is durable.
+    /// Returns the durable content of the auxiliary file.
     pub(crate) fn file(&self) -> Option<&str> {
         self.file.as_deref()
     }
 
-    /// Replaces that file at once.
+    /// Replaces the auxiliary file immediately.
     pub(crate) fn replace_file(&mut self, text: String) {
         self.file = Some(text);
     }
 
-    /// Begins to write that file.
+    /// Starts a write of the auxiliary file.
     pub(crate) fn write_file(&mut self, ticket: u64, text: String, effects: &mut Effects) {
         self.writing.push_back(Writing::File { ticket, text });
         effects.writes += 1;
     }
 
-    /// Whom it replicates when it starts.
+    /// Sets the master to replicate at the next start.
     pub(crate) fn follow(&mut self, node: Option<u64>) {
         self.follows = node;
     }
 
-    /// Whether somebody is there who may say commands over a connection.
+    /// Returns whether the connection is open and belongs to a client, not a replica.
     pub(crate) fn serves(&self, connection: u64) -> bool {
         let peer = self.life.as_ref().and_then(|life| life.peers.get(&connection));
         peer.is_some_and(|peer| peer.requests.is_none())
     }
 
-    /// Whether it has other keys than when this was last asked.
+    /// Returns whether the set of keys may have changed since the last call.
     pub(crate) fn take_keys_changed(&mut self) -> bool {
         core::mem::take(&mut self.keys_changed)
     }
 
-    /// Deletes keys, whatever the rules for clients are, and tells its replicas.
+    /// Deletes the matching keys, bypassing the checks on client writes, and propagates the deletion.
     pub(crate) fn drop_keys(&mut self, wanted: impl Fn(&[u8]) -> bool, now: Time, effects: &mut Effects) {
         let keys: Vec<&[u8]> = self.data.keys().filter(|key| wanted(key)).collect();
         if keys.is_empty() {
@@ -507,7 +509,7 @@ impl Redis {
 
     // ---- commands
 
-    /// What an operator says who sits at the machine.
+    /// Executes a command without a connection, as a local operator would.
     pub(crate) fn command(&mut self, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let value = self.execute(0, argv, now, effects);
         self.settle(now, effects);
@@ -551,7 +553,7 @@ impl Redis {
         if let [name, channel, message] = argv
             && name.eq_ignore_ascii_case(b"PUBLISH")
         {
-            // What is published on a replica goes no further than its own replicas and subscribers.
+            // A replica does not propagate a `PUBLISH`; it only delivers it to its own subscribers.
             if let Some(life) = self.life.as_mut().filter(|life| life.server.is_primary()) {
                 life.server.propagate(0, &[name, channel, message], clock);
             }
@@ -641,7 +643,7 @@ impl Redis {
         }
     }
 
-    /// A client writes.
+    /// Executes a write of a simulated client.
     fn write(&mut self, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let clock = self.clock_ms(now);
         let Some(life) = &mut self.life else {
@@ -664,7 +666,7 @@ impl Redis {
             Ok(offset) => {
                 let id = life.server.history().id;
                 self.keys_changed |= Arc::make_mut(&mut self.data).apply(argv);
-                // A master without a backlog counts no offset, so that nothing can be said of its writes: the ledger is not told.
+                // A master without a backlog does not advance its offset, so the ledger cannot track its writes.
                 let counted = life.server.backlog().is_some();
                 let names = argv
                     .get(3)
@@ -705,7 +707,7 @@ impl Redis {
         }
     }
 
-    /// `CLIENT KILL TYPE`, of all but who says it. Replicas are of another type.
+    /// Executes `CLIENT KILL TYPE`, which spares the caller. Replicas are a separate type.
     fn kill(&mut self, connection: u64, subscribers: bool, effects: &mut Effects) -> i64 {
         let Some(life) = &mut self.life else {
             return 0;
@@ -722,7 +724,8 @@ impl Redis {
         killed
     }
 
-    /// Tells the subscribers. Those that are no guests are sentinels, which subscribe to one channel.
+    /// Delivers a message to subscribers and returns their number. Subscribers other than guests are sentinels, which
+    /// use only the hello channel.
     pub(crate) fn publish(&self, channel: &[u8], message: &[u8], effects: &mut Effects) -> i64 {
         let Some(life) = &self.life else {
             return 0;
@@ -753,7 +756,7 @@ impl Redis {
         }
     }
 
-    /// Does what its replication says, and tells where it is.
+    /// Processes the outputs of replication, and reports the resulting history.
     fn replicate(&mut self, now: Time, effects: &mut Effects) {
         while let Some(output) = self.life.as_mut().and_then(|life| life.server.poll()) {
             self.carry_out(output, now, effects);
@@ -770,7 +773,7 @@ impl Redis {
         }
     }
 
-    /// Takes up what was held back, once the pause is over.
+    /// Delivers the commands that were held back, once the pause has ended.
     fn release(&mut self, now: Time, effects: &mut Effects) {
         let Some(life) = self.life.as_mut().filter(|life| life.holds && !life.is_paused(now)) else {
             return;
@@ -832,7 +835,7 @@ impl Redis {
                     send(peer.address, replica, Body::Stream(bytes), effects);
                 }
                 let _ = life.server.snapshot_sent(replica, true, clock);
-                // Whoever is put online counts as heard of (`replicaPutOnline`).
+                // A replica that goes online counts as heard from (`replicaPutOnline`).
                 effects.redis.push(Fact::Heard(replica));
             }
             Output::Connect { attempt, host, .. } => match node_at(&host) {
@@ -889,7 +892,7 @@ impl Redis {
         }
     }
 
-    /// Replaces the data by the snapshot that was received.
+    /// Replaces the dataset with the received snapshot.
     fn load_snapshot(&mut self, now: Time, effects: &mut Effects) {
         let clock = self.clock_ms(now);
         let Some(life) = &mut self.life else {
@@ -906,12 +909,12 @@ impl Redis {
         effects.redis.push(Fact::Replaced(before));
         let _ = life.server.snapshot_loaded(true, clock);
         if self.saved.is_some() {
-            // What it received is the file that it starts from the next time.
+            // The received snapshot becomes the file that the next start loads.
             self.saved = Some((self.data.clone(), life.server.stored()));
         }
     }
 
-    /// What is worth comparing, as text.
+    /// Appends the server's state as text, for the state hash.
     pub(crate) fn describe(&self, into: &mut String) {
         let _ = match &self.life {
             None => writeln!(into, "server {} down", self.id),
@@ -950,7 +953,7 @@ fn runs_while_loading(argv: &[Bytes]) -> bool {
     allowed.iter().any(is_name)
 }
 
-/// As `ROLE` has it.
+/// Returns the role's name as in the `ROLE` reply.
 pub(crate) fn role_name(master: bool) -> &'static str {
     if master { "master" } else { "slave" }
 }

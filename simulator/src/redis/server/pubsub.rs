@@ -1,4 +1,4 @@
-//! Channels and patterns of guests (`pubsub.c`).
+//! Pub/Sub for guests: channels and patterns (`pubsub.c`).
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -14,7 +14,7 @@ use crate::redis::payload::Body;
 use crate::redis::{bulk, send};
 
 impl Session {
-    /// Sends a message for each subscription that it fits. Says how many.
+    /// Sends a message for each matching subscription. Returns the number sent.
     pub(super) fn hear(&self, connection: u64, channel: &[u8], message: &[u8], effects: &mut Effects) -> i64 {
         let [channels, patterns] = &self.subscribed;
         let direct = channels.get(channel).map(|_| Vec::from([b"message", channel, message]));

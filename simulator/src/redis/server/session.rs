@@ -1,4 +1,5 @@
-//! A guest's connection at a server: the order of its commands, transactions, and waiting (`processCommand`, `multi.c`, `blocked.c`).
+//! The server's side of a guest connection: command order, transactions and blocking (`processCommand`, `multi.c`,
+//! `blocked.c`).
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::format;
@@ -24,27 +25,27 @@ use crate::time::Time;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Session {
     pub(super) inbox: VecDeque<Vec<Bytes>>,
-    /// How many commands were answered.
+    /// The number of commands answered.
     pub(super) answered: u64,
     pub(super) resp3: bool,
     pub(super) database: u8,
     pub(super) name: Bytes,
     pub(super) asking: bool,
     pub(super) readonly: bool,
-    /// Its channels, and its patterns.
+    /// The subscribed channels and patterns, in that order.
     pub(super) subscribed: [BTreeSet<Vec<u8>>; 2],
-    /// What was said since `MULTI`, and whether some of it was refused.
+    /// The commands queued since `MULTI`, and whether any was rejected.
     queued: Option<(Vec<Vec<Bytes>>, bool)>,
-    /// Each with its database, and whether it was there.
+    /// The watched keys with their databases, and whether each existed at `WATCH`.
     watched: BTreeMap<(u8, Vec<u8>), bool>,
     is_touched: bool,
-    /// Since when its first command waits.
+    /// The time since which the first command has been blocked.
     blocked: Option<Time>,
-    /// Where its last write ends in the stream.
+    /// The replication offset after the connection's last write.
     offset: u64,
 }
 
-/// A command that is being carried out. Its session is not among the server's meanwhile.
+/// The context of a running command. Its session is removed from the server meanwhile.
 pub(super) struct Turn<'a, 'b> {
     pub(super) redis: &'a mut Redis,
     pub(super) gate: Option<&'a mut Gate<'b>>,
@@ -52,18 +53,18 @@ pub(super) struct Turn<'a, 'b> {
     pub(super) connection: u64,
     pub(super) now: Time,
     pub(super) effects: &'a mut Effects,
-    /// Whether it wrote something, and whether the connection ends with it.
+    /// Whether the command changed data, and whether it closes the connection.
     wrote: bool,
     pub(super) quits: bool,
 }
 
 impl Redis {
-    /// Carries out what guests have sent, as far as nothing has to wait. Says whether there was anything.
+    /// Executes all guest commands that are not blocked. Returns whether it executed any.
     pub(crate) fn serve_guests(&mut self, mut gate: Option<Gate<'_>>, now: Time, effects: &mut Effects) -> bool {
         let mut any = false;
         while let Some(life) = self.life.as_mut().filter(|life| !life.guests.is_empty()) {
             life.guests.retain(|connection, _| life.peers.contains_key(connection));
-            // Who has waited longest is first.
+            // The longest-blocked connection goes first.
             let asking = life.guests.iter().filter(|(_, session)| !session.inbox.is_empty());
             let asking: BTreeSet<_> = asking
                 .map(|(connection, session)| (session.blocked.unwrap_or(Time::MAX), *connection))
@@ -138,7 +139,7 @@ impl Turn<'_, '_> {
         guest_write(self.connection, self.session.answered + 1)
     }
 
-    /// The reply; `None` if the command has to wait.
+    /// Returns the reply, or `None` if the command has to wait.
     fn process(&mut self, argv: &[Bytes]) -> Result<Option<Value>, String> {
         let info = self
             .admit(argv)
@@ -162,7 +163,7 @@ impl Turn<'_, '_> {
         reply
     }
 
-    /// What is checked before a command is even queued.
+    /// Runs the checks that precede both execution and queuing.
     fn admit(&self, argv: &[Bytes]) -> Result<&'static CommandInfo, String> {
         let info = CommandInfo::find(argv).ok_or_else(|| {
             let args: String = argv[1..]
@@ -284,7 +285,7 @@ impl Turn<'_, '_> {
         }
     }
 
-    /// Whether a command has waited for so many seconds; 0 is for ever.
+    /// Returns whether the command has been blocked for `seconds`; 0 means no timeout.
     fn has_waited(&mut self, seconds: f64) -> Result<bool, &'static str> {
         let waited = self.now - *self.session.blocked.get_or_insert(self.now);
         (seconds >= 0.0)
@@ -321,7 +322,7 @@ impl Turn<'_, '_> {
         Ok((have >= replicas || is_over).then_some(Value::Integer(have)))
     }
 
-    /// A command about keys. What it changes goes to replicas, and ends the transactions that watch it.
+    /// Executes a keyspace command. Changes are propagated to replicas and abort the transactions that watch the keys.
     pub(super) fn on_keys(&mut self, database: u8, name: &str, args: &[&[u8]]) -> Answer {
         let stamp = Stamp {
             write: self.write(),

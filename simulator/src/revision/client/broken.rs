@@ -1,4 +1,4 @@
-//! What clients do where a rule of theirs is broken. Where none can be, they do nothing of it.
+//! The behavior of clients under broken rules. Without the feature `broken-rules`, these methods have no effect.
 
 #[cfg(feature = "broken-rules")]
 use quorate::revision::RequestOp;
@@ -24,7 +24,7 @@ impl Client {
         false
     }
 
-    /// Whether a session is over with that answer.
+    /// Returns whether the client abandons its session on this reply.
     pub(super) fn ends_with(&self, part: Part, answer: &Result<Response, CallFailure>) -> bool {
         #[cfg(feature = "broken-rules")]
         if self.settings.broken.contains(&Broken::EndAtRefusal) {
@@ -34,7 +34,7 @@ impl Client {
         false
     }
 
-    /// What is sent in place of a request.
+    /// Returns the request to send, altered by any broken rules.
     pub(super) fn distorted(&self, asker: Asker, request: Request) -> Request {
         #[cfg(feature = "broken-rules")]
         if let (Asker::Part(Part::Queue, _), Request::Txn(mut txn)) = (asker, request.clone()) {

@@ -1,4 +1,4 @@
-//! The driver of a client's machines: it carries their calls and watches to members, and looks at the clock for them.
+//! The driver of a client's machines: it sends their calls and watches to members, and runs their timers.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -20,15 +20,15 @@ use crate::revision::{Fact, text};
 use crate::scene::Here;
 use crate::time::{MILLISECOND, SECOND, Time};
 
-/// After how long without news the driver of a watch asks whether it stands, and after how long it gives it up.
+/// The silence after which the driver probes a watch, and the silence after which it abandons the watch.
 pub(super) const QUIET: Time = SECOND;
 pub(super) const DEAD: Time = 3 * SECOND;
 
-/// The machines of the core that a client may have, each at most once.
+/// The client machines that a client can have, at most one of each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Part {
     Session,
-    /// A lock, or a candidate.
+    /// A mutex or an election.
     Queue,
     Stm,
     Tracker,
@@ -39,7 +39,7 @@ pub(super) enum Part {
 pub(super) struct Machine {
     pub(super) inner: client::Client,
     pub(super) watch: Option<Watch>,
-    /// Whether it hears nothing of its watch, nor of the time: so it is where a rule is broken.
+    /// Broken rule: the machine receives neither watch responses nor ticks.
     is_deaf: bool,
 }
 
@@ -51,20 +51,20 @@ pub(super) struct Watch {
     pub(super) asked: bool,
 }
 
-/// Whether another member may do what one refused, or the same one a while later. It may have been carried out.
+/// Returns whether a retry, later or on another member, may succeed. The request may have been executed.
 fn passes(error: &Error) -> bool {
     error.class() == ErrorClass::Transient
 }
 
-/// Who wants the answer to a call.
+/// The consumer of a call's reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Asker {
     Part(Part, u64),
-    /// The operation of the history.
+    /// The pending operation of the history.
     Op,
-    /// What somebody told it to do, or the holder's own work.
+    /// A scripted request, or the lock holder's own write.
     Order,
-    /// A machine that another has taken the place of.
+    /// A machine that has been replaced. The reply is discarded.
     Nobody,
 }
 
@@ -74,7 +74,7 @@ pub(super) struct Call {
     pub(super) request: Request,
     pub(super) to: u64,
     pub(super) until: Time,
-    /// How often it was refused, and sent elsewhere.
+    /// The number of times that the call was redirected to another member.
     pub(super) moves: u64,
 }
 
@@ -86,7 +86,7 @@ impl Client {
             is_deaf: self.is_deaf(part),
         };
         self.parts.insert(part, machine);
-        // Its calls are numbered anew.
+        // The new machine reuses the call IDs.
         for call in self.calls.values_mut() {
             if matches!(call.asker, Asker::Part(asker, _) if asker == part) {
                 call.asker = Asker::Nobody;
@@ -120,14 +120,14 @@ impl Client {
         self.calls.insert(stream, call);
     }
 
-    /// Whom it asks, after that one did not answer.
+    /// Switches to the next member if `node`, which failed, is the current target.
     fn turn_from(&mut self, node: u64) {
         if self.target == node {
             self.target = node % self.machines + 1;
         }
     }
 
-    /// A message arrives.
+    /// Handles an incoming message.
     pub(in crate::revision) fn answer(
         &mut self,
         payload: Payload,
@@ -207,7 +207,7 @@ impl Client {
         self.turn_from(to);
     }
 
-    /// Nobody did it, and so it can be said that it was not done, unless it was tried before.
+    /// Handles a call that no member executed. The operation has definitely failed, unless it was attempted before.
     fn refused(
         &mut self,
         call: Call,
@@ -254,7 +254,7 @@ impl Client {
             }
             Asker::Op => {
                 let pending = self.pending.as_mut()?;
-                // To read again does no harm.
+                // Reads are safe to retry.
                 if answer.is_err() && pending.op.is_get() && pending.attempts <= here.config.retries {
                     pending.attempts += 1;
                     self.call(Asker::Op, call.request, here, effects);
@@ -266,7 +266,7 @@ impl Client {
                     }
                     Ok(_) => Fate::Done(String::new()),
                     Err(CallFailure::Refused(error)) if !passes(&error) => Fate::Refused,
-                    // It may be carried out yet.
+                    // The request may still be executed.
                     Err(_) => Fate::Unknown,
                 };
                 self.end_op(fate, here, history, effects)
@@ -274,7 +274,7 @@ impl Client {
         }
     }
 
-    // ---- going on
+    // ---- timers and outputs
 
     pub(in crate::revision) fn wake(
         &mut self,
@@ -333,7 +333,7 @@ impl Client {
         found.or(self.go_on(here, history, effects))
     }
 
-    /// A member that stands still, or that nothing reaches, says nothing at all.
+    /// Probes silent watches and abandons dead ones. A paused or unreachable member sends nothing, not even a close.
     fn look_after_watches(&mut self, here: Here<'_>, effects: &mut Effects) {
         let mut dead = Vec::new();
         for watch in self.parts.values_mut().filter_map(|part| part.watch.as_mut()) {
@@ -350,7 +350,7 @@ impl Client {
         }
     }
 
-    /// Does what its machines say, and says when to look again.
+    /// Processes the outputs of the machines and schedules the next wake-up.
     pub(super) fn go_on(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) -> Option<Violation> {
         let mut found = None;
         while let Some((part, output)) = self
@@ -444,7 +444,7 @@ impl Client {
         None
     }
 
-    /// A session gave up. It may have done so too early.
+    /// Handles a failed session, and records the failure if the session was still valid.
     fn session_failed(&mut self, here: Here<'_>, effects: &mut Effects) {
         if let Some(session) = self.session() {
             let (lease, until) = (session.lease(), session.valid_until_ms().saturating_mul(MILLISECOND));
@@ -506,7 +506,7 @@ impl Client {
     }
 }
 
-/// Where a client sends what is meant for a member.
+/// Returns the destination of a message for `member`: the proxy, if there is one.
 fn door(proxy: Option<u64>, member: u64) -> Address {
     proxy.map_or(Address::Node(member), Address::Client)
 }

@@ -1,6 +1,6 @@
-//! Clients: those of [`quorate::revision::client`], each call of whom goes to the member that answered last, or to whoever leads.
+//! Clients built from [`quorate::revision::client`]. Each call goes to the member that answered last, or to the leader.
 //!
-//! One client is one process. It may write and read, hold a session with a place in a queue, and watch.
+//! A client is one process. It can read and write, hold a session, queue for a lock or election, and watch.
 
 mod broken;
 mod driver;
@@ -38,16 +38,16 @@ use crate::scene::Here;
 use crate::time::{MILLISECOND, SECOND, Time};
 use crate::view::ClientView;
 
-/// How many of the revisions that it was told last are remembered, for questions.
+/// The number of recently received revisions that a client keeps for questions.
 const REMEMBERED: usize = 64;
 
-/// The operation that has no answer yet.
+/// The operation in progress.
 #[derive(Clone, Debug)]
 struct Pending {
     place: usize,
     op: Op,
     attempts: u64,
-    /// What an appended value is then.
+    /// For an append, the resulting value.
     written: String,
 }
 
@@ -63,7 +63,7 @@ impl Pending {
     }
 }
 
-/// What it wants of a queue.
+/// The lock or leadership that a client is trying to acquire.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Wants {
     Nothing,
@@ -71,18 +71,18 @@ enum Wants {
     Lead(String),
 }
 
-/// What a place in a queue lives by.
+/// The source of the lease for a client's key in a queue.
 pub(super) enum By {
     Lease(i64),
-    /// One of its own.
+    /// A session owned by the mutex or election.
     Session(Box<Session>),
 }
 
-/// How a process is.
+/// The state of the client's process.
 #[derive(Clone, Debug)]
 enum State {
     Awake,
-    /// It stands still, and takes in later what comes.
+    /// Paused. Holds the messages to process when it resumes.
     Asleep(Vec<Payload>),
     Dead,
 }
@@ -102,38 +102,38 @@ pub(super) struct Client {
     target: u64,
     serial: u64,
     pending: Option<Pending>,
-    /// When it asks next of itself.
+    /// The time of the next generated operation.
     next_op: Option<Time>,
     wants: Wants,
-    /// Whether it stands for election of itself.
+    /// Whether it campaigns without being scripted to.
     stands: bool,
-    /// Whether it wants nothing any more once it was served.
+    /// Whether it stops queuing once it has been served.
     is_last_turn: bool,
     sessions: u64,
-    /// When it begins another session.
+    /// The time at which it starts a new session.
     next_session: Option<Time>,
-    /// The token by which it has the lock, or leads.
+    /// The fencing token of its lock or leadership.
     token: Option<i64>,
-    /// When the holder writes next, and when it gives the lock back.
+    /// The time of the holder's next write, and the time at which it releases the lock.
     next_work: Option<Time>,
     leaves: Option<Time>,
-    /// What became of the last order.
+    /// The result of the last scripted request or holder's write.
     order: String,
-    /// The revisions that it was told last, and how often it asked what there is.
+    /// The revisions that its watch delivered last, and the number of relists.
     told: Vec<i64>,
     relists: u64,
-    /// What it should have been told before.
+    /// A notification that `tell-backwards` delays.
     #[cfg(feature = "broken-rules")]
     held_back: Option<Fact>,
     token_of_wake: u64,
     wakes: Option<Time>,
-    /// Until when it looks at no timer, for it has just woken up.
+    /// Timers are suppressed until this time, after the client resumes.
     drowsy_until: Time,
-    /// Whether it is a worker, when it makes its next id, and how many it made.
+    /// Whether it is an ID worker, the time of its next ID, and the number of IDs generated.
     makes_ids: bool,
     next_id: Option<Time>,
     ids: u64,
-    /// The client that is the proxy, and the proxy itself if this is the one.
+    /// The number of the proxy client, and the proxy's state if this is that client.
     proxy: Option<u64>,
     relay: Option<Box<proxy::Relay>>,
 }
@@ -201,27 +201,27 @@ impl Client {
         matches!(self.state, State::Dead)
     }
 
-    /// Whether it wants a place in the queue for the lock.
+    /// Returns whether it holds or wants the lock.
     pub(super) fn wants_lock(&self) -> bool {
         self.wants == Wants::Lock
     }
 
-    /// Whether it wants a place in any queue.
+    /// Returns whether it holds or wants the lock or the leadership.
     pub(super) fn queues(&self) -> bool {
         self.wants != Wants::Nothing
     }
 
-    /// The token by which it believes to have the lock, or to lead.
+    /// Returns its fencing token, if it believes that it holds the lock or is the leader.
     pub(super) fn holds(&self) -> Option<i64> {
         self.token
     }
 
-    /// Whether its session may be relied upon, as far as it knows, and it does anything at all.
+    /// Returns whether it is running and believes that its session is valid.
     pub(super) fn may_act(&self, now: u64) -> bool {
         self.is_awake() && self.session().is_some_and(|session| session.is_valid(now))
     }
 
-    /// Its session, or that of its place in a queue.
+    /// Returns its session, or the session of its mutex or election.
     fn session(&self) -> Option<&Session> {
         let parts = [Part::Session, Part::Queue].into_iter();
         parts
@@ -229,7 +229,7 @@ impl Client {
             .find_map(|part| part.inner.session())
     }
 
-    /// The lease of its latest session. etcd may have it still when the client is dead.
+    /// Returns the lease of its latest session. The lease may outlive the client.
     pub(super) fn latest_lease(&self) -> Option<i64> {
         (self.sessions > 0).then(|| match self.settings.shares_lease() {
             true => 1,
@@ -249,7 +249,7 @@ impl Client {
         self.relists
     }
 
-    /// None for one that never did anything.
+    /// Returns `None` for a client that has never been active.
     pub(super) fn view(&self, history: &History) -> Option<ClientView> {
         let last = history.last_of(self.id).cloned();
         let doing = self.doing();
@@ -266,7 +266,7 @@ impl Client {
         })
     }
 
-    /// What is worth comparing, as text.
+    /// Returns the client's state as text, for the state hash.
     pub(super) fn describe(&self) -> String {
         let hashes = self
             .parts
@@ -302,7 +302,7 @@ impl Client {
         }
     }
 
-    // ---- what is done to it
+    // ---- actions
 
     pub(super) fn begin(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
         self.think(here);
@@ -336,7 +336,7 @@ impl Client {
         self.settings.config.hold = 0;
         if self.settings.served_within > 0 {
             self.is_last_turn = true;
-            // As soon as it looks at the clock.
+            // Release at the next timer.
             self.leaves = self.token.map(|_| 0);
         }
     }
@@ -347,7 +347,8 @@ impl Client {
         }
     }
 
-    /// It goes on with what it was about to do, and only then sees what time it is; where it is drowsy, a while later.
+    /// Resumes the client. It first performs its next write, and only then runs its timers; with `drowsy`, after a
+    /// delay.
     pub(super) fn wake_up(
         &mut self,
         here: Here<'_>,
@@ -378,7 +379,7 @@ impl Client {
         })
     }
 
-    /// Its process ends, and says nothing to anybody.
+    /// Ends the process without notifying any member.
     pub(super) fn kill(&mut self, here: Here<'_>, history: &mut History) -> Option<Violation> {
         self.state = State::Dead;
         self.parts.clear();
@@ -390,7 +391,7 @@ impl Client {
         history.end(pending.place, Fate::Unknown, here.now)
     }
 
-    /// A process that is dead starts anew.
+    /// Restarts the process, if it is dead.
     pub(super) fn start(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
         if self.is_dead() {
             self.state = State::Awake;
@@ -416,7 +417,7 @@ impl Client {
         self.go_on(here, history, effects);
     }
 
-    /// Gives the lock back, or stops to lead.
+    /// Releases the lock, or resigns.
     pub(super) fn unlock(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
         self.wants = Wants::Nothing;
         self.leave(effects);
@@ -435,7 +436,7 @@ impl Client {
         }
     }
 
-    /// Several changes as one, perhaps on conditions.
+    /// Sends a transaction, with optional conditions.
     pub(super) fn txn(
         &mut self,
         conditions: &[(String, i64)],
@@ -465,7 +466,7 @@ impl Client {
         self.give(request, here, history, effects);
     }
 
-    /// Has etcd end a lease, whoever keeps it alive.
+    /// Revokes a lease, which may belong to another client.
     pub(super) fn revoke(&mut self, id: i64, here: Here<'_>, history: &mut History, effects: &mut Effects) {
         self.give(Request::LeaseRevoke(LeaseRevokeRequest { id }), here, history, effects);
     }
@@ -484,7 +485,7 @@ impl Client {
         }
     }
 
-    /// Asks for something, of that member if one is named.
+    /// Starts an operation, on `node` if one is given.
     pub(super) fn ask(
         &mut self,
         op: &Op,
@@ -518,7 +519,7 @@ impl Client {
                 key: key.as_bytes().into(),
                 ..RangeRequest::default()
             }),
-            // It reads first, and writes if nobody else did.
+            // An append is an STM transaction: it reads, then writes if the key is unchanged.
             Op::Append { .. } => {
                 self.pending = Some(Pending::new(place, op));
                 self.set(Part::Stm, Stm::new(Isolation::default()));
@@ -530,7 +531,7 @@ impl Client {
         self.call(Asker::Op, request, here, effects);
     }
 
-    /// Goes as far as it can; when more is known, it is run again.
+    /// Runs the STM transaction of an append as far as possible. Called again after each read or conflict.
     fn append(&mut self) {
         let Some(Pending {
             op: Op::Append { key, value },
@@ -590,7 +591,7 @@ impl Client {
         session.map(Session::lease)
     }
 
-    /// Shows something that the client knows from now on.
+    /// Emits a client event.
     fn learn(&self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
         let client = self.id;
         effects.see(|| What::Learned {
@@ -600,7 +601,7 @@ impl Client {
         });
     }
 
-    /// Takes a place in the queue.
+    /// Joins the queue of the lock or the election.
     fn queue(&mut self, by: By, effects: &mut Effects) {
         let mut machine: client::Client = match self.wants.clone() {
             Wants::Nothing => return,
@@ -622,7 +623,7 @@ impl Client {
             }
         };
         if !self.settings.probing {
-            // Its driver does not look whether its watch stands, so it does.
+            // The driver does not probe the watch, so the machine must.
             machine.set_patience_ms(DEAD / MILLISECOND);
         }
         self.learn("queues", String::new, effects);
@@ -633,7 +634,7 @@ impl Client {
         match self.parts.get(&Part::Queue).map(|part| &part.inner) {
             Some(client::Client::Mutex(mutex)) => Some(mutex.guard()),
             Some(client::Client::Election(election)) => Some(election.guard()),
-            // Nobody's key: it never holds.
+            // Without a lock, use a comparison that always fails.
             _ => Some(Compare {
                 key: LOCK.into(),
                 target: quorate::revision::CompareTarget::Create,
@@ -643,7 +644,7 @@ impl Client {
         }
     }
 
-    /// The holder writes its token, if it still has the lock; or in any case, if it does not think of that.
+    /// Writes the holder's token: guarded by the lock, or unconditionally with `guard off`.
     fn work(&mut self, here: Here<'_>, effects: &mut Effects) {
         let Some(token) = self.token else {
             return;
@@ -679,17 +680,17 @@ impl Client {
         }
     }
 
-    /// It is out of the queue, as it wanted.
+    /// Handles a completed unlock or resignation.
     fn left(&mut self, here: Here<'_>, effects: &mut Effects) {
         if self.is_last_turn {
-            // It ends in good order. Nothing that it sent and that is still on its way can bring its key back.
+            // Close the session, so that no request still in flight can recreate the key.
             self.wants = Wants::Nothing;
             let session = self.parts.get_mut(&Part::Session);
             if let Some(session) = session.and_then(|part| part.inner.session_mut()) {
                 session.close(here.now / MILLISECOND);
             }
         } else if self.wants != Wants::Nothing {
-            // It wants it again, behind all who wait.
+            // Rejoin at the end of the queue.
             match self.lease(here) {
                 _ if self.settings.own_session => self.begin_session(here, effects),
                 Some(lease) => self.queue(By::Lease(lease), effects),
@@ -698,20 +699,20 @@ impl Client {
         }
     }
 
-    /// A lock or a candidate gave up.
+    /// Handles the failure of a mutex or election.
     fn failed(&mut self, failure: &Failure, here: Here<'_>, effects: &mut Effects) {
         (self.token, self.next_work, self.leaves) = (None, None, None);
         self.parts.remove(&Part::Queue);
         if *failure != Failure::SessionExpired && self.settings.served_within > 0 {
-            // It holds nothing and waits for nothing, as it says. So it does something else, by the same session.
+            // The machine claims to hold and await nothing, so keep the session and stop queuing.
             self.wants = Wants::Nothing;
         } else if self.settings.own_session || self.lease(here).is_some() {
-            // Its lease ended by the server's clock, before it did by its own.
+            // The lease expired on the server's clock before it did on the client's.
             self.lose_session(here, effects);
         }
     }
 
-    /// What rests on the session is lost with it.
+    /// Drops the session and everything that depends on it.
     fn lose_session(&mut self, here: Here<'_>, effects: &mut Effects) {
         if self.parts.contains_key(&Part::Session) || self.settings.own_session {
             let token = self.token.map_or_else(String::new, |token| token.to_string());

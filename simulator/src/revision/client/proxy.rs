@@ -1,4 +1,4 @@
-//! [`Proxy`] as a program of the world.
+//! Runs a [`Proxy`] as a client process.
 
 use alloc::collections::BTreeSet;
 
@@ -12,13 +12,13 @@ use crate::revision::payload::{Body, Payload};
 use crate::scene::Here;
 use crate::time::MILLISECOND;
 
-/// How many numbers of streams each of its lives has.
+/// The number of stream IDs reserved for each start of the proxy.
 const STREAMS: u64 = 1 << 22;
 
 #[derive(Clone, Debug)]
 pub(super) struct Relay {
     pub(super) proxy: Proxy,
-    /// What the world's numbers of its streams are greater by.
+    /// Added to the proxy's stream IDs to get the world's.
     first: u64,
     /// The streams on which clients watch.
     pub(super) watches: BTreeSet<u64>,

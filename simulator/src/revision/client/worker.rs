@@ -1,4 +1,4 @@
-//! A client that claims a worker's number and makes ids.
+//! A client that claims a worker number and generates Snowflake IDs.
 
 use alloc::string::ToString;
 
@@ -23,12 +23,13 @@ impl Client {
         self.ids
     }
 
-    /// Its wall clock. Those of workers are seconds apart.
+    /// Returns the worker's wall clock. The clocks of different workers are seconds apart.
     fn unix_ms(&self, here: Here<'_>) -> u64 {
         SnowflakeConfig::default().epoch_ms + here.now / MILLISECOND + self.id % 2 * 2_000
     }
 
-    /// Makes an id if it may, or claims a number if it has none. When clients are stopped it gives its number back.
+    /// Generates an ID if possible, or claims a worker number if it has none. Releases the number once clients are
+    /// stopped.
     pub(super) fn make_id(&mut self, here: Here<'_>, effects: &mut Effects) {
         let (unix_ms, now, every) = (self.unix_ms(here), here.now / MILLISECOND, self.settings.work_every);
         self.next_id = (every > 0).then_some(here.now + every);
