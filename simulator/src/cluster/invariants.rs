@@ -222,7 +222,7 @@ impl Checker {
             return;
         }
         let text = format!(
-            "{} was sent from one server to the next until it was given up",
+            "{} exceeded the redirect limit",
             write_name(write)
         );
         self.violated(Invariant::ReachesOwner, Vec::new(), 0, text);
@@ -261,7 +261,7 @@ impl Checker {
             return;
         }
         let text = format!(
-            "node {} took {}, and had for more than {} heard of {heard} of {masters} masters alone",
+            "node {} accepted {}, but in the last {} heard from only {heard} of {masters} masters",
             member.id,
             write_name(write),
             print_time(window)
@@ -284,7 +284,7 @@ impl Checker {
             return;
         };
         let text = format!(
-            "node {} took over without {}, which was acknowledged {} before, where {} are the most",
+            "node {} took over without {}, which was acknowledged {} earlier; the limit is {}",
             member.id,
             write_name(write),
             print_time(now - acknowledged),

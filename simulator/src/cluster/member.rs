@@ -711,7 +711,7 @@ fn misread(file: &str, node: &Node) -> Option<String> {
     let (read, wrote) = (known.difference(&written).next(), written.difference(&known).next());
     let text = |line: Option<&Vec<&str>>| line.map_or_else(|| "nothing".to_string(), |words| words.join(" "));
     (read.is_some() || wrote.is_some())
-        .then(|| alloc::format!("it reads {} where it wrote {}", text(read), text(wrote)))
+        .then(|| alloc::format!("nodes.conf was read as {} but written as {}", text(read), text(wrote)))
 }
 
 fn facts_of(line: &str) -> Vec<&str> {

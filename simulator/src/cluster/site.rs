@@ -231,7 +231,7 @@ impl Scene for Site {
             },
             Deed::Cluster(_) => Ok(()),
             _ => Err(Error::InvalidAction(alloc::format!(
-                "{deed} is nothing for members of a cluster"
+                "{deed} does not apply to a Cluster world"
             ))),
         }
     }

@@ -151,7 +151,7 @@ impl Books {
         });
         let known: Vec<String> = known.collect();
         let text = format!(
-            "{} was acknowledged at {}, no server has it, and the ledger does not know: {}",
+            "{} was acknowledged at {}, is on no server, and is not lost according to the ledger: {}",
             write_name(write),
             place.unwrap_or_default(),
             known.join(", ")
@@ -189,13 +189,13 @@ impl Books {
                 return None;
             }
             if !self.acknowledged.contains_key(&write) {
-                let text = format!("the ledger lost {name}, which was never acknowledged");
+                let text = format!("the ledger reports {name} as lost, but it was never acknowledged");
                 return Some((Vec::new(), text));
             }
             let node = holders(write, servers).next()?;
             Some((
                 Vec::from([node]),
-                format!("the ledger lost {name}, which node {node} has"),
+                format!("the ledger reports {name} as lost, but node {node} has it"),
             ))
         })
     }

@@ -158,7 +158,7 @@ impl Checker {
                         .map(|(other, _)| {
                             (
                                 Invariant::OneHolder,
-                                format!("c{other} and c{client} made ids of worker {number} for one time"),
+                                format!("c{other} and c{client} generated IDs as worker {number} with overlapping times"),
                             )
                         })
                 }
@@ -207,9 +207,9 @@ impl Checker {
             .find_map(|other| Some((other.id, other.holds()?)));
         let other = other.filter(|_| !ours.is_empty());
         let text = match other {
-            _ if first != client => format!("c{first} and c{client} both had the lock by token {token}"),
+            _ if first != client => format!("c{first} and c{client} both held the lock with token {token}"),
             Some((other, theirs)) => {
-                format!("c{client} has the lock by token {token}, while c{other} may act on {theirs}")
+                format!("c{client} holds the lock with token {token} while c{other} may still use token {theirs}")
             }
             None => return None,
         };

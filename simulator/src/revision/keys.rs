@@ -132,7 +132,7 @@ impl Replicated for Keys {
 
     fn apply(&mut self, index: u64, data: &[u8], effects: &mut Effects) {
         let Some((number, request)) = decode(data) else {
-            effects.revision.push(Fact::Broken("an entry cannot be read".into()));
+            effects.revision.push(Fact::Broken("a log entry cannot be decoded".into()));
             return;
         };
         self.carry_out(number, &request, effects);

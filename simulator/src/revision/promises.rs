@@ -94,7 +94,7 @@ impl Promises {
         let since = now - *self.gone.get(&token)?;
         (since > self.timeout).then(|| {
             let text = format!(
-                "c{client} was told that it holds by token {token}, and its key went {} before",
+                "c{client} was granted token {token}, but its key was deleted {} earlier",
                 about(since)
             );
             (Invariant::HoldsByKey, text)
@@ -107,7 +107,7 @@ impl Promises {
         let since = now - *self.gone.get(&token)?;
         (since > self.unaware + MILLISECOND).then(|| {
             let text = format!(
-                "c{} still acts on token {token}, and its key went {} before",
+                "c{} still uses token {token}, but its key was deleted {} earlier",
                 client.id,
                 about(since)
             );
@@ -119,7 +119,7 @@ impl Promises {
     pub(super) fn check_session(client: u64, lease: i64, left: Time, truth: &Truth) -> Option<Found> {
         truth.has_lease(lease).then(|| {
             let text = format!(
-                "c{client} gave up its session, whose lease would have lasted for {} more",
+                "c{client} abandoned its session with {} left on its lease",
                 about(left)
             );
             (Invariant::SessionLasts, text)
@@ -146,7 +146,7 @@ impl Promises {
                 found.push((Invariant::Served, text));
             }
             if let Some(missing) = truth.untold(id) {
-                let text = format!("c{id} was not told of revision {missing} within {within}");
+                let text = format!("c{id} did not receive revision {missing} within {within}");
                 found.push((Invariant::Reliable, text));
             }
         }

@@ -113,7 +113,7 @@ impl Site {
         let result = match Command::of(action) {
             Some(command) => raft.command(&command, effects),
             None => Err(Error::InvalidAction(alloc::format!(
-                "{action}: members of etcd are asked by clients"
+                "{action}: etcd members take requests only from clients"
             ))),
         };
         member.settle(raft, effects);
@@ -267,7 +267,7 @@ impl Scene for Site {
             }
             Deed::Revision(_) => Ok(()),
             _ => Err(Error::InvalidAction(alloc::format!(
-                "{deed} is nothing for members of etcd"
+                "{deed} does not apply to an etcd world"
             ))),
         }
     }

@@ -137,7 +137,7 @@ impl Truth {
         self.token = before.max(token);
         (token < before).then(|| {
             let text = format!(
-                "in revision {} the holder of token {token} wrote, and {before} had before",
+                "in revision {} a write used stale token {token}; the highest seen is {before}",
                 event.kv.mod_revision
             );
             (Invariant::NoStaleWrites, text)
@@ -148,7 +148,7 @@ impl Truth {
         let revision = event.kv.mod_revision;
         let (client, told) = self.told.iter().find(|(_, told)| told.bookmark >= revision)?;
         let text = format!(
-            "c{client} was told that all up to {} is known, and then revision {revision} came about",
+            "c{client} received progress up to {} before revision {revision} existed",
             told.bookmark
         );
         Some((Invariant::Bookmarkable, text))
@@ -171,7 +171,7 @@ impl Truth {
             told.bookmark = told.bookmark.max(revision);
         }
         missing.map(|missing| {
-            let text = format!("c{client} was told that all up to {revision} is known, and not of revision {missing}");
+            let text = format!("c{client} received progress up to {revision} without revision {missing}");
             (Invariant::Bookmarkable, text)
         })
     }
@@ -202,7 +202,7 @@ impl Truth {
         let last = told.last;
         let what = || changes(events);
         if revision <= last {
-            let text = format!("c{client} was told {}, and of revision {last} before", what());
+            let text = format!("c{client} received {} after revision {last}", what());
             // Either a duplicate, or an event that should have arrived earlier.
             let again = events.iter().all(|event| {
                 told.keys
@@ -213,7 +213,7 @@ impl Truth {
             return Some((invariant, text));
         }
         if let Some(missing) = self.changed(last, revision - 1) {
-            let text = format!("c{client} was told {}, and not of revision {missing}", what());
+            let text = format!("c{client} received {} but missed revision {missing}", what());
             let invariant = if told.lost {
                 Invariant::Resumable
             } else {
@@ -226,7 +226,7 @@ impl Truth {
         if events.len() == truth.len() && events.iter().zip(truth).all(|(a, b)| same(a, b)) {
             return None;
         }
-        let text = format!("c{client} was told {}, and it was {}", what(), changes(truth));
+        let text = format!("c{client} received {} instead of {}", what(), changes(truth));
         let part = events.iter().all(|event| truth.iter().any(|truth| same(event, truth)));
         Some((if part { Invariant::Atomic } else { Invariant::Reliable }, text))
     }
@@ -246,7 +246,7 @@ impl Truth {
                 .all(|kv: &KeyValue| told.keys.get(&kv.key) == Some(&kv.mod_revision));
         (!right).then(|| {
             let text = format!(
-                "c{client} knows {} keys as of revision {revision}, and there were {}",
+                "c{client} knows {} keys as of revision {revision}, but the store had {}",
                 told.keys.len(),
                 kvs.len()
             );

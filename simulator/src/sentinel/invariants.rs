@@ -154,9 +154,9 @@ impl Checker {
         if last.is_some_and(|last| now - last <= window) {
             return;
         }
-        let since = last.map_or_else(|| "never".into(), |last| format!("for {}", print_time(now - last)));
+        let since = last.map_or_else(|| "at all".into(), |last| format!("for {}", print_time(now - last)));
         let text = format!(
-            "node {node} took {} and had {since} heard of {needed} replicas, where {lag}s are the most",
+            "node {node} accepted {} without hearing from {needed} replicas {since}; the maximum lag is {lag}s",
             write_name(write)
         );
         self.violated(Invariant::BoundedLoss, Vec::from([node]), 0, text);

@@ -231,7 +231,7 @@ impl Scene for Site {
         match deed {
             Deed::Sentinel(_) => Ok(()),
             _ => Err(Error::InvalidAction(format!(
-                "{deed} is nothing for servers and sentinels"
+                "{deed} does not apply to a Sentinel world"
             ))),
         }
     }

@@ -516,7 +516,7 @@ impl Watcher {
         let is_false_alarm = kind == EventKind::Sdown && message.starts_with("master ");
         if self.calm.take_if(|_| !Calm::expects(kind)).is_some() && is_false_alarm {
             let text = alloc::format!(
-                "sentinel {} takes {message} for down, which has answered every request",
+                "sentinel {} flags {message} as down although it answered every request",
                 self.id
             );
             effects.sentinel.push(Fact::Broken(text));
