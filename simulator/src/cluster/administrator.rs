@@ -14,7 +14,7 @@ use quorate::resp::{Bytes, Value};
 
 use super::action::Order;
 use super::config::ClusterConfig;
-use super::{Fact, address, at};
+use super::{Fact, address, machine_at};
 use crate::network::{Address, Numbers};
 use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
@@ -23,20 +23,20 @@ use crate::scene::Here;
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// How long to wait for a reply, and between two attempts.
-const PATIENCE: Time = 2 * SECOND;
-const PAUSE: Time = 500 * MILLISECOND;
+const REPLY_TIMEOUT: Time = 2 * SECOND;
+const RETRY_DELAY: Time = 500 * MILLISECOND;
 /// The most attempts for one step.
-const TRIES: u32 = 5;
+const MAX_ATTEMPTS: u32 = 5;
 /// How long to let the cluster settle before checking whether it needs a fix.
-const REST: Time = 5 * SECOND;
+const CHECK_INTERVAL: Time = 5 * SECOND;
 /// The most slots for which a `fix` counts keys.
-const COUNTED: usize = 64;
+const MAX_FIX_SLOTS: usize = 64;
 
 /// A request that the administrator has to send.
 #[derive(Clone, Debug)]
 enum Task {
     /// Reads `CLUSTER NODES` from the target of an order, to plan it.
-    Look(Order),
+    Plan(Order),
     /// One of the steps of a plan.
     Step(Step),
     /// Migrates a batch of a slot's keys.
@@ -51,7 +51,7 @@ enum Task {
     },
     Inspect(NodeAddress),
     Count {
-        place: usize,
+        index: usize,
         slot: u16,
     },
 }
@@ -63,15 +63,15 @@ pub(crate) struct Administrator {
     tasks: VecDeque<Task>,
     /// The connection on which the first task is in flight.
     connection: Option<(u64, Address)>,
-    tries: u32,
+    attempts: u32,
     /// For `AwaitEpochs`: the config epochs of the awaited nodes, as reported by each node so far.
-    heard: Vec<Vec<Option<u64>>>,
+    epoch_reports: Vec<Vec<Option<u64>>>,
     /// The survey results from which a fix is planned.
-    found: Vec<NodeSlots>,
+    survey: Vec<NodeSlots>,
     /// The maps that a `repair` has read. Other fixes keep none.
     maps: Vec<SlotMap>,
     /// Whether the cluster needs a fix, for example after an abandoned plan.
-    left: bool,
+    needs_fix: bool,
     /// The time of the next timeout or attempt.
     due: Option<Time>,
     token: u64,
@@ -84,11 +84,11 @@ impl Administrator {
             numbers: Numbers::of(Address::Client(id)),
             tasks: VecDeque::new(),
             connection: None,
-            tries: 0,
-            heard: Vec::new(),
-            found: Vec::new(),
+            attempts: 0,
+            epoch_reports: Vec::new(),
+            survey: Vec::new(),
             maps: Vec::new(),
-            left: false,
+            needs_fix: false,
             due: None,
             token: 0,
         }
@@ -96,28 +96,28 @@ impl Administrator {
 
     /// Returns whether only the periodic check remains.
     pub(super) fn is_idle(&self) -> bool {
-        self.steps() == 0 && !self.left
+        self.steps() == 0 && !self.needs_fix
     }
 
     /// Returns the number of remaining tasks, without those of a survey.
     pub(super) fn steps(&self) -> usize {
-        let looks = |task: &&Task| matches!(task, Task::Survey { .. } | Task::Inspect(_) | Task::Count { .. });
-        self.tasks.len() - self.tasks.iter().filter(looks).count()
+        let is_survey = |task: &&Task| matches!(task, Task::Survey { .. } | Task::Inspect(_) | Task::Count { .. });
+        self.tasks.len() - self.tasks.iter().filter(is_survey).count()
     }
 
     // ---- inputs
 
-    pub(super) fn take(&mut self, order: Order, here: Here<'_>, effects: &mut Effects) {
-        let waits = self.connection.is_none() && self.steps() == 0;
-        if waits {
+    pub(super) fn submit(&mut self, order: Order, here: Here<'_>, effects: &mut Effects) {
+        let was_idle = self.connection.is_none() && self.steps() == 0;
+        if was_idle {
             self.tasks.clear();
         }
         match order {
-            Order::Fix => self.left = true,
+            Order::Fix => self.needs_fix = true,
             Order::Repair => self.tasks.push_back(Task::Survey { is_repair: true }),
-            order => self.tasks.push_back(Task::Look(order)),
+            order => self.tasks.push_back(Task::Plan(order)),
         }
-        if waits {
+        if was_idle {
             self.begin(here, effects);
         }
         self.schedule(here, effects);
@@ -152,12 +152,12 @@ impl Administrator {
                 }
             }
             Body::Reply(_, value) => {
-                if value.is_error() || !self.replied(&value, effects) {
+                if value.is_error() || !self.on_reply(&value, effects) {
                     self.fail(here, effects);
                 } else {
                     self.close(effects);
-                    if self.heard.is_empty() {
-                        self.tries = 0;
+                    if self.epoch_reports.is_empty() {
+                        self.attempts = 0;
                     }
                     self.begin(here, effects);
                 }
@@ -178,22 +178,22 @@ impl Administrator {
         if self.tasks.is_empty() {
             // Let the cluster settle, then check whether it needs a fix: a restarted server may have lost its last
             // change.
-            self.due = Some(here.now + REST);
-            self.found.clear();
+            self.due = Some(here.now + CHECK_INTERVAL);
+            self.survey.clear();
             self.tasks.push_back(Task::Survey { is_repair: false });
             return;
         }
         let Some(node) = self
             .tasks
             .front()
-            .and_then(|task| self.whom(task))
-            .and_then(|node| at(&node))
+            .and_then(|task| self.target_of(task))
+            .and_then(|node| machine_at(&node))
         else {
             return;
         };
         let connection = (self.numbers.next(), Address::Node(node));
         self.connection = Some(connection);
-        self.due = Some(here.now + PATIENCE);
+        self.due = Some(here.now + REPLY_TIMEOUT);
         send(connection.1, connection.0, Body::Connect, effects);
     }
 
@@ -214,13 +214,13 @@ impl Administrator {
             }
             return self.begin(here, effects);
         }
-        self.tries += 1;
-        self.due = Some(here.now + PAUSE);
-        if self.tries >= TRIES {
-            self.tries = 0;
+        self.attempts += 1;
+        self.due = Some(here.now + RETRY_DELAY);
+        if self.attempts >= MAX_ATTEMPTS {
+            self.attempts = 0;
             self.tasks.clear();
-            self.heard.clear();
-            self.left = true;
+            self.epoch_reports.clear();
+            self.needs_fix = true;
             self.due = None;
             self.begin(here, effects);
         }
@@ -233,23 +233,23 @@ impl Administrator {
         }
     }
 
-    fn whom(&self, task: &Task) -> Option<NodeAddress> {
+    fn target_of(&self, task: &Task) -> Option<NodeAddress> {
         match task {
-            Task::Look(order) => order.to().map(address),
+            Task::Plan(order) => order.to().map(address),
             Task::Step(Step::Command { node, .. }) => Some(node.clone()),
             Task::Step(Step::MigrateKeys { from, .. }) | Task::Move { from, .. } => Some(from.clone()),
-            Task::Step(Step::AwaitEpochs { nodes }) => nodes.get(self.heard.len()).cloned(),
+            Task::Step(Step::AwaitEpochs { nodes }) => nodes.get(self.epoch_reports.len()).cloned(),
             // Each attempt asks another node.
-            Task::Survey { .. } => Some(address(u64::from(self.tries) % self.config.machines() + 1)),
+            Task::Survey { .. } => Some(address(u64::from(self.attempts) % self.config.machines() + 1)),
             Task::Inspect(node) => Some(node.clone()),
-            Task::Count { place, .. } => self.found.get(*place).map(|node| node.address.clone()),
+            Task::Count { index, .. } => self.survey.get(*index).map(|node| node.address.clone()),
             Task::Step(_) => None,
         }
     }
 
     fn request(&self) -> Option<Vec<Bytes>> {
         Some(match self.tasks.front()? {
-            Task::Look(_) | Task::Survey { .. } | Task::Inspect(_) | Task::Step(Step::AwaitEpochs { .. }) => {
+            Task::Plan(_) | Task::Survey { .. } | Task::Inspect(_) | Task::Step(Step::AwaitEpochs { .. }) => {
                 command(&["CLUSTER", "NODES"])
             }
             Task::Step(Step::Command { argv, .. }) => argv.iter().map(|word| Bytes::from(word.as_slice())).collect(),
@@ -268,14 +268,14 @@ impl Administrator {
     }
 
     /// Handles the reply to the first task. Returns false if the task must be retried later.
-    fn replied(&mut self, value: &Value, effects: &mut Effects) -> bool {
+    fn on_reply(&mut self, value: &Value, effects: &mut Effects) -> bool {
         let Some(task) = self.tasks.pop_front() else {
             return true;
         };
         let map =
             |from: &NodeAddress| SlotMap::from_nodes(value.as_bytes().unwrap_or_default(), from).unwrap_or_default();
         match task {
-            Task::Look(order) => {
+            Task::Plan(order) => {
                 let steps = order.to().map(|to| self.plan(order, &map(&address(to))));
                 let steps = steps.unwrap_or_default();
                 for step in steps.into_iter().rev() {
@@ -301,12 +301,13 @@ impl Administrator {
             Task::Step(Step::AwaitEpochs { nodes }) => {
                 let map = map(&address(1));
                 let epoch = |node| map.node(map.find_address(node)?)?.config_epoch;
-                self.heard.push(nodes.iter().map(epoch).collect());
-                let asked_all = self.heard.len() == nodes.len();
+                self.epoch_reports.push(nodes.iter().map(epoch).collect());
+                let asked_all = self.epoch_reports.len() == nodes.len();
                 if asked_all {
-                    let heard = core::mem::take(&mut self.heard);
-                    let different: BTreeSet<&Option<u64>> = heard[0].iter().collect();
-                    if different.len() == nodes.len() && heard.iter().all(|epochs| *epochs == heard[0]) {
+                    let epoch_reports = core::mem::take(&mut self.epoch_reports);
+                    let different: BTreeSet<&Option<u64>> = epoch_reports[0].iter().collect();
+                    if different.len() == nodes.len() && epoch_reports.iter().all(|epochs| *epochs == epoch_reports[0])
+                    {
                         return true;
                     }
                 }
@@ -315,32 +316,32 @@ impl Administrator {
             }
             Task::Survey { is_repair } => {
                 let map = map(&address(1));
-                let there = primaries(&map).filter(|node| node.health != Health::Failed);
+                let reachable = primaries(&map).filter(|node| node.health != Health::Failed);
                 self.tasks
-                    .extend(there.filter_map(|node| node.address.clone()).map(Task::Inspect));
+                    .extend(reachable.filter_map(|node| node.address.clone()).map(Task::Inspect));
                 if is_repair {
-                    self.found.clear();
+                    self.survey.clear();
                 }
                 self.maps = Vec::from_iter(is_repair.then_some(map));
             }
             Task::Inspect(from) => {
                 let map = map(&from);
                 if self.maps.is_empty() {
-                    self.found.extend(node_slots(&map, from));
+                    self.survey.extend(node_slots(&map, from));
                 } else {
-                    self.found.extend(NodeSlots::from_map(&map));
+                    self.survey.extend(NodeSlots::from_map(&map));
                     self.maps.push(map);
                 }
                 if self.tasks.is_empty() {
                     self.count_keys(effects);
                 }
             }
-            Task::Count { place, slot } => {
-                if let (Value::Integer(keys), Some(node)) = (value, self.found.get_mut(place)) {
+            Task::Count { index, slot } => {
+                if let (Value::Integer(keys), Some(node)) = (value, self.survey.get_mut(index)) {
                     node.keys.push((slot, keys.unsigned_abs()));
                 }
                 if self.tasks.is_empty() {
-                    self.mend();
+                    self.queue_fix();
                 }
             }
             Task::Step(_) | Task::Move { .. } => {}
@@ -388,46 +389,50 @@ impl Administrator {
     /// Queues key counts for the slots that are open or do not have exactly one owner.
     fn count_keys(&mut self, effects: &mut Effects) {
         let open = |slot: &u16| {
-            let nodes = self.found.iter();
+            let nodes = self.survey.iter();
             nodes
                 .flat_map(|node| node.migrating.iter().chain(&node.importing))
                 .any(|(open, _)| open == slot)
         };
         let owners = |slot: &u16| {
             let owns = |node: &&NodeSlots| node.owned.binary_search(slot).is_ok();
-            self.found.iter().filter(owns).count()
+            self.survey.iter().filter(owns).count()
         };
-        let wrong: Vec<u16> = (0..SLOTS).filter(|slot| open(slot) || owners(slot) != 1).collect();
-        self.left = !wrong.is_empty();
+        let inconsistent: Vec<u16> = (0..SLOTS).filter(|slot| open(slot) || owners(slot) != 1).collect();
+        self.needs_fix = !inconsistent.is_empty();
         if !self.maps.is_empty() {
             if self.plan_fix().is_err() {
                 return;
             }
             effects.cluster.push(Fact::Reassigns {
-                slots: wrong.iter().copied().filter(|slot| owners(slot) == 0).collect(),
-                surveyed: self.found.iter().filter_map(|node| at(&node.address)).collect(),
+                slots: inconsistent.iter().copied().filter(|slot| owners(slot) == 0).collect(),
+                surveyed: self
+                    .survey
+                    .iter()
+                    .filter_map(|node| machine_at(&node.address))
+                    .collect(),
             });
-        } else if wrong.len() > COUNTED {
+        } else if inconsistent.len() > MAX_FIX_SLOTS {
             // A master is gone with all its slots. Only a failover to its replicas should fix that.
             return;
         }
-        for slot in wrong {
-            let tasks = (0..self.found.len()).map(|place| Task::Count { place, slot });
+        for slot in inconsistent {
+            let tasks = (0..self.survey.len()).map(|index| Task::Count { index, slot });
             self.tasks.extend(tasks);
         }
     }
 
-    fn mend(&mut self) {
+    fn queue_fix(&mut self) {
         let steps = self.plan_fix().unwrap_or_default();
         self.tasks.extend(steps.into_iter().map(Task::Step));
     }
 
     fn plan_fix(&self) -> Result<Vec<Step>, PlanningError> {
         if self.maps.is_empty() {
-            return Ok(fix_with_databases(&self.found, 1));
+            return Ok(fix_with_databases(&self.survey, 1));
         }
         try_fix(
-            &self.found,
+            &self.survey,
             &FixOptions {
                 maps: &self.maps,
                 databases: 1,
@@ -443,14 +448,14 @@ fn primaries(map: &SlotMap) -> impl Iterator<Item = &ClusterNode> {
 
 /// Returns a node's slots according to its own `CLUSTER NODES` reply.
 fn node_slots(map: &SlotMap, address: NodeAddress) -> Option<NodeSlots> {
-    let place = map.nodes().iter().position(|node| node.myself)?;
-    let shard = map.shard_of_node(u16::try_from(place).ok()?);
+    let index = map.nodes().iter().position(|node| node.myself)?;
+    let shard = map.shard_of_node(u16::try_from(index).ok()?);
     let open = |way: OpenWay| {
         let open = map.open_slots().iter().filter(move |open| open.way == way);
         open.map(|open| (open.slot, open.peer.clone())).collect()
     };
     Some(NodeSlots {
-        name: map.nodes()[place].id.clone(),
+        name: map.nodes()[index].id.clone(),
         address,
         owned: (0..SLOTS)
             .filter(|slot| shard.is_some() && map.shard_index(*slot) == shard)

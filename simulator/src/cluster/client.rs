@@ -14,25 +14,25 @@ use quorate::cluster::{
 use quorate::resp::{Bytes, RequestDecoder, Value};
 
 use super::config::ClusterConfig;
-use super::{Fact, address, at};
+use super::{Fact, address, machine_at};
 use crate::config::Config;
 use crate::event::What;
 use crate::network::{Address, Numbers};
 use crate::operation::{Fate, Op, Operation};
 use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
-use crate::redis::{Asker, Either, Workload, command, send};
+use crate::redis::{AnyClient, RedisClient, Workload, command, send};
 use crate::scene::Here;
 use crate::time::{MILLISECOND, Time};
 use crate::view::ClientView;
 
 /// The consumer of an expected reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Wanted {
+enum Expected {
     /// The router's request with this ID.
     Send(u64),
     /// An operation that a script addressed directly to a server.
-    Own,
+    Direct,
     /// A slot map refresh.
     Map,
     /// None: the reply is discarded.
@@ -41,14 +41,14 @@ enum Wanted {
 
 /// An outbound connection.
 #[derive(Clone, Debug)]
-struct Opened {
+struct Outbound {
     to: u64,
-    stands: bool,
+    is_connected: bool,
     readonly: bool,
     /// The commands to send once the connection is established.
-    unsaid: Vec<Vec<Bytes>>,
+    unsent: Vec<Vec<Bytes>>,
     /// The expected replies and their deadlines.
-    wanted: VecDeque<(Wanted, Time)>,
+    expected: VecDeque<(Expected, Time)>,
 }
 
 #[derive(Clone, Debug)]
@@ -56,7 +56,7 @@ pub(crate) struct Client {
     workload: Workload,
     router: Option<Router>,
     numbers: Numbers,
-    opened: BTreeMap<u64, Opened>,
+    outbound: BTreeMap<u64, Outbound>,
     /// The nodes to try next for a slot map, if the current one does not answer.
     maps: VecDeque<NodeAddress>,
     target: u64,
@@ -66,10 +66,10 @@ pub(crate) struct Client {
     began: Time,
     token: u64,
     /// The time of the scheduled wake-up.
-    wakes: Option<Time>,
+    wake_at: Option<Time>,
 }
 
-impl Either<Client> {
+impl AnyClient<Client> {
     /// Returns the owner of a hash slot according to the client's map.
     pub(super) fn owner(&self, slot: u16) -> Option<u64> {
         match self {
@@ -90,7 +90,7 @@ impl Either<Client> {
 /// Returns a client's seed nodes.
 pub(super) fn seeds(id: u64, settings: &ClusterConfig) -> Servers {
     let members = settings.members();
-    let seeds = (0..members.min(3)).map(|place| address((id - 1 + place) % members + 1));
+    let seeds = (0..members.min(3)).map(|index| address((id - 1 + index) % members + 1));
     Servers::Cluster { seeds: seeds.collect() }
 }
 
@@ -117,19 +117,19 @@ impl Client {
             // There is always a seed.
             router: router.ok(),
             numbers: Numbers::of(Address::Client(id)),
-            opened: BTreeMap::new(),
+            outbound: BTreeMap::new(),
             maps: VecDeque::new(),
             target: 0,
             attempts: 0,
             began: 0,
             token: 0,
-            wakes: None,
+            wake_at: None,
         }
     }
 
     /// Returns the owner of a hash slot according to the client's map.
     pub(super) fn owner(&self, slot: u16) -> Option<u64> {
-        at(self.router.as_ref()?.map().node_for_slot(slot)?.address.as_ref()?)
+        machine_at(self.router.as_ref()?.map().node_for_slot(slot)?.address.as_ref()?)
     }
 
     /// Returns the number of times that the last operation was sent.
@@ -155,7 +155,7 @@ impl Client {
         match (to, &mut self.router) {
             (Some(node), _) => {
                 let connection = self.connection_to(node, effects);
-                self.say(connection, argv, Wanted::Own, here, effects);
+                self.send_command(connection, argv, Expected::Direct, here, effects);
             }
             (None, Some(router)) => {
                 let read = argv.len() == 2;
@@ -187,7 +187,7 @@ impl Client {
             text: match redirect {
                 Redirect::Moved { slot, address } | Redirect::Ask { slot, address } => {
                     // An empty host means the server that replied.
-                    format!("{server}: {name} {slot} to {}", at(&address).unwrap_or(server))
+                    format!("{server}: {name} {slot} to {}", machine_at(&address).unwrap_or(server))
                 }
                 _ => format!("{server}: {name}"),
             },
@@ -196,24 +196,28 @@ impl Client {
 
     /// Handles a closed connection, and fails the requests that were pending on it.
     fn closed(&mut self, connection: u64, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
-        let Some(opened) = self.opened.remove(&connection) else {
+        let Some(outbound) = self.outbound.remove(&connection) else {
             return;
         };
         let mut last = None;
-        for (wanted, _) in opened.wanted {
-            match wanted {
-                Wanted::Send(id) if last != Some(id) => {
+        for (expected, _) in outbound.expected {
+            match expected {
+                Expected::Send(id) if last != Some(id) => {
                     last = Some(id);
                     if let Some(router) = &mut self.router {
-                        let _ = router.lost(id, opened.stands, here.now / MILLISECOND);
+                        let _ = router.lost(id, outbound.is_connected, here.now / MILLISECOND);
                     }
                 }
-                Wanted::Own => {
-                    let fate = if opened.stands { Fate::Unknown } else { Fate::Refused };
+                Expected::Direct => {
+                    let fate = if outbound.is_connected {
+                        Fate::Unknown
+                    } else {
+                        Fate::Refused
+                    };
                     self.workload.end(fate, here, history, effects);
                 }
-                Wanted::Map => self.ask_for_map(here, effects),
-                Wanted::Send(_) | Wanted::Nothing => {}
+                Expected::Map => self.ask_for_map(here, effects),
+                Expected::Send(_) | Expected::Nothing => {}
             }
         }
     }
@@ -221,7 +225,7 @@ impl Client {
     // ---- outputs
 
     /// Processes the router's outputs and schedules the next wake-up.
-    fn go_on(&mut self, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
+    fn drive(&mut self, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         while let Some(output) = self.router.as_mut().and_then(Router::poll) {
             match output {
                 RouterOutput::Send {
@@ -239,14 +243,14 @@ impl Client {
                 _ => {}
             }
         }
-        let replies = self.opened.values().filter_map(|opened| opened.wanted.front());
+        let replies = self.outbound.values().filter_map(|outbound| outbound.expected.front());
         let replies = replies.map(|(_, until)| *until).min();
         let router = self.router.as_ref().and_then(Router::next_tick_ms);
         let router = router.map(|at| at.saturating_mul(MILLISECOND));
         let due = [replies, self.workload.next(), router].into_iter().flatten().min();
         let due = due.map(|due| due.max(here.now + 1));
-        if due.is_some() && due != self.wakes {
-            self.wakes = due;
+        if due.is_some() && due != self.wake_at {
+            self.wake_at = due;
             self.token += 1;
             effects.wake = due.map(|due| (self.token, due - here.now));
         }
@@ -266,7 +270,7 @@ impl Client {
                 if matches!(error, RouteError::TooManyRedirects(_)) {
                     let (write, slot) = (self.workload.write(), key_slot(self.workload.key().as_bytes()));
                     let since = self.began;
-                    effects.cluster.push(Fact::Astray { write, slot, since });
+                    effects.cluster.push(Fact::TooManyRedirects { write, slot, since });
                 }
                 Fate::Refused
             }
@@ -283,7 +287,7 @@ impl Client {
         here: Here<'_>,
         effects: &mut Effects,
     ) {
-        let Some(to) = at(node) else {
+        let Some(to) = machine_at(node) else {
             if let Some(router) = &mut self.router {
                 let _ = router.lost(id, false, here.now / MILLISECOND);
             }
@@ -292,27 +296,27 @@ impl Client {
         self.target = to;
         self.attempts += 1;
         let connection = self.connection_to(to, effects);
-        if readonly && !self.opened.get(&connection).is_some_and(|opened| opened.readonly) {
-            self.say(connection, command(&["READONLY"]), Wanted::Nothing, here, effects);
-            if let Some(opened) = self.opened.get_mut(&connection) {
-                opened.readonly = true;
+        if readonly && !self.outbound.get(&connection).is_some_and(|outbound| outbound.readonly) {
+            self.send_command(connection, command(&["READONLY"]), Expected::Nothing, here, effects);
+            if let Some(outbound) = self.outbound.get_mut(&connection) {
+                outbound.readonly = true;
             }
         }
         let mut requests = RequestDecoder::default();
         requests.feed(bytes);
         while let Ok(Some(request)) = requests.poll() {
             let argv = request.args().map(Bytes::from).collect();
-            self.say(connection, argv, Wanted::Send(id), here, effects);
+            self.send_command(connection, argv, Expected::Send(id), here, effects);
         }
     }
 
     fn ask_for_map(&mut self, here: Here<'_>, effects: &mut Effects) {
         match self.maps.pop_front() {
             Some(node) => {
-                if let Some(node) = at(&node) {
+                if let Some(node) = machine_at(&node) {
                     let connection = self.connection_to(node, effects);
                     let argv = command(&["CLUSTER", "SLOTS"]);
-                    self.say(connection, argv, Wanted::Map, here, effects);
+                    self.send_command(connection, argv, Expected::Map, here, effects);
                 }
             }
             None => {
@@ -324,35 +328,44 @@ impl Client {
     }
 
     fn connection_to(&mut self, node: u64, effects: &mut Effects) -> u64 {
-        if let Some((connection, _)) = self.opened.iter().find(|(_, opened)| opened.to == node) {
+        if let Some((connection, _)) = self.outbound.iter().find(|(_, outbound)| outbound.to == node) {
             return *connection;
         }
         let connection = self.numbers.next();
-        let opened = Opened {
+        let outbound = Outbound {
             to: node,
-            stands: false,
+            is_connected: false,
             readonly: false,
-            unsaid: Vec::new(),
-            wanted: VecDeque::new(),
+            unsent: Vec::new(),
+            expected: VecDeque::new(),
         };
-        self.opened.insert(connection, opened);
+        self.outbound.insert(connection, outbound);
         send(Address::Node(node), connection, Body::Connect, effects);
         connection
     }
 
-    fn say(&mut self, connection: u64, argv: Vec<Bytes>, wanted: Wanted, here: Here<'_>, effects: &mut Effects) {
-        let Some(opened) = self.opened.get_mut(&connection) else {
+    fn send_command(
+        &mut self,
+        connection: u64,
+        argv: Vec<Bytes>,
+        expected: Expected,
+        here: Here<'_>,
+        effects: &mut Effects,
+    ) {
+        let Some(outbound) = self.outbound.get_mut(&connection) else {
             return;
         };
-        opened.wanted.push_back((wanted, here.now + here.config.timeout.max(1)));
-        match opened.stands {
-            true => send(Address::Node(opened.to), connection, Body::Command(argv), effects),
-            false => opened.unsaid.push(argv),
+        outbound
+            .expected
+            .push_back((expected, here.now + here.config.timeout.max(1)));
+        match outbound.is_connected {
+            true => send(Address::Node(outbound.to), connection, Body::Command(argv), effects),
+            false => outbound.unsent.push(argv),
         }
     }
 }
 
-impl Asker for Client {
+impl RedisClient for Client {
     fn is_waiting(&self) -> bool {
         self.workload.is_waiting()
     }
@@ -368,29 +381,29 @@ impl Asker for Client {
 
     fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
         self.workload.think(here);
-        self.go_on(here, &mut [], effects);
+        self.drive(here, &mut [], effects);
     }
 
     fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) {
         self.begin_op(op.clone(), node, here, history, effects);
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
     }
 
     fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
         if token != self.token {
             return false;
         }
-        self.wakes = None;
-        let late = |opened: &Opened| opened.wanted.front().is_some_and(|(_, until)| *until <= here.now);
+        self.wake_at = None;
+        let late = |outbound: &Outbound| outbound.expected.front().is_some_and(|(_, until)| *until <= here.now);
         let late: Vec<u64> = self
-            .opened
+            .outbound
             .iter()
             .filter(|(_, it)| late(it))
             .map(|(id, _)| *id)
             .collect();
         for connection in late {
-            if let Some(opened) = self.opened.get(&connection) {
-                send(Address::Node(opened.to), connection, Body::Close, effects);
+            if let Some(outbound) = self.outbound.get(&connection) {
+                send(Address::Node(outbound.to), connection, Body::Close, effects);
             }
             self.closed(connection, here, history, effects);
         }
@@ -400,37 +413,37 @@ impl Asker for Client {
         if let Some(router) = &mut self.router {
             router.tick(here.now / MILLISECOND);
         }
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
         true
     }
 
     fn answer(&mut self, payload: Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         let connection = payload.connection;
-        let Some(opened) = self.opened.get_mut(&connection) else {
+        let Some(outbound) = self.outbound.get_mut(&connection) else {
             return;
         };
         match payload.body {
             Body::Accept => {
-                opened.stands = true;
-                for argv in core::mem::take(&mut opened.unsaid) {
-                    send(Address::Node(opened.to), connection, Body::Command(argv), effects);
+                outbound.is_connected = true;
+                for argv in core::mem::take(&mut outbound.unsent) {
+                    send(Address::Node(outbound.to), connection, Body::Command(argv), effects);
                 }
             }
             Body::Close => self.closed(connection, here, history, effects),
             Body::Reply(_, value) => {
-                let to = opened.to;
-                match opened.wanted.pop_front().map(|(wanted, _)| wanted) {
-                    Some(Wanted::Send(id)) => {
+                let to = outbound.to;
+                match outbound.expected.pop_front().map(|(expected, _)| expected) {
+                    Some(Expected::Send(id)) => {
                         self.show_redirect(to, &value, effects);
                         if let Some(router) = &mut self.router {
                             let _ = router.reply(id, value, here.now / MILLISECOND);
                         }
                     }
-                    Some(Wanted::Own) => {
+                    Some(Expected::Direct) => {
                         let fate = self.workload.fate(&value);
                         self.workload.end(fate, here, history, effects);
                     }
-                    Some(Wanted::Map) => match SlotMap::from_slots(&value, &address(to)) {
+                    Some(Expected::Map) => match SlotMap::from_slots(&value, &address(to)) {
                         Ok(map) => {
                             self.maps.clear();
                             if let Some(router) = &mut self.router {
@@ -439,11 +452,11 @@ impl Asker for Client {
                         }
                         Err(_) => self.ask_for_map(here, effects),
                     },
-                    Some(Wanted::Nothing) | None => {}
+                    Some(Expected::Nothing) | None => {}
                 }
             }
             _ => {}
         }
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
     }
 }

@@ -179,7 +179,7 @@ impl ClusterConfig {
     }
 
     /// Returns the settings of cluster node `id`. A saved `nodes.conf` overrides `node_id`.
-    pub(super) fn node(&self, id: u64, called: NodeId, seed: u64) -> NodeConfig {
+    pub(super) fn node(&self, id: u64, node_id: NodeId, seed: u64) -> NodeConfig {
         let factor = u32::try_from(self.replica_validity_factor).unwrap_or(u32::MAX);
         #[cfg(feature = "broken-rules")]
         let factor = if self.is_broken(BrokenCluster::IgnoreAge) {
@@ -198,7 +198,7 @@ impl ClusterConfig {
             replica_no_failover: self.replica_no_failover,
             require_full_coverage: self.require_full_coverage,
             trace: true,
-            ..NodeConfig::new(called, SERVER_PORT, seed)
+            ..NodeConfig::new(node_id, SERVER_PORT, seed)
         }
     }
 

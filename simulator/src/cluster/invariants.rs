@@ -10,12 +10,12 @@ use quorate::cluster::key_slot;
 use quorate::replication::{History, HistoryCause};
 
 use super::config::ClusterConfig;
-use super::member::{GAP, Member};
+use super::member::{MAX_TICK_GAP, Member};
 use super::{Fact, machine};
 use crate::invariant::{Invariant, Violation};
 use crate::network::Address;
 use crate::payload::Effects;
-use crate::redis::{self, Books, Redis, Write, write_name};
+use crate::redis::{self, Redis, Write, WriteTracker, write_name};
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 
 /// The invariants of a Redis Cluster world.
@@ -33,7 +33,7 @@ pub(crate) const ALL: [Invariant; 8] = [
 #[derive(Clone, Debug)]
 pub(crate) struct Checker {
     config: ClusterConfig,
-    books: Books,
+    tracker: WriteTracker,
     /// The slots that each machine last claimed, by config epoch.
     claims: BTreeMap<u64, Vec<(u64, SlotSet)>>,
     /// The (node, epoch) pairs of config epochs that were taken without an election.
@@ -45,29 +45,29 @@ pub(crate) struct Checker {
     /// When each slot was last seen migrating.
     open: BTreeMap<u16, Time>,
     /// The first violation of each invariant.
-    found: Vec<Violation>,
+    violations: Vec<Violation>,
 }
 
 impl Checker {
     pub(super) fn new(config: &ClusterConfig) -> Self {
         Self {
             config: config.clone(),
-            books: Books::default(),
+            tracker: WriteTracker::default(),
             claims: BTreeMap::new(),
             taken: BTreeSet::new(),
             winners: BTreeMap::new(),
             votes: BTreeMap::new(),
             open: BTreeMap::new(),
-            found: Vec::new(),
+            violations: Vec::new(),
         }
     }
 
-    pub(super) fn found(&self) -> &[Violation] {
-        &self.found
+    pub(super) fn violations(&self) -> &[Violation] {
+        &self.violations
     }
 
-    pub(super) fn books(&self) -> &Books {
-        &self.books
+    pub(super) fn tracker(&self) -> &WriteTracker {
+        &self.tracker
     }
 
     /// Returns the (epoch, winner) pairs in epoch order.
@@ -76,10 +76,10 @@ impl Checker {
     }
 
     fn violated(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, text: String) {
-        if self.found.iter().any(|violation| violation.invariant == invariant) {
+        if self.violations.iter().any(|violation| violation.invariant == invariant) {
             return;
         }
-        self.found.push(Violation {
+        self.violations.push(Violation {
             invariant,
             nodes,
             term: epoch,
@@ -88,15 +88,15 @@ impl Checker {
         });
     }
 
-    pub(super) fn look(
+    pub(super) fn check(
         &mut self,
-        who: Address,
+        source: Address,
         effects: &mut Effects,
         servers: &[Redis],
         members: &[Member],
         now: Time,
     ) {
-        let node = match who {
+        let node = match source {
             Address::Node(node) => node,
             Address::Client(_) => 0,
         };
@@ -111,7 +111,7 @@ impl Checker {
                         self.check_late(member, *write, now);
                     }
                 }
-                redis::Fact::Changed(history, HistoryCause::Promoted) => {
+                redis::Fact::HistoryChanged(history, HistoryCause::Promoted) => {
                     if let Some(member) = member {
                         self.check_window(member, history, now);
                     }
@@ -121,7 +121,7 @@ impl Checker {
             }
         }
         if !effects.redis.is_empty()
-            && let Some((nodes, text)) = self.books.look(node, effects, servers, now)
+            && let Some((nodes, text)) = self.tracker.record(node, effects, servers, now)
         {
             self.violated(Invariant::LedgerTruth, nodes, 0, text);
         }
@@ -130,8 +130,8 @@ impl Checker {
                 Fact::Voted { epoch, to } => self.voted(node, *epoch, *to),
                 Fact::Won { epoch } => self.won(node, *epoch),
                 Fact::Claimed { epoch, slots } => self.claim(node, *epoch, slots),
-                Fact::Took { epoch } => _ = self.taken.insert((node, *epoch)),
-                Fact::Astray { write, slot, since } => self.check_astray(*write, *slot, *since),
+                Fact::BumpedEpoch { epoch } => _ = self.taken.insert((node, *epoch)),
+                Fact::TooManyRedirects { write, slot, since } => self.check_redirects(*write, *slot, *since),
                 Fact::Reassigns { slots, surveyed } => self.check_reassigned(slots, surveyed, servers, members),
                 Fact::Broken(text) => self.violated(Invariant::Fence, Vec::from([node]), 0, text.clone()),
             }
@@ -217,14 +217,11 @@ impl Checker {
 
     /// Checks a client that exceeded its redirect limit. That is allowed while the slot is migrating: if the target was
     /// replaced meanwhile, clients are redirected in a circle (`getNodeByQuery`) until the slot is closed.
-    fn check_astray(&mut self, write: Write, slot: u16, since: Time) {
+    fn check_redirects(&mut self, write: Write, slot: u16, since: Time) {
         if self.open.get(&slot).is_some_and(|open| *open >= since) {
             return;
         }
-        let text = format!(
-            "{} exceeded the redirect limit",
-            write_name(write)
-        );
+        let text = format!("{} exceeded the redirect limit", write_name(write));
         self.violated(Invariant::ReachesOwner, Vec::new(), 0, text);
     }
 
@@ -238,12 +235,12 @@ impl Checker {
             return;
         };
         // Commands that arrived during a pause are served before the next tick.
-        if now - member.ticked > GAP {
+        if now - member.ticked > MAX_TICK_GAP {
             return;
         }
         let timeout = self.config.node_timeout;
         let window = (timeout + timeout / 2 + 500 * MILLISECOND + 300 * MILLISECOND) * 9 / 8;
-        let age = |other: u64| now.saturating_sub(member.news.of(other).max(member.awake));
+        let age = |other: u64| now.saturating_sub(member.last_heard.of(other).max(member.running_since));
         if (1..=self.config.machines()).all(|other| other == member.id || age(other) <= window) {
             return;
         }
@@ -274,12 +271,12 @@ impl Checker {
     /// rounding to whole seconds.
     fn check_window(&mut self, member: &Member, history: &History, now: Time) {
         let factor = self.config.replica_validity_factor;
-        let (Some(second), true) = (history.second, factor > 0 && !member.ordered) else {
+        let (Some(second), true) = (history.second, factor > 0 && !member.is_manual_failover) else {
             return;
         };
         let timeout = self.config.node_timeout;
         let window = timeout * (factor + 1) + self.config.repl_ping_period + 3 * SECOND;
-        let oldest = self.books.oldest_behind(second.id, second.offset.saturating_sub(1));
+        let oldest = self.tracker.oldest_after(second.id, second.offset.saturating_sub(1));
         let Some((write, acknowledged)) = oldest.filter(|(_, at)| now.saturating_sub(*at) > window) else {
             return;
         };

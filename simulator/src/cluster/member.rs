@@ -13,9 +13,9 @@ use quorate::cluster::node::{ClusterState, Error as NodeError, LinkId, Node, Out
 use quorate::resp::{Bytes, Value};
 
 use super::config::ClusterConfig;
-use super::news::News;
+use super::last_heard::LastHeard;
+use super::migration::Migration;
 use super::serving;
-use super::transfer::Transfer;
 use super::{Fact, machine, name};
 use crate::error::Error;
 use crate::event::What;
@@ -35,11 +35,11 @@ type Waiting = (Address, u64, Vec<Bytes>);
 
 /// The state of a running cluster node, which a crash discards.
 #[derive(Clone, Debug)]
-pub(super) struct Life {
+pub(super) struct Process {
     pub(super) node: Node,
-    /// The bus connections, by link ID. `wires` is the reverse map.
+    /// The bus connections, by link ID. `link_ids` is the reverse map.
     links: BTreeMap<LinkId, (u64, Address)>,
-    wires: BTreeMap<u64, LinkId>,
+    link_ids: BTreeMap<u64, LinkId>,
     /// The connections whose last command was `ASKING`, and those in `READONLY` mode.
     pub(super) asking: BTreeSet<u64>,
     pub(super) readonly: BTreeSet<u64>,
@@ -47,7 +47,7 @@ pub(super) struct Life {
     paused: Option<u64>,
     pub(super) waiting: VecDeque<Waiting>,
     /// The running `MIGRATE`, which blocks all other commands.
-    pub(super) transfer: Option<Transfer>,
+    pub(super) migration: Option<Migration>,
     /// The replication offset and link state last reported to the node.
     replication: Option<(u64, ReplicationLink)>,
     /// The key counts last reported to the node, by slot.
@@ -59,21 +59,21 @@ pub(crate) struct Member {
     pub(super) id: u64,
     pub(super) config: ClusterConfig,
     seed: u64,
-    pub(super) life: Option<Life>,
+    pub(super) process: Option<Process>,
     /// The node ID.
     pub(super) name: NodeId,
-    lives: u64,
+    starts: u64,
     pub(super) numbers: Numbers,
     /// The number of emitted events, by channel.
-    told: BTreeMap<&'static str, u64>,
+    event_count: BTreeMap<&'static str, u64>,
     /// The last reply to an operator's command.
     pub(super) reply: String,
-    pub(super) news: News,
+    pub(super) last_heard: LastHeard,
     /// The time of the last tick, and the time since which it has ticked without a gap.
     pub(super) ticked: Time,
-    pub(super) awake: Time,
+    pub(super) running_since: Time,
     /// Whether it has started a manual failover.
-    pub(super) ordered: bool,
+    pub(super) is_manual_failover: bool,
     /// The last epoch in which it won an election.
     won: u64,
     /// The config epoch and slots that it last announced as a master.
@@ -85,7 +85,7 @@ pub(crate) struct Member {
 }
 
 /// A longer gap between two ticks, normally 100 ms apart, means that the process was paused.
-pub(super) const GAP: Time = 300 * MILLISECOND;
+pub(super) const MAX_TICK_GAP: Time = 300 * MILLISECOND;
 
 impl Member {
     pub(super) fn new(id: u64, config: &ClusterConfig, seed: u64, has_worst_disk: bool) -> Self {
@@ -93,16 +93,16 @@ impl Member {
             id,
             config: config.clone(),
             seed,
-            life: None,
+            process: None,
             name: name(id, 0),
-            lives: 0,
+            starts: 0,
             numbers: Numbers::of(Address::Node(id)).others(),
-            told: BTreeMap::new(),
+            event_count: BTreeMap::new(),
             reply: String::new(),
-            news: News::new(config.machines()),
+            last_heard: LastHeard::new(config.machines()),
             ticked: 0,
-            awake: 0,
-            ordered: false,
+            running_since: 0,
+            is_manual_failover: false,
             won: 0,
             claimed: (0, SlotSet::new()),
             worst_disk: has_worst_disk.then(|| WorstDisk::new(seed, id)),
@@ -112,12 +112,12 @@ impl Member {
     }
 
     pub(super) fn node(&self) -> Option<&Node> {
-        self.life.as_ref().map(|life| &life.node)
+        self.process.as_ref().map(|process| &process.node)
     }
 
     /// Returns the number of events emitted on a channel.
-    pub(super) fn told(&self, what: &str) -> u64 {
-        self.told.get(what).copied().unwrap_or(0)
+    pub(super) fn event_count(&self, channel: &str) -> u64 {
+        self.event_count.get(channel).copied().unwrap_or(0)
     }
 
     /// Returns the node's config epoch and slots, if it is a running master.
@@ -129,11 +129,11 @@ impl Member {
     // ---- inputs
 
     pub(super) fn start(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) -> Result<(), Error> {
-        self.lives += 1;
+        self.starts += 1;
         let clock = redis.clock_ms(now);
-        let seed = self.seed ^ (self.id << 16 | self.lives).wrapping_mul(0x9e37_79b9_7f4a_7c15);
-        if self.lives > 1 && redis.file().is_none() {
-            self.name = name(self.id, self.lives);
+        let seed = self.seed ^ (self.id << 16 | self.starts).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        if self.starts > 1 && redis.file().is_none() {
+            self.name = name(self.id, self.starts);
             (self.voted, self.asked) = (0, 0);
         }
         let config = self.config.node(self.id, self.name, seed);
@@ -154,20 +154,20 @@ impl Member {
         redis.follow(node.master().and_then(|master| machine(&master)));
         redis.in_cluster = true;
         redis.start(now, effects)?;
-        (self.ticked, self.awake) = (now, now);
-        self.life = Some(Life {
+        (self.ticked, self.running_since) = (now, now);
+        self.process = Some(Process {
             node,
             links: BTreeMap::new(),
-            wires: BTreeMap::new(),
+            link_ids: BTreeMap::new(),
             asking: BTreeSet::new(),
             readonly: BTreeSet::new(),
             paused: None,
             waiting: VecDeque::new(),
-            transfer: None,
+            migration: None,
             replication: None,
             keys: BTreeMap::new(),
         });
-        self.settle(redis, now, effects);
+        self.process_outputs(redis, now, effects);
         Ok(())
     }
 
@@ -203,20 +203,20 @@ impl Member {
         }
         let mut text = lines.join("\n");
         if self.config.is_broken(BrokenCluster::ForgetVote)
-            && let Some(place) = text.rfind("lastVoteEpoch")
+            && let Some(index) = text.rfind("lastVoteEpoch")
         {
-            text.replace_range(place.., "lastVoteEpoch 0");
+            text.replace_range(index.., "lastVoteEpoch 0");
         }
         text
     }
 
     pub(super) fn crash(&mut self, redis: &mut Redis, random: &mut Random, torn: bool, effects: &mut Effects) {
-        if let Some(life) = self.life.take() {
-            for (connection, to) in life.links.into_values() {
+        if let Some(process) = self.process.take() {
+            for (connection, to) in process.links.into_values() {
                 send(to, connection, Body::Close, effects);
             }
-            if let Some(transfer) = life.transfer {
-                transfer.close(effects);
+            if let Some(migration) = process.migration {
+                migration.close(effects);
             }
         }
         // A synced write in flight is newer than this file, and may still replace it.
@@ -228,23 +228,23 @@ impl Member {
 
     pub(super) fn tick(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
         let clock = redis.clock_ms(now);
-        if now - self.ticked > GAP {
-            self.awake = now;
+        if now - self.ticked > MAX_TICK_GAP {
+            self.running_since = now;
         }
         self.ticked = now;
         redis.tick(now, effects);
-        self.tell_replication(redis, clock);
-        if let Some(life) = &mut self.life {
-            life.node.tick(clock);
-            if life.paused.is_some_and(|until| until <= clock) {
-                life.paused = None;
+        self.report_replication(redis, clock);
+        if let Some(process) = &mut self.process {
+            process.node.tick(clock);
+            if process.paused.is_some_and(|until| until <= clock) {
+                process.paused = None;
             }
         }
         if let Some(tickets) = self.worst_disk.as_mut().map(WorstDisk::take_reports) {
             self.persisted(&tickets, effects);
         }
-        self.give_up_transfer(redis, now, effects);
-        self.settle(redis, now, effects);
+        self.expire_migration(redis, now, effects);
+        self.process_outputs(redis, now, effects);
     }
 
     pub(super) fn durable(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
@@ -252,15 +252,15 @@ impl Member {
             let tickets = self.worst_disk.as_mut().map(|disk| disk.synced(ticket));
             self.persisted(tickets.as_deref().unwrap_or(&[ticket]), effects);
         }
-        self.settle(redis, now, effects);
+        self.process_outputs(redis, now, effects);
     }
 
     fn persisted(&mut self, tickets: &[u64], effects: &mut Effects) {
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
         for &ticket in tickets {
-            if let Err(error) = life.node.persisted(ticket) {
+            if let Err(error) = process.node.persisted(ticket) {
                 effects.cluster.push(Fact::Broken(error.to_string()));
             }
         }
@@ -275,32 +275,32 @@ impl Member {
         effects: &mut Effects,
     ) {
         let (connection, clock) = (payload.connection, redis.clock_ms(now));
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
-        let link = life.wires.get(&connection).copied();
+        let link = process.link_ids.get(&connection).copied();
         // A replica's new epoch comes from an election, and a master's from a collision.
-        let master_epoch = life.node.is_master().then(|| life.node.config_epoch());
+        let master_epoch = process.node.is_master().then(|| process.node.config_epoch());
         let result = match (payload.body, link) {
             (Body::ConnectBus, _) => {
-                let link = life.node.accept(&host_of(from), &host(self.id), clock);
-                life.links.insert(link, (connection, from));
-                life.wires.insert(connection, link);
+                let link = process.node.accept(&host_of(from), &host(self.id), clock);
+                process.links.insert(link, (connection, from));
+                process.link_ids.insert(connection, link);
                 send(from, connection, Body::Accept, effects);
                 Ok(())
             }
-            (Body::Accept, Some(link)) => life.node.connected(link, clock),
+            (Body::Accept, Some(link)) => process.node.connected(link, clock),
             (Body::Close, Some(link)) => {
-                life.wires.remove(&connection);
-                life.links.remove(&link);
-                life.node.disconnected(link, clock)
+                process.link_ids.remove(&connection);
+                process.links.remove(&link);
+                process.node.disconnected(link, clock)
             }
-            (Body::Bus(message, news), link) => {
+            (Body::Bus(message, last_heard), link) => {
                 if let Address::Node(from) = from {
-                    self.news.hear(from, &news, now);
+                    self.last_heard.merge(from, &last_heard, now);
                 }
                 // Drop messages on a connection that this side has closed.
-                link.map_or(Ok(()), |link| life.node.message(link, &message, clock))
+                link.map_or(Ok(()), |link| process.node.message(link, &message, clock))
             }
             (body, _) => {
                 let payload = Payload::new(connection, body);
@@ -316,14 +316,14 @@ impl Member {
         if let Some(before) = master_epoch {
             self.record_bump(before, effects);
         }
-        self.settle(redis, now, effects);
+        self.process_outputs(redis, now, effects);
     }
 
     /// Records an epoch that was taken without an election. Its trace is emitted only after the write is durable, so a
     /// crash may keep the epoch and lose the trace.
     fn record_bump(&self, before: u64, effects: &mut Effects) {
         if let Some((epoch, _)) = self.claim().filter(|(epoch, _)| *epoch > before) {
-            effects.cluster.push(Fact::Took { epoch });
+            effects.cluster.push(Fact::BumpedEpoch { epoch });
         }
     }
 
@@ -335,25 +335,25 @@ impl Member {
         now: Time,
         effects: &mut Effects,
     ) {
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
         let connection = payload.connection;
-        if life
-            .transfer
+        if process
+            .migration
             .as_ref()
-            .is_some_and(|transfer| transfer.connection == connection)
+            .is_some_and(|migration| migration.connection == connection)
         {
-            return self.go_on_with_transfer(redis, payload.body, now, effects);
+            return self.on_migration_message(redis, payload.body, now, effects);
         }
         match payload.body {
             Body::Command(argv) if from != GUESTS && redis.serves(connection) => {
-                life.waiting.push_back((from, connection, argv));
+                process.waiting.push_back((from, connection, argv));
             }
             Body::Close => {
-                life.asking.remove(&connection);
-                life.readonly.remove(&connection);
-                life.waiting.retain(|(_, other, _)| *other != connection);
+                process.asking.remove(&connection);
+                process.readonly.remove(&connection);
+                process.waiting.retain(|(_, other, _)| *other != connection);
                 redis.deliver(from, payload, now, effects);
             }
             _ => redis.deliver(from, payload, now, effects),
@@ -370,14 +370,14 @@ impl Member {
     ) -> Option<Value> {
         let value = self.execute(redis, Address::Node(self.id), 0, argv, now, effects);
         self.reply = value.as_ref().map_or_else(String::new, value_text);
-        self.settle(redis, now, effects);
+        self.process_outputs(redis, now, effects);
         value
     }
 
     /// Records a clock step. A clock that went back detects no timeouts until it has caught up.
     pub(super) fn clock_jumped(&mut self, back: bool, by: Time, now: Time) {
         if back {
-            self.awake = self.awake.max(now.saturating_add(by));
+            self.running_since = self.running_since.max(now.saturating_add(by));
         }
     }
 
@@ -386,18 +386,18 @@ impl Member {
     /// Executes the queued commands in order. Skips blocked commands and later ones on the same connection.
     fn serve(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
         let mut held: BTreeSet<u64> = BTreeSet::new();
-        let mut place = 0;
-        while let Some(life) = &mut self.life {
-            let Some((_, connection, argv)) = life.waiting.get(place) else {
+        let mut index = 0;
+        while let Some(process) = &mut self.process {
+            let Some((_, connection, argv)) = process.waiting.get(index) else {
                 return;
             };
-            let waits = life.transfer.is_some() || life.paused.is_some() && gate::writes(argv);
+            let waits = process.migration.is_some() || process.paused.is_some() && gate::writes(argv);
             if waits || held.contains(connection) {
                 held.insert(*connection);
-                place += 1;
+                index += 1;
                 continue;
             }
-            let Some((from, connection, argv)) = life.waiting.remove(place) else {
+            let Some((from, connection, argv)) = process.waiting.remove(index) else {
                 return;
             };
             let kind = kind_of(&argv);
@@ -418,22 +418,22 @@ impl Member {
         effects: &mut Effects,
     ) -> Option<Value> {
         let clock = redis.clock_ms(now);
-        self.tell_keys(redis);
-        let Some(life) = &mut self.life else {
+        self.report_keys(redis);
+        let Some(process) = &mut self.process else {
             return Some(error("ERR down"));
         };
         let name = argv.first().map(|name| name.to_ascii_uppercase()).unwrap_or_default();
         match name.as_slice() {
             b"ASKING" => {
-                life.asking.insert(connection);
+                process.asking.insert(connection);
                 return Some(ok());
             }
             b"READONLY" => {
-                life.readonly.insert(connection);
+                process.readonly.insert(connection);
                 return Some(ok());
             }
             b"READWRITE" => {
-                life.readonly.remove(&connection);
+                process.readonly.remove(&connection);
                 return Some(ok());
             }
             b"CLUSTER" => {
@@ -441,28 +441,28 @@ impl Member {
                     return Some(keys);
                 }
                 let argv: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
-                let before = life.node.config_epoch();
-                let reply = life.node.command(&argv, clock);
+                let before = process.node.config_epoch();
+                let reply = process.node.command(&argv, clock);
                 self.record_bump(before, effects);
                 return Some(reply);
             }
             b"REPLICAOF" | b"SLAVEOF" => return Some(error("ERR REPLICAOF not allowed in cluster mode.")),
             _ => {}
         }
-        let asking = life.asking.remove(&connection) || name == b"RESTORE-ASKING";
-        if let Err(refusal) = self.judge(redis, connection, argv, asking) {
+        let asking = process.asking.remove(&connection) || name == b"RESTORE-ASKING";
+        if let Err(refusal) = self.check_routing(redis, connection, argv, asking) {
             return Some(refusal);
         }
         if name == b"MIGRATE" {
-            return self.begin_transfer(redis, (from, connection), argv, now, effects);
+            return self.start_migration(redis, (from, connection), argv, now, effects);
         }
         Some(redis.command(argv, now, effects))
     }
 
     // ---- outputs
 
-    fn tell_replication(&mut self, redis: &Redis, clock: u64) {
-        let (Some(life), Some(server)) = (&mut self.life, redis.server()) else {
+    fn report_replication(&mut self, redis: &Redis, clock: u64) {
+        let (Some(process), Some(server)) = (&mut self.process, redis.server()) else {
             return;
         };
         let ms = |seconds: i64| (clock / 1_000).saturating_sub(seconds.max(0).cast_unsigned()) * 1_000;
@@ -472,72 +472,72 @@ impl Member {
             // The link has never been up.
             (None, None) => ReplicationLink::Down { since: 0 },
         };
-        let told = Some((server.history().offset, link));
-        if life.replication != told {
-            life.replication = told;
-            life.node.set_replication(server.history().offset, link, clock);
+        let current = Some((server.history().offset, link));
+        if process.replication != current {
+            process.replication = current;
+            process.node.set_replication(server.history().offset, link, clock);
         }
     }
 
-    fn tell_keys(&mut self, redis: &mut Redis) {
-        let Some(life) = self.life.as_mut().filter(|_| redis.take_keys_changed()) else {
+    fn report_keys(&mut self, redis: &mut Redis) {
+        let Some(process) = self.process.as_mut().filter(|_| redis.take_keys_changed()) else {
             return;
         };
         let keys = serving::count_keys(redis.data());
-        for slot in life.keys.keys().filter(|slot| !keys.contains_key(slot)) {
-            life.node.set_keys(*slot, 0);
+        for slot in process.keys.keys().filter(|slot| !keys.contains_key(slot)) {
+            process.node.set_keys(*slot, 0);
         }
         for (slot, count) in &keys {
-            life.node.set_keys(*slot, *count);
+            process.node.set_keys(*slot, *count);
         }
-        life.keys = keys;
+        process.keys = keys;
     }
 
     /// Processes the node's outputs and serves commands until neither makes progress.
-    pub(super) fn settle(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
+    pub(super) fn process_outputs(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) {
         loop {
             let clock = redis.clock_ms(now);
-            self.tell_keys(redis);
-            self.tell_replication(redis, clock);
-            while let Some(output) = self.life.as_mut().and_then(|life| life.node.poll()) {
-                self.carry_out(output, redis, now, effects);
+            self.report_keys(redis);
+            self.report_replication(redis, clock);
+            while let Some(output) = self.process.as_mut().and_then(|process| process.node.poll()) {
+                self.handle_output(output, redis, now, effects);
             }
-            let before = self.life.as_ref().map_or(0, |life| life.waiting.len());
+            let before = self.process.as_ref().map_or(0, |process| process.waiting.len());
             self.serve(redis, now, effects);
             let gate = self
-                .life
+                .process
                 .as_mut()
-                .filter(|life| life.transfer.is_none())
-                .map(|life| Gate {
-                    node: &mut life.node,
-                    paused: life.paused.is_some(),
+                .filter(|process| process.migration.is_none())
+                .map(|process| Gate {
+                    node: &mut process.node,
+                    paused: process.paused.is_some(),
                     allow_reads_when_down: self.config.allow_reads_when_down,
                 });
             let served = gate.is_some() && redis.serve_guests(gate, now, effects);
-            if !served && self.life.as_ref().map_or(0, |life| life.waiting.len()) == before {
+            if !served && self.process.as_ref().map_or(0, |process| process.waiting.len()) == before {
                 return;
             }
         }
     }
 
-    fn carry_out(&mut self, output: Output, redis: &mut Redis, now: Time, effects: &mut Effects) {
+    fn handle_output(&mut self, output: Output, redis: &mut Redis, now: Time, effects: &mut Effects) {
         let clock = redis.clock_ms(now);
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
         match output {
             Output::Connect { link, ip, .. } => match node_at(&ip) {
                 Some(node) => {
                     let (connection, to) = (self.numbers.next(), Address::Node(node));
-                    life.links.insert(link, (connection, to));
-                    life.wires.insert(connection, link);
+                    process.links.insert(link, (connection, to));
+                    process.link_ids.insert(connection, link);
                     send(to, connection, Body::ConnectBus, effects);
                 }
-                None => drop(life.node.disconnected(link, clock)),
+                None => drop(process.node.disconnected(link, clock)),
             },
             Output::Close { link } => {
-                if let Some((connection, to)) = life.links.remove(&link) {
-                    life.wires.remove(&connection);
+                if let Some((connection, to)) = process.links.remove(&link) {
+                    process.link_ids.remove(&connection);
                     send(to, connection, Body::Close, effects);
                 }
             }
@@ -549,8 +549,8 @@ impl Member {
                     let (epoch, slots) = self.claimed.clone();
                     effects.cluster.push(Fact::Claimed { epoch, slots });
                 }
-                if let Some((connection, to)) = life.links.get(&link) {
-                    let body = Body::Bus(Box::new(message), self.news.clone());
+                if let Some((connection, to)) = process.links.get(&link) {
+                    let body = Body::Bus(Box::new(message), self.last_heard.clone());
                     send(*to, *connection, body, effects);
                 }
             }
@@ -563,40 +563,40 @@ impl Member {
                 redis.write_file(ticket, text, effects);
                 #[cfg(feature = "broken-rules")]
                 if self.config.is_broken(super::config::BrokenCluster::VoteBeforeDurable) {
-                    let _ = life.node.persisted(ticket);
+                    let _ = process.node.persisted(ticket);
                 }
             }
             Output::BecomeReplicaOf { ip, port, .. } => {
                 redis.command(&command(&["REPLICAOF", &ip, &port.to_string()]), now, effects);
                 // The node believes that the link has been down since now.
-                if let Some(life) = &mut self.life {
-                    life.replication = None;
+                if let Some(process) = &mut self.process {
+                    process.replication = None;
                 }
             }
             Output::BecomePrimary => {
                 redis.command(&command(&["REPLICAOF", "NO", "ONE"]), now, effects);
             }
             Output::StateChanged { state } => {
-                let (what, name) = match state {
+                let (channel, name) = match state {
                     ClusterState::Ok => ("ok", "serves"),
                     ClusterState::Fail => ("down", "does not serve"),
                 };
-                self.tell(what, || name.to_string(), effects);
+                self.emit(channel, || name.to_string(), effects);
             }
             Output::SlotsLost { slots } => {
                 redis.drop_keys(|key| slots.contains(key_slot(key)), now, effects);
             }
             Output::DeleteAllKeys => redis.drop_keys(|_| true, now, effects),
-            Output::PauseWrites { until } => life.paused = Some(until),
+            Output::PauseWrites { until } => process.paused = Some(until),
             Output::Published { channel, message, .. } => _ = redis.publish(&channel, &message, effects),
-            Output::ResumeWrites => life.paused = None,
-            Output::Trace(trace) => self.take_trace(&trace, effects),
+            Output::ResumeWrites => process.paused = None,
+            Output::Trace(trace) => self.on_trace(&trace, effects),
             _ => {}
         }
     }
 
-    fn take_trace(&mut self, trace: &Trace, effects: &mut Effects) {
-        let who = |id: &NodeId| machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
+    fn on_trace(&mut self, trace: &Trace, effects: &mut Effects) {
+        let node_label = |id: &NodeId| machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
         if let Some(disk) = &mut self.worst_disk
             && matches!(
                 trace,
@@ -606,76 +606,84 @@ impl Member {
             disk.aim_crash(3, effects);
         }
         match trace {
-            Trace::Suspected { node, .. } => self.tell("pfail", || who(node), effects),
+            Trace::Suspected { node, .. } => self.emit("pfail", || node_label(node), effects),
             Trace::SuspicionCleared { node } | Trace::FailureCleared { node } => {
-                self.tell("well", || who(node), effects);
+                self.emit("well", || node_label(node), effects);
             }
             Trace::Failed { node, by, .. } => {
                 let by = by
                     .as_ref()
-                    .map_or_else(String::new, |by| alloc::format!(" says {}", who(by)));
-                self.tell("fail", || who(node) + &by, effects);
+                    .map_or_else(String::new, |by| alloc::format!(" says {}", node_label(by)));
+                self.emit("fail", || node_label(node) + &by, effects);
             }
             Trace::ElectionScheduled { delay_ms, rank, .. } => {
-                self.tell("plans", || alloc::format!("in {delay_ms}ms, rank {rank}"), effects);
+                self.emit("plans", || alloc::format!("in {delay_ms}ms, rank {rank}"), effects);
             }
             Trace::ElectionStarted { epoch, .. } => {
                 self.asked = *epoch;
-                self.tell("asks", || alloc::format!("epoch {epoch}"), effects);
+                self.emit("asks", || alloc::format!("epoch {epoch}"), effects);
             }
             Trace::VoteGranted { to, epoch } => {
                 self.voted = *epoch;
-                self.tell("votes", || alloc::format!("{} in epoch {epoch}", who(to)), effects);
+                self.emit(
+                    "votes",
+                    || alloc::format!("{} in epoch {epoch}", node_label(to)),
+                    effects,
+                );
                 let (epoch, to) = (*epoch, machine(to).unwrap_or(0));
                 effects.cluster.push(Fact::Voted { epoch, to });
             }
             Trace::VoteRefused { to, reason } => {
-                self.tell("refuses", || alloc::format!("{}: {}", who(to), reason.code()), effects);
+                self.emit(
+                    "refuses",
+                    || alloc::format!("{}: {}", node_label(to), reason.code()),
+                    effects,
+                );
             }
             Trace::ElectionWon { epoch, votes } => {
                 self.won = *epoch;
-                self.tell("wins", || alloc::format!("epoch {epoch} by {votes} votes"), effects);
+                self.emit("wins", || alloc::format!("epoch {epoch} by {votes} votes"), effects);
                 effects.cluster.push(Fact::Won { epoch: *epoch });
             }
             Trace::ConfigEpochChanged { epoch, .. } => {
-                self.tell("epoch", || epoch.to_string(), effects);
+                self.emit("epoch", || epoch.to_string(), effects);
                 if self.won != *epoch {
-                    effects.cluster.push(Fact::Took { epoch: *epoch });
+                    effects.cluster.push(Fact::BumpedEpoch { epoch: *epoch });
                 }
             }
             Trace::SlotsMoved { to, epoch, count } => {
-                self.tell(
+                self.emit(
                     "slots",
-                    || alloc::format!("{count} to {} since {epoch}", who(to)),
+                    || alloc::format!("{count} to {} since {epoch}", node_label(to)),
                     effects,
                 );
             }
             Trace::UpdateSent { to, about } => {
-                self.tell(
+                self.emit(
                     "corrects",
-                    || alloc::format!("{} about {}", who(to), who(about)),
+                    || alloc::format!("{} about {}", node_label(to), node_label(about)),
                     effects,
                 );
             }
             Trace::ReplicaOf { node } => {
-                self.ordered = false;
-                self.tell("follows", || who(node), effects);
+                self.is_manual_failover = false;
+                self.emit("follows", || node_label(node), effects);
             }
             Trace::ManualFailoverStarted => {
-                self.ordered = true;
-                self.tell("takes over", || "as ordered".to_string(), effects);
+                self.is_manual_failover = true;
+                self.emit("takes over", || "as ordered".to_string(), effects);
             }
             Trace::ManualFailoverTimedOut => {
-                self.ordered = false;
-                self.tell("gives up", || "too late".to_string(), effects);
+                self.is_manual_failover = false;
+                self.emit("gives up", || "too late".to_string(), effects);
             }
-            Trace::Migrated { to } => self.tell("migrates", || who(to), effects),
+            Trace::Migrated { to } => self.emit("migrates", || node_label(to), effects),
             _ => {}
         }
     }
 
-    fn tell(&mut self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
-        *self.told.entry(channel).or_insert(0) += 1;
+    fn emit(&mut self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
+        *self.event_count.entry(channel).or_insert(0) += 1;
         let node = self.id;
         effects.see(|| What::Told {
             node,
@@ -686,17 +694,17 @@ impl Member {
 
     /// Appends the node's state as text, for the state hash.
     pub(super) fn describe(&self, into: &mut String) {
-        let _ = match &self.life {
+        let _ = match &self.process {
             None => writeln!(into, "node {} down", self.name),
-            Some(life) => writeln!(
+            Some(process) => writeln!(
                 into,
                 "node {} links {} waiting {} paused {}\n{}{}",
                 self.name,
-                life.links.len(),
-                life.waiting.len(),
-                optional(life.paused),
-                life.node.nodes_text(),
-                life.node.info_text(),
+                process.links.len(),
+                process.waiting.len(),
+                optional(process.paused),
+                process.node.nodes_text(),
+                process.node.info_text(),
             ),
         };
     }
@@ -705,16 +713,16 @@ impl Member {
 /// Describes a difference between a restored node's table and its `nodes.conf`. Ping times and link states are ignored.
 fn misread(file: &str, node: &Node) -> Option<String> {
     let text = node.nodes_text();
-    let known: BTreeSet<Vec<&str>> = text.lines().map(facts_of).collect();
+    let known: BTreeSet<Vec<&str>> = text.lines().map(stable_fields).collect();
     let lines = file.lines().filter(|line| !line.starts_with("vars"));
-    let written: BTreeSet<Vec<&str>> = lines.map(facts_of).collect();
+    let written: BTreeSet<Vec<&str>> = lines.map(stable_fields).collect();
     let (read, wrote) = (known.difference(&written).next(), written.difference(&known).next());
     let text = |line: Option<&Vec<&str>>| line.map_or_else(|| "nothing".to_string(), |words| words.join(" "));
     (read.is_some() || wrote.is_some())
         .then(|| alloc::format!("nodes.conf was read as {} but written as {}", text(read), text(wrote)))
 }
 
-fn facts_of(line: &str) -> Vec<&str> {
+fn stable_fields(line: &str) -> Vec<&str> {
     // A replica's line shows its master's config epoch.
     let replica = line
         .split_ascii_whitespace()
@@ -722,7 +730,7 @@ fn facts_of(line: &str) -> Vec<&str> {
         .is_some_and(|flags| flags.contains("slave"));
     let words = line.split_ascii_whitespace().enumerate();
     words
-        .filter(|(place, _)| !([4, 5, 7].contains(place) || replica && *place == 6))
+        .filter(|(index, _)| !([4, 5, 7].contains(index) || replica && *index == 6))
         .map(|(_, word)| word)
         .collect()
 }

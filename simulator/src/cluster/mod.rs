@@ -7,13 +7,13 @@ mod client;
 pub(crate) mod config;
 pub(crate) mod drawing;
 pub(crate) mod invariants;
+pub(crate) mod last_heard;
 mod member;
-pub(crate) mod news;
+mod migration;
 pub(crate) mod questions;
 mod serving;
 mod site;
 pub(crate) mod storm;
-mod transfer;
 pub(crate) mod view;
 
 use alloc::string::String;
@@ -36,9 +36,9 @@ pub(crate) enum Fact {
     /// A master announced a changed config epoch or set of slots.
     Claimed { epoch: u64, slots: SlotSet },
     /// A node bumped its epoch without an election: after a slot assignment, a manual takeover or an epoch collision.
-    Took { epoch: u64 },
+    BumpedEpoch { epoch: u64 },
     /// An operation that started at `since` exceeded the client's redirect limit.
-    Astray { write: u64, slot: u16, since: Time },
+    TooManyRedirects { write: u64, slot: u16, since: Time },
     /// The administrator is going to give these slots to the masters that answered its survey. The slots are sorted.
     Reassigns { slots: Vec<u16>, surveyed: Vec<u64> },
     /// A node misread its own `nodes.conf`, or received an invalid input.
@@ -64,6 +64,6 @@ fn address(node: u64) -> Address {
 }
 
 /// Returns the machine at an address.
-fn at(address: &Address) -> Option<u64> {
+fn machine_at(address: &Address) -> Option<u64> {
     node_at(&address.host)
 }

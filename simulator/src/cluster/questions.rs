@@ -121,13 +121,13 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         ["size", viewer] => number(viewer, |node| node.size().into())?,
         ["elected"] => or_none(site.checker.winners().last().map(|(_, node)| node)),
         ["elections"] => list(site.checker.winners().map(|(epoch, node)| format!("{node}@{epoch}"))),
-        ["told", viewer, what] => member(viewer)?.told(what).to_string(),
+        ["told", viewer, channel] => member(viewer)?.event_count(channel).to_string(),
         ["reply", node] => member(node)?.reply.clone(),
-        ["map", asker, slot] => or_none(client(asker)?.owner(slot_of(slot)?)),
-        ["attempts", asker] => client(asker)?.attempts().to_string(),
+        ["map", name, slot] => or_none(client(name)?.owner(slot_of(slot)?)),
+        ["attempts", name] => client(name)?.attempts().to_string(),
         ["steps"] => site.administrator.steps().to_string(),
         ["undone"] => redis::undone(&site.servers, &site.history),
-        words => return redis::answer(&site.servers, site.checker.books(), words),
+        words => return redis::answer(&site.servers, site.checker.tracker(), words),
     })
 }
 
@@ -148,17 +148,19 @@ fn own_slots(member: &Member) -> Option<&SlotSet> {
 }
 
 /// Returns whether a node's cluster state is `ok`, or the node is in no cluster.
-fn is_well(node: &Node) -> bool {
+fn is_serving(node: &Node) -> bool {
     node.state() == ClusterState::Ok || node.known_nodes().count() == 1
 }
 
 /// Returns a node's migrating and importing slots: `12182->2`, `12182<-1`.
 pub(super) fn open_slots(node: &Node) -> Vec<String> {
-    let who = |id: &_| machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
-    let given = node.migrating_slots().map(|(slot, to)| format!("{slot}->{}", who(&to)));
+    let node_label = |id: &_| machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
+    let given = node
+        .migrating_slots()
+        .map(|(slot, to)| format!("{slot}->{}", node_label(&to)));
     let taken = node
         .importing_slots()
-        .map(|(slot, from)| format!("{slot}<-{}", who(&from)));
+        .map(|(slot, from)| format!("{slot}<-{}", node_label(&from)));
     given.chain(taken).collect()
 }
 
@@ -179,8 +181,8 @@ fn masters(site: &Site) -> Vec<u64> {
 /// Returns whether all members are up and serving, all agree on the slot owners, no slot is open, no node is suspected,
 /// and replicas have their masters' data. Cheap checks come first.
 pub(super) fn converged(site: &Site) -> bool {
-    let well = site.members.iter().all(|member| member.node().is_some_and(is_well));
-    if !well || !site.administrator.is_idle() {
+    let all_serving = site.members.iter().all(|member| member.node().is_some_and(is_serving));
+    if !all_serving || !site.administrator.is_idle() {
         return false;
     }
     let masters = masters(site);

@@ -34,8 +34,14 @@ pub(super) fn keys_in_slot(data: &Data, argv: &[Bytes]) -> Option<Value> {
 
 impl Member {
     /// Checks that this member may serve a command, or returns the error reply (`getNodeByQuery`).
-    pub(super) fn judge(&self, redis: &Redis, connection: u64, argv: &[Bytes], asking: bool) -> Result<(), Value> {
-        let Some(life) = &self.life else {
+    pub(super) fn check_routing(
+        &self,
+        redis: &Redis,
+        connection: u64,
+        argv: &[Bytes],
+        asking: bool,
+    ) -> Result<(), Value> {
+        let Some(process) = &self.process else {
             return Ok(());
         };
         let named = |name: &str| {
@@ -52,8 +58,8 @@ impl Member {
         let mut asked = Asked {
             migrate: named("MIGRATE"),
             asking,
-            readonly: life.readonly.contains(&connection),
-            cluster_down: life.node.state() == quorate::cluster::node::ClusterState::Fail,
+            readonly: process.readonly.contains(&connection),
+            cluster_down: process.node.state() == quorate::cluster::node::ClusterState::Fail,
             allow_reads_when_down: self.config.allow_reads_when_down,
             ..Asked::default()
         };
@@ -61,6 +67,6 @@ impl Member {
         if self.config.is_broken(super::config::BrokenCluster::ServeWhenDown) {
             asked.cluster_down = false;
         }
-        gate::judge(&life.node, redis.data(), &[argv], asked).map_err(|refusal| error(&refusal))
+        gate::check_routing(&process.node, redis.data(), &[argv], asked).map_err(|refusal| error(&refusal))
     }
 }

@@ -21,7 +21,7 @@ use crate::network::Address;
 use crate::operation::{Op, Operation};
 use crate::payload::{Effects, Payload};
 use crate::random::Random;
-use crate::redis::{Asker, Either, Redis, Whole, text};
+use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
 use crate::scene::{Here, Scene};
 use crate::sentinel::action::SentinelAction;
 use crate::time::Time;
@@ -32,7 +32,7 @@ pub(crate) struct Site {
     /// The servers. `members` holds the cluster side of each at the same index.
     pub(super) servers: Vec<Redis>,
     pub(super) members: Vec<Member>,
-    pub(super) clients: Vec<Either<Client>>,
+    pub(super) clients: Vec<AnyClient<Client>>,
     /// Has the last client number.
     pub(super) administrator: Administrator,
     pub(super) history: Vec<Operation>,
@@ -42,12 +42,12 @@ pub(crate) struct Site {
 }
 
 /// The minimum number of clients, so that scripts can use those that generate no operations.
-const CLIENTS: u64 = 9;
+const MIN_CLIENTS: u64 = 9;
 
 impl Site {
     /// Creates the scene. `whole` selects the real client (`client whole`).
     pub(crate) fn new(config: &Config, settings: &ClusterConfig, whole: bool) -> Self {
-        let clients = config.clients.max(CLIENTS);
+        let clients = config.clients.max(MIN_CLIENTS);
         let machines = 1..=settings.machines();
         Self {
             servers: machines
@@ -59,8 +59,8 @@ impl Site {
                 .collect(),
             clients: (1..=clients)
                 .map(|id| match whole {
-                    true => Either::Whole(Whole::new(id, config, super::client::seeds(id, settings)).into()),
-                    false => Either::Parts(Client::new(id, config, settings)),
+                    true => AnyClient::Whole(WholeClient::new(id, config, super::client::seeds(id, settings)).into()),
+                    false => AnyClient::Parts(Client::new(id, config, settings)),
                 })
                 .collect(),
             administrator: Administrator::new(clients + 1, settings),
@@ -80,8 +80,8 @@ impl Site {
 
     /// Returns a machine. The engine passes only valid node numbers.
     fn machine(&mut self, node: u64) -> (&mut Member, &mut Redis) {
-        let place = node as usize - 1;
-        (&mut self.members[place], &mut self.servers[place])
+        let index = node as usize - 1;
+        (&mut self.members[index], &mut self.servers[index])
     }
 
     fn command(&mut self, node: u64, words: &[String], effects: &mut Effects) -> Result<(), Error> {
@@ -97,7 +97,7 @@ impl Site {
         }
     }
 
-    fn carry_out(&mut self, action: &ClusterAction, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
+    fn apply_action(&mut self, action: &ClusterAction, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
         match action {
             ClusterAction::Machine(SentinelAction::Clock { node, back, by }) => {
                 let (member, redis) = self.machine(*node);
@@ -111,7 +111,7 @@ impl Site {
                 self.command(*node, &words, effects)
             }
             ClusterAction::Order(order) => {
-                self.administrator.take(*order, here, effects);
+                self.administrator.submit(*order, here, effects);
                 Ok(())
             }
         }
@@ -192,7 +192,7 @@ impl Scene for Site {
     fn is_waiting(&self, client: u64) -> bool {
         // The administrator runs no operations, so it always counts as busy.
         let state = self.clients.get((client as usize).wrapping_sub(1));
-        state.is_none_or(Asker::is_waiting)
+        state.is_none_or(RedisClient::is_waiting)
     }
 
     fn ask(&mut self, client: u64, op: &Op, node: Option<u64>, here: Here<'_>, effects: &mut Effects) {
@@ -220,7 +220,7 @@ impl Scene for Site {
     }
 
     fn stop_clients(&mut self) {
-        self.clients.iter_mut().for_each(Asker::stop);
+        self.clients.iter_mut().for_each(RedisClient::stop);
     }
 
     fn check(&self, deed: &Deed) -> Result<(), Error> {
@@ -239,17 +239,18 @@ impl Scene for Site {
     fn act(&mut self, deed: &Deed, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
         self.now = here.now;
         match deed {
-            Deed::Cluster(action) => self.carry_out(action, here, effects),
+            Deed::Cluster(action) => self.apply_action(action, here, effects),
             other => self.check(other),
         }
     }
 
-    fn look(&mut self, who: Address, effects: &mut Effects) {
-        self.checker.look(who, effects, &self.servers, &self.members, self.now);
+    fn look(&mut self, source: Address, effects: &mut Effects) {
+        self.checker
+            .check(source, effects, &self.servers, &self.members, self.now);
     }
 
     fn violations(&self) -> &[Violation] {
-        self.checker.found()
+        self.checker.violations()
     }
 
     fn converged(&self) -> bool {
@@ -265,8 +266,8 @@ impl Scene for Site {
     }
 
     fn view(&self, node: u64) -> StateView {
-        let place = node as usize - 1;
-        let (member, redis) = (&self.members[place], &self.servers[place]);
+        let index = node as usize - 1;
+        let (member, redis) = (&self.members[index], &self.servers[index]);
         StateView::Member(Box::new(member.view(redis, &self.checker, self.now)))
     }
 
@@ -284,7 +285,7 @@ impl Scene for Site {
 
     fn describe_history(&self, into: &mut String) {
         crate::operation::describe(&self.history, into);
-        let counts = self.checker.books().ledger().counts();
+        let counts = self.checker.tracker().ledger().counts();
         let _ = writeln!(into, "{} {} {}", counts.acknowledged, counts.lost, counts.replicated);
     }
 }

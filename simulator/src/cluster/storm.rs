@@ -18,10 +18,10 @@ use crate::storm::{Draw, Fault, Pace, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The time before the first fault. Masters wait two seconds after a start before they serve.
-const CALM: Time = 3 * SECOND;
+const WARM_UP: Time = 3 * SECOND;
 
 /// The duration of a storm, including the warm-up.
-pub(crate) const LASTS: Time = CALM + 12 * SECOND;
+pub(crate) const LASTS: Time = WARM_UP + 12 * SECOND;
 
 /// The time allowed for convergence after the faults end.
 pub(crate) const PATIENCE: Time = 90 * SECOND;
@@ -31,12 +31,12 @@ pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
     let pace = Pace {
-        lasts: LASTS - CALM,
+        lasts: LASTS - WARM_UP,
         calm: [300, 600, 1_500],
         fault: 4 * SECOND,
     };
     let actions = draw.faults(&config, pace, fault);
-    let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
+    let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (WARM_UP + at, action)).collect();
     // Chosen without a random draw, so that the other seeds keep their storms.
     if seed.is_multiple_of(12) {
         // An operator reacts to every outage at once.
@@ -176,7 +176,8 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             };
             (Vec::from([ClusterAction::Machine(command).into()]), None)
         }
-        // Redis saves `CLUSTER SETSLOT` without `fsync`, so no invariant about moved slots holds on a disk that loses such writes.
+        // Redis saves `CLUSTER SETSLOT` without `fsync`, so no invariant about moved slots holds on a disk
+        // that loses such writes.
         27.. if has_worst_disk(config.seed) => (Vec::from([Action::Crash(master)]), Some(Action::Restart(master))),
         27..29 => {
             let slot = draw.below(config.keys) + 1;

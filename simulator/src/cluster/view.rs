@@ -61,7 +61,7 @@ impl Member {
         let slots = self.claim().map(|(_, slots)| slots);
         let group = redis.follows().unwrap_or(self.id).to_string();
         MemberView {
-            server: redis.view(group, checker.books().ledger(), now),
+            server: redis.view(group, checker.tracker().ledger(), now),
             name: self.name.to_string(),
             state: match node.map(Node::state) {
                 None => "down",

@@ -6,7 +6,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use super::keyspace::{Answer, Db, Table};
+use super::keyspace::{CommandResult, Db, Table};
 use super::{Write, write_name, write_named};
 use quorate::resp::Bytes;
 use quorate::saved;
@@ -35,11 +35,17 @@ pub(super) struct Stamp {
 }
 
 /// Precedes guest data in a snapshot or dump. This byte never occurs in UTF-8.
-const OF_GUESTS: u8 = 0xff;
+const GUEST_MARKER: u8 = 0xff;
 
 impl Data {
     /// Executes a guest's command. Returns the reply and the changed keys.
-    pub(super) fn run(&mut self, stamp: Stamp, resp3: bool, name: &str, args: &[&[u8]]) -> (Answer, Vec<Vec<u8>>) {
+    pub(super) fn run(
+        &mut self,
+        stamp: Stamp,
+        resp3: bool,
+        name: &str,
+        args: &[&[u8]],
+    ) -> (CommandResult, Vec<Vec<u8>>) {
         let table = self.tables.entry(stamp.database).or_default();
         let (answer, changed) = Db::new(table, stamp.now_ms.cast_signed(), stamp.write, resp3).run(name, args);
         self.tables.retain(|_, table| !table.is_empty());
@@ -52,7 +58,7 @@ impl Data {
     }
 
     /// Executes a guest's command on a replica. `words` are the arguments of [`GUEST_WRITE`].
-    pub(super) fn repeat<T: AsRef<[u8]>>(&mut self, words: &[T]) {
+    pub(super) fn replay<T: AsRef<[u8]>>(&mut self, words: &[T]) {
         if let [stamp, name, args @ ..] = &Vec::from_iter(words.iter().map(AsRef::as_ref))[..]
             && let Ok(stamp) = saved::decode(stamp)
         {
@@ -67,18 +73,18 @@ impl Data {
     /// Executes `SET` or `APPEND` (key, value, write name), `RESTORE-ASKING` (key, value, the names of all writes to
     /// the key) or `DEL` (keys). Returns whether the number of keys changed.
     pub(crate) fn apply<T: AsRef<[u8]>>(&mut self, args: &[T]) -> bool {
-        let word = |place: usize| {
-            args.get(place)
+        let word = |index: usize| {
+            args.get(index)
                 .map_or("".into(), |word| String::from_utf8_lossy(word.as_ref()))
         };
         let before = self.len();
         if word(0).eq_ignore_ascii_case("del") {
-            for (place, bytes) in args.iter().enumerate().skip(1) {
+            for (index, bytes) in args.iter().enumerate().skip(1) {
                 self.tables
                     .entry(0)
                     .and_modify(|table| drop(table.remove(bytes.as_ref())));
                 self.tables.retain(|_, table| !table.is_empty());
-                let key = word(place);
+                let key = word(index);
                 self.keys.remove(&*key);
                 self.writes.retain(|_, known| **known != *key);
             }
@@ -86,7 +92,9 @@ impl Data {
         }
         let (key, value) = (word(1).into_owned(), word(2).into_owned());
         let name: Arc<str> = key.as_str().into();
-        let dumped = args.get(2).and_then(|value| value.as_ref().strip_prefix(&[OF_GUESTS]));
+        let dumped = args
+            .get(2)
+            .and_then(|value| value.as_ref().strip_prefix(&[GUEST_MARKER]));
         if let Some(Ok(entry)) = dumped.map(saved::decode) {
             self.tables.entry(0).or_default().insert(args[1].as_ref().into(), entry);
         } else if word(0).eq_ignore_ascii_case("append") {
@@ -102,11 +110,11 @@ impl Data {
 
     /// Returns the keys of the simulated clients in order, then those of guests in database 0.
     pub(crate) fn keys(&self) -> impl Iterator<Item = &[u8]> {
-        let of_guests = self.tables.get(&0).into_iter().flat_map(Table::keys);
+        let guest_keys = self.tables.get(&0).into_iter().flat_map(Table::keys);
         self.keys
             .keys()
             .map(String::as_bytes)
-            .chain(of_guests.map(|key| &**key))
+            .chain(guest_keys.map(|key| &**key))
     }
 
     pub(crate) fn has(&self, key: &[u8]) -> bool {
@@ -122,7 +130,7 @@ impl Data {
         let names: Vec<String> = writes.map(|(write, _)| write_name(*write)).collect();
         let value = entry.map_or_else(
             || self.get(key).into(),
-            |entry| [&[OF_GUESTS][..], &saved::encode(entry)].concat(),
+            |entry| [&[GUEST_MARKER][..], &saved::encode(entry)].concat(),
         );
         (value, names.join(","))
     }
@@ -140,7 +148,7 @@ impl Data {
             || !self.tables.is_empty()
         {
             return [
-                &[OF_GUESTS][..],
+                &[GUEST_MARKER][..],
                 &saved::encode(&(&self.keys, &self.writes, &self.tables)),
             ]
             .concat();
@@ -156,7 +164,7 @@ impl Data {
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Self {
-        if let Some(Ok((keys, writes, tables))) = bytes.strip_prefix(&[OF_GUESTS]).map(saved::decode) {
+        if let Some(Ok((keys, writes, tables))) = bytes.strip_prefix(&[GUEST_MARKER]).map(saved::decode) {
             return Self { keys, writes, tables };
         }
         let mut data = Self::default();

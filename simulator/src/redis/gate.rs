@@ -31,7 +31,7 @@ impl Gate<'_> {
 
 /// Checks that the node may serve `commands` as one unit, or returns the error reply. `asked` supplies the fields that
 /// do not depend on the keys.
-pub(crate) fn judge(node: &Node, data: &Data, commands: &[&[Bytes]], asked: Asked) -> Result<(), String> {
+pub(crate) fn check_routing(node: &Node, data: &Data, commands: &[&[Bytes]], asked: Asked) -> Result<(), String> {
     let keys = commands.iter().flat_map(|argv| {
         keys_of(argv)
             .unwrap_or_default()

@@ -1,15 +1,15 @@
 //! The parts that Sentinel and Cluster worlds share: the simulated `redis-server`, the messages on its connections, and
 //! the tracking of acknowledged writes.
 
-mod books;
 mod data;
 pub(crate) mod gate;
 mod keyspace;
 pub(crate) mod payload;
 mod questions;
 mod server;
+mod tracker;
 pub(crate) mod view;
-mod whole;
+mod whole_client;
 mod workload;
 pub(crate) mod worst_disk;
 
@@ -23,12 +23,12 @@ use quorate::resp::{Bytes, Value};
 use crate::network::Address;
 use crate::payload::Effects;
 use crate::time::Time;
-pub(crate) use books::{Books, server};
 pub(crate) use data::Data;
 use payload::{Body, Payload};
 pub(crate) use questions::{answer, undone};
 pub(crate) use server::{Redis, Settings, role_name};
-pub(crate) use whole::{Asker, Either, Whole};
+pub(crate) use tracker::{WriteTracker, server};
+pub(crate) use whole_client::{AnyClient, RedisClient, WholeClient};
 pub(crate) use workload::Workload;
 
 /// The ID of a write: the client's number and the operation's serial number.
@@ -48,21 +48,21 @@ pub(crate) enum Fact {
     /// A guest's command changed data.
     GuestWrote(Write),
     /// A server's dataset was replaced. Holds the previous one.
-    Replaced(data::Shared),
+    DataReplaced(data::Shared),
     /// A server's current replication ID and offset.
-    At(History),
+    Position(History),
     /// A server's replication ID changed.
-    Changed(History, HistoryCause),
+    HistoryChanged(History, HistoryCause),
     /// A server lost its data.
-    Gone,
+    DataLost,
     /// A server deleted the keys of these writes.
     Dropped(Vec<Write>),
     /// A server heard from the replica on this connection.
-    Heard(u64),
+    HeardFromReplica(u64),
     /// A server's clock ticked.
     Ticked,
     /// A server started or changed its role, which discards when it last heard from each replica.
-    Forgot,
+    ReplicasReset,
     /// A server received an invalid input, or reached an invalid state.
     Broken(String),
 }
@@ -101,11 +101,11 @@ pub(crate) fn host_of(address: Address) -> String {
     }
 }
 
-/// Returns a machine's run ID. `life` numbers its starts, and is constant if the ID survives restarts.
-pub(crate) fn run_id(node: u64, life: u64) -> String {
-    let hash = crate::hash::hash(format!("{node} {life}").as_bytes());
+/// Returns a machine's run ID. `incarnation` numbers its starts, and is constant if the ID survives restarts.
+pub(crate) fn run_id(node: u64, incarnation: u64) -> String {
+    let hash = crate::hash::hash(format!("{node} {incarnation}").as_bytes());
     format!(
-        "{node:04x}{life:04x}{hash:016x}{:016x}",
+        "{node:04x}{incarnation:04x}{hash:016x}{:016x}",
         hash.rotate_left(29) ^ 0x5bd1_e995
     )
 }

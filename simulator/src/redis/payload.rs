@@ -9,7 +9,7 @@ use core::fmt;
 use quorate::cluster::bus::{Body as BusBody, Message, MessageKind as BusKind, NodeFlags, NodeId};
 use quorate::resp::{Bytes, Value};
 
-use crate::cluster::news::News;
+use crate::cluster::last_heard::LastHeard;
 use crate::payload::MessageKind;
 
 /// The names of the Redis message kinds, which are numbered from 128. A command has an even number, and its reply the
@@ -109,13 +109,13 @@ pub(crate) enum Body {
     /// A request to open a cluster bus connection.
     ConnectBus,
     /// A cluster bus message. For the invariants, it also carries when the sender last heard of each node.
-    Bus(Box<Message>, News),
+    Bus(Box<Message>, LastHeard),
 }
 
 /// Returns the message kind of a command.
 pub(crate) fn kind_of(argv: &[Bytes]) -> MessageKind {
-    let is = |place: usize, word: &str| {
-        argv.get(place)
+    let is = |index: usize, word: &str| {
+        argv.get(index)
             .is_some_and(|argument| argument.eq_ignore_ascii_case(word.as_bytes()))
     };
     let first = |words: &[&str]| words.iter().any(|word| is(0, word));
@@ -186,7 +186,7 @@ impl Payload {
 }
 
 /// The most characters of a message that are displayed.
-const SHOWN: usize = 120;
+const MAX_SHOWN: usize = 120;
 
 impl fmt::Display for Payload {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -208,7 +208,7 @@ impl fmt::Display for Payload {
             Body::Reply(_, value) => value.to_string(),
             Body::Message(value) => value.to_string(),
         };
-        match text.char_indices().nth(SHOWN) {
+        match text.char_indices().nth(MAX_SHOWN) {
             Some((end, _)) => write!(f, "{}...", &text[..end]),
             None => f.write_str(&text),
         }
@@ -219,18 +219,18 @@ impl fmt::Display for Payload {
 fn on_bus(message: &Message) -> String {
     let header = &message.header;
     let mut text = alloc::format!("epoch {}, config epoch {}", header.current_epoch, header.config_epoch);
-    let who = |id: &NodeId| crate::cluster::machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
+    let node_label = |id: &NodeId| crate::cluster::machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
     match &message.body {
-        BusBody::Fail { node } => text = alloc::format!("{} failed, {text}", who(node)),
+        BusBody::Fail { node } => text = alloc::format!("{} failed, {text}", node_label(node)),
         BusBody::Update { node, config_epoch, .. } => {
-            text = alloc::format!("{} since {config_epoch}, {text}", who(node));
+            text = alloc::format!("{} since {config_epoch}, {text}", node_label(node));
         }
         _ => {}
     }
     let gossip = message.body.ping().map_or(&[][..], |ping| &ping.gossip);
     let down = NodeFlags::PFAIL.with(NodeFlags::FAIL);
     for gossip in gossip.iter().filter(|gossip| gossip.flags.any(down)) {
-        text += &alloc::format!(", {} {}", who(&gossip.node), gossip.flags);
+        text += &alloc::format!(", {} {}", node_label(&gossip.node), gossip.flags);
     }
     text
 }

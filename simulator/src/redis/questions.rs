@@ -2,13 +2,13 @@
 
 use alloc::string::{String, ToString};
 
-use super::{Books, Redis, role_name, server, write_of};
+use super::{Redis, WriteTracker, role_name, server, write_of};
 use crate::operation::{Fate, Operation};
 use crate::predicate::or_none;
 
 /// Answers a question about a server or about acknowledged writes.
-pub(crate) fn answer(servers: &[Redis], books: &Books, words: &[&str]) -> Option<String> {
-    let counts = || books.ledger().counts();
+pub(crate) fn answer(servers: &[Redis], tracker: &WriteTracker, words: &[&str]) -> Option<String> {
+    let counts = || tracker.ledger().counts();
     let known = |node: &str| server(servers, node.parse().ok()?);
     let live = |node: &str| known(node)?.server();
     Some(match words {
@@ -30,10 +30,10 @@ pub(crate) fn answer(servers: &[Redis], books: &Books, words: &[&str]) -> Option
         ["acknowledged"] => counts().acknowledged.to_string(),
         ["replicated"] => counts().replicated.to_string(),
         ["at-risk"] => counts().at_risk.to_string(),
-        ["ledger"] => or_none(Some(books.standing(servers)).filter(|all| !all.is_empty())),
-        ["lost"] => books.lost(servers).to_string(),
+        ["ledger"] => or_none(Some(tracker.status_string(servers)).filter(|all| !all.is_empty())),
+        ["lost"] => tracker.lost(servers).to_string(),
         ["window"] => {
-            let losses = books.ledger().losses();
+            let losses = tracker.ledger().losses();
             let longest = losses.iter().map(|loss| loss.window_ms()).max();
             longest.unwrap_or(0).to_string()
         }

@@ -71,13 +71,13 @@ pub struct WrittenView {
 }
 
 /// The most writes that a view lists.
-const SHOWN: usize = 64;
+const MAX_SHOWN: usize = 64;
 
 impl Redis {
     pub(crate) fn view(&self, group: String, ledger: &Ledger, now: Time) -> ServerView {
         let live = self.server();
         let writes = &self.data().writes;
-        let shown = writes.iter().skip(writes.len().saturating_sub(SHOWN));
+        let shown = writes.iter().skip(writes.len().saturating_sub(MAX_SHOWN));
         let replicas = live.into_iter().flat_map(|server| server.replicas());
         ServerView {
             group,

@@ -19,7 +19,7 @@ use crate::view::ClientView;
 /// The operation in progress.
 #[derive(Clone, Debug)]
 struct Pending {
-    place: usize,
+    history_index: usize,
     op: Op,
     serial: u64,
 }
@@ -133,7 +133,7 @@ impl Workload {
             Op::Get { key } => command(&["GET", key]),
         };
         self.pending = Some(Pending {
-            place: history.len() - 1,
+            history_index: history.len() - 1,
             op,
             serial,
         });
@@ -169,7 +169,7 @@ impl Workload {
             serial,
             text: format!("{} {fate}{value}", pending.op),
         });
-        if let Some(operation) = history.get_mut(pending.place) {
+        if let Some(operation) = history.get_mut(pending.history_index) {
             operation.ended = Some(here.now);
             operation.fate = fate;
         }

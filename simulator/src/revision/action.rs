@@ -98,21 +98,21 @@ impl RevisionAction {
             Some(Address::Client(client)) => Ok(client),
             _ => Err(format!("expected a client like c1, found {word:?}")),
         };
-        let (action, who) = match words {
-            ["txn", who, rest @ ..] => (txn(rest), who),
-            ["compact", who, revision] => {
+        let (action, actor) = match words {
+            ["txn", actor, rest @ ..] => (txn(rest), actor),
+            ["compact", actor, revision] => {
                 let expected = format!("expected a revision, found {revision:?}");
-                (revision.parse().map(ClientAction::Compact).map_err(|_| expected), who)
+                (revision.parse().map(ClientAction::Compact).map_err(|_| expected), actor)
             }
-            ["revoke", who, whose] => (client(whose).map(ClientAction::Revoke), who),
-            ["campaign", who, value] => (Ok(ClientAction::Campaign((*value).to_string())), who),
-            [name, who] => match SIMPLE.iter().find(|(known, _)| known == name) {
-                Some((_, action)) => (Ok(action.clone()), who),
+            ["revoke", actor, target] => (client(target).map(ClientAction::Revoke), actor),
+            ["campaign", actor, value] => (Ok(ClientAction::Campaign((*value).to_string())), actor),
+            [name, actor] => match SIMPLE.iter().find(|(known, _)| known == name) {
+                Some((_, action)) => (Ok(action.clone()), actor),
                 None => return RaftAction::parse(words).map(|action| action.map(Self::Member)),
             },
             words => return RaftAction::parse(words).map(|action| action.map(Self::Member)),
         };
-        Some(client(who).and_then(|who| Ok(Self::Client(who, action?))))
+        Some(client(actor).and_then(|actor| Ok(Self::Client(actor, action?))))
     }
 
     /// Returns the member or client that the action concerns.
@@ -192,7 +192,7 @@ impl fmt::Display for RevisionAction {
                 f.write_str(if *guarded { " guarded" } else { "" })
             }
             ClientAction::Compact(revision) => write!(f, "compact c{client} {revision}"),
-            ClientAction::Revoke(whose) => write!(f, "revoke c{client} c{whose}"),
+            ClientAction::Revoke(target) => write!(f, "revoke c{client} c{target}"),
             ClientAction::Campaign(value) => write!(f, "campaign c{client} {value}"),
             simple => {
                 let name = SIMPLE.iter().find(|(_, known)| known == simple);
@@ -208,7 +208,7 @@ mod tests {
     use crate::kind::Kind;
 
     #[test]
-    fn what_is_printed_is_read() {
+    fn actions_round_trip_through_text() {
         for text in [
             "txn c1 a=1 b=2 -c",
             "txn c1 a=2 if a@5 b@0",

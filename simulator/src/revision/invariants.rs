@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 use super::Fact;
 use super::client::Client;
 use super::config::RevisionExtras;
+use super::guarantees::ClientGuarantees;
 use super::keys::Keys;
-use super::promises::Promises;
-use super::watching::Truth;
+use super::watch_guarantees::ReferenceStore;
 use crate::config::Config;
 use crate::invariant::{Invariant, Violation};
 use crate::network::Address;
@@ -50,8 +50,8 @@ pub(crate) const ALL: [Invariant; 22] = [
 pub(super) struct Checker {
     /// Also stores the violations of the etcd invariants.
     raft: RaftChecker,
-    truth: Truth,
-    promises: Promises,
+    reference: ReferenceStore,
+    guarantees: ClientGuarantees,
     /// Whether progress notifications may overtake events, as in old etcd versions. If so, they are not checked.
     overtaking: bool,
     /// The client that held each fencing token.
@@ -64,29 +64,29 @@ impl Checker {
     pub(super) fn new(config: &Config, settings: &RevisionExtras) -> Self {
         Self {
             raft: RaftChecker::new(settings.raft.machines()),
-            truth: Truth::new(),
-            promises: Promises::new(config, settings),
+            reference: ReferenceStore::new(),
+            guarantees: ClientGuarantees::new(config, settings),
             overtaking: settings.overtaking > 0,
             tokens: BTreeMap::new(),
             ids: BTreeMap::new(),
         }
     }
 
-    pub(super) fn found(&self) -> &[Violation] {
+    pub(super) fn violations(&self) -> &[Violation] {
         self.raft.found()
     }
 
-    pub(super) fn truth(&self) -> &Truth {
-        &self.truth
+    pub(super) fn reference(&self) -> &ReferenceStore {
+        &self.reference
     }
 
-    pub(super) fn promises(&self) -> &Promises {
-        &self.promises
+    pub(super) fn guarantees(&self) -> &ClientGuarantees {
+        &self.guarantees
     }
 
     /// Records that clients have stopped generating operations.
     pub(super) fn stop_clients(&mut self, now: Time) {
-        self.promises.stop_clients(now);
+        self.guarantees.stop_clients(now);
     }
 
     pub(super) fn violated(&mut self, violation: Violation) {
@@ -103,15 +103,15 @@ impl Checker {
         });
     }
 
-    pub(super) fn look(
+    pub(super) fn check(
         &mut self,
-        who: Address,
+        source: Address,
         effects: &Effects,
         machines: &[RaftMachine<Keys>],
         clients: &[Client],
         now: Time,
     ) {
-        let node = match who {
+        let node = match source {
             Address::Node(node) => node,
             Address::Client(_) => 0,
         };
@@ -119,37 +119,37 @@ impl Checker {
             self.raft.check(node, machine.node(), &effects.raft);
         }
         for fact in &effects.revision {
-            let found = match (fact, who) {
+            let found = match (fact, source) {
                 (Fact::Applied { index, request }, _) => {
-                    let before = self.truth.revision();
-                    let found = self.truth.apply(*index, request);
-                    for event in self.truth.since(before) {
-                        self.promises.changed(event, now);
+                    let before = self.reference.revision();
+                    let found = self.reference.apply(*index, request);
+                    for event in self.reference.since(before) {
+                        self.guarantees.changed(event, now);
                     }
                     found
                 }
                 (
-                    Fact::Told {
+                    Fact::Notified {
                         revision,
                         events,
                         relisted,
                     },
                     Address::Client(client),
-                ) => self.truth.told(client, *revision, events, *relisted),
+                ) => self.reference.received(client, *revision, events, *relisted),
                 (Fact::Bookmark { revision }, Address::Client(client)) if !self.overtaking => {
-                    self.truth.bookmark(client, *revision)
+                    self.reference.bookmark(client, *revision)
                 }
-                (Fact::Began, Address::Client(client)) => {
-                    self.truth.began(client);
+                (Fact::WatchStarted, Address::Client(client)) => {
+                    self.reference.began(client);
                     None
                 }
-                (Fact::Lost, Address::Client(client)) => {
-                    self.truth.lost(client);
+                (Fact::WatchLost, Address::Client(client)) => {
+                    self.reference.lost(client);
                     None
                 }
                 (Fact::Held { token }, Address::Client(client)) => self.check_holder(client, *token, clients, now),
-                (Fact::GaveUp { lease, left }, Address::Client(client)) if self.promises.are_asked() => {
-                    Promises::check_session(client, *lease, *left, &self.truth)
+                (Fact::SessionFailed { lease, left }, Address::Client(client)) if self.guarantees.is_enabled() => {
+                    ClientGuarantees::check_session(client, *lease, *left, &self.reference)
                 }
                 (&Fact::Id { number, unix_ms }, Address::Client(client)) => {
                     let before = self.ids.insert(number, (client, unix_ms));
@@ -158,7 +158,9 @@ impl Checker {
                         .map(|(other, _)| {
                             (
                                 Invariant::OneHolder,
-                                format!("c{other} and c{client} generated IDs as worker {number} with overlapping times"),
+                                format!(
+                                    "c{other} and c{client} generated IDs as worker {number} with overlapping times"
+                                ),
                             )
                         })
                 }
@@ -170,16 +172,16 @@ impl Checker {
                 self.violate(invariant, nodes, text);
             }
         }
-        if self.promises.are_asked() {
-            self.check_promises(who, clients, now);
+        if self.guarantees.is_enabled() {
+            self.check_guarantees(source, clients, now);
         }
     }
 
-    fn check_promises(&mut self, who: Address, clients: &[Client], now: Time) {
-        let client = clients.iter().find(|client| who == Address::Client(client.id));
-        let belief = client.and_then(|client| self.promises.check_belief(client, now));
-        let judged = self.promises.judge(clients, &self.truth, now);
-        for (invariant, text) in belief.into_iter().chain(judged) {
+    fn check_guarantees(&mut self, source: Address, clients: &[Client], now: Time) {
+        let client = clients.iter().find(|client| source == Address::Client(client.id));
+        let stale = client.and_then(|client| self.guarantees.check_stale_token(client, now));
+        let overdue = self.guarantees.check_deadline(clients, &self.reference, now);
+        for (invariant, text) in stale.into_iter().chain(overdue) {
             self.violate(invariant, Vec::new(), text);
         }
     }
@@ -188,8 +190,8 @@ impl Checker {
     /// lock.
     fn check_holder(&mut self, client: u64, token: i64, clients: &[Client], now: Time) -> Option<(Invariant, String)> {
         let first = *self.tokens.entry(token).or_insert(client);
-        if self.promises.are_asked()
-            && let Some(found) = self.promises.check_told(client, token, now)
+        if self.guarantees.is_enabled()
+            && let Some(found) = self.guarantees.check_grant(client, token, now)
         {
             return Some(found);
         }

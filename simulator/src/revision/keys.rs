@@ -27,7 +27,7 @@ pub(crate) struct Keys {
     /// The member's clock, in milliseconds.
     pub(super) now: u64,
     /// Whether the member is the leader, which alone tracks lease expiry.
-    pub(super) leads: bool,
+    pub(super) is_leader: bool,
     config: Config,
     /// The client and stream that await each request, by request number.
     waiting: BTreeMap<u64, (Address, u64)>,
@@ -45,7 +45,7 @@ impl Keys {
         Self {
             store: Store::new(config.clone()),
             now: 0,
-            leads: false,
+            is_leader: false,
             config,
             waiting: BTreeMap::new(),
             last: node << 48,
@@ -75,23 +75,23 @@ impl Keys {
         self.waiting.contains_key(&number)
     }
 
-    fn carry_out(&mut self, number: u64, request: &Request, effects: &mut Effects) {
+    fn execute(&mut self, number: u64, request: &Request, effects: &mut Effects) {
         let answer = self.store.apply(request, self.now);
         if let Some((client, stream)) = self.waiting.remove(&number) {
             send(client, stream, Body::Answer(answer), effects);
         }
     }
 
-    /// Formats a key as of `revision` with `format`. Returns `none` if the key did not exist, or the error code if the
+    /// Formats a key as of `revision` with `render`. Returns `none` if the key did not exist, or the error code if the
     /// read fails.
-    pub(super) fn at(&self, key: &str, revision: i64, tell: impl Fn(&KeyValue) -> String) -> String {
+    pub(super) fn at(&self, key: &str, revision: i64, render: impl Fn(&KeyValue) -> String) -> String {
         let request = RangeRequest {
             key: key.as_bytes().into(),
             revision,
             ..RangeRequest::default()
         };
         match self.store.range(&request) {
-            Ok(found) => found.kvs.first().map_or_else(|| "none".into(), tell),
+            Ok(found) => found.kvs.first().map_or_else(|| "none".into(), render),
             Err(error) => error.code().into(),
         }
     }
@@ -132,10 +132,12 @@ impl Replicated for Keys {
 
     fn apply(&mut self, index: u64, data: &[u8], effects: &mut Effects) {
         let Some((number, request)) = decode(data) else {
-            effects.revision.push(Fact::Broken("a log entry cannot be decoded".into()));
+            effects
+                .revision
+                .push(Fact::Broken("a log entry cannot be decoded".into()));
             return;
         };
-        self.carry_out(number, &request, effects);
+        self.execute(number, &request, effects);
         let request = Arc::new(request);
         effects.revision.push(Fact::Applied { index, request });
     }
@@ -144,19 +146,19 @@ impl Replicated for Keys {
         let Some((number, request)) = decode(context) else {
             return;
         };
-        let asks_the_clock = matches!(request, Request::LeaseKeepAlive(_) | Request::LeaseTimeToLive(_));
-        if asks_the_clock && !self.leads {
+        let is_lease_read = matches!(request, Request::LeaseKeepAlive(_) | Request::LeaseTimeToLive(_));
+        if is_lease_read && !self.is_leader {
             if let Some((client, stream)) = self.waiting.remove(&number) {
                 send(client, stream, Body::Refusal { lead: 0 }, effects);
             }
             return;
         }
-        self.carry_out(number, &request, effects);
+        self.execute(number, &request, effects);
     }
 
     fn crash(&mut self) {
         self.store = Store::new(self.config.clone());
-        self.leads = false;
+        self.is_leader = false;
         self.waiting.clear();
     }
 

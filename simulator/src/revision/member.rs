@@ -12,8 +12,8 @@ use quorate::revision::{
 #[cfg(feature = "broken-rules")]
 use super::config::BrokenRevision as Broken;
 use super::config::RevisionExtras;
+use super::delays::{Call, Delays};
 use super::keys::{Keys, send};
-use super::late::{Call, Late};
 use super::owner;
 use super::payload::{Body, Payload};
 use crate::config::Config;
@@ -26,7 +26,7 @@ use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The number of election timeouts without a leader after which a member cancels `hasleader` watches
 /// (`maxNoLeaderCnt`), because it receives no changes.
-const LEADERLESS: u64 = 3;
+const MAX_LEADERLESS_TIMEOUTS: u64 = 3;
 
 /// The client of a watch stream.
 #[derive(Clone, Copy, Debug)]
@@ -44,21 +44,21 @@ pub(super) struct Member {
     /// The watchers, by stream.
     streams: BTreeMap<u64, Watcher>,
     /// The term in which this member is the leader, or 0.
-    leads_in: u64,
+    leader_term: u64,
     /// The known leader, or 0.
     lead: u64,
     /// The reads that await a quorum: each request number, and whether the request needs the leader's lease clock.
     reads: Vec<(u64, bool)>,
-    late: Late,
+    delays: Delays,
     /// The number of requests received.
     pub(super) calls: u64,
     /// The number of consecutive ticks without a leader.
     leaderless: u64,
     /// The time of the next compaction, if this member is the leader.
-    compacts: Time,
+    next_compaction: Time,
     /// The number of watch responses with events so far.
     #[cfg(feature = "broken-rules")]
-    news: u64,
+    sent_responses: u64,
 }
 
 impl Member {
@@ -67,15 +67,15 @@ impl Member {
             config: settings.clone(),
             extra_ms: 2 * settings.raft.election_ticks * config.tick / MILLISECOND,
             streams: BTreeMap::new(),
-            leads_in: 0,
+            leader_term: 0,
             lead: 0,
             reads: Vec::new(),
-            late: Late::new(node, config),
+            delays: Delays::new(node, config),
             leaderless: 0,
             calls: 0,
-            compacts: 0,
+            next_compaction: 0,
             #[cfg(feature = "broken-rules")]
-            news: 0,
+            sent_responses: 0,
         }
     }
 
@@ -92,8 +92,8 @@ impl Member {
     pub(super) fn crash(&mut self) {
         self.streams.clear();
         self.reads.clear();
-        self.late.crash();
-        (self.leads_in, self.lead, self.leaderless) = (0, 0, 0);
+        self.delays.crash();
+        (self.leader_term, self.lead, self.leaderless) = (0, 0, 0);
     }
 
     pub(super) fn tick(&mut self, raft: &mut RaftMachine<Keys>, now: Time, effects: &mut Effects) {
@@ -102,7 +102,7 @@ impl Member {
         raft.state_mut().store.tick(now / MILLISECOND);
         let lead = raft.node().map_or(0, |node| node.soft_state().lead);
         self.leaderless = if lead == 0 { self.leaderless + 1 } else { 0 };
-        if self.leaderless >= LEADERLESS * self.config.raft.election_ticks {
+        if self.leaderless >= MAX_LEADERLESS_TIMEOUTS * self.config.raft.election_ticks {
             self.streams.retain(|stream, watcher| {
                 if watcher.hasleader {
                     raft.state_mut().store.close_stream(*stream);
@@ -111,15 +111,15 @@ impl Member {
                 !watcher.hasleader
             });
         }
-        for (stream, news) in self.late.news() {
-            self.tell(stream, news, effects);
+        for (stream, response) in self.delays.take_responses() {
+            self.send_response(stream, response, effects);
         }
-        for call in self.late.calls(now) {
+        for call in self.delays.take_due_calls(now) {
             self.call(raft, call, now, effects);
         }
         self.reads.retain(|(number, _)| raft.state().is_waited_for(*number));
-        if self.leads_in != 0 && self.config.retention > 0 && now >= self.compacts {
-            self.compacts = now + SECOND;
+        if self.leader_term != 0 && self.config.retention > 0 && now >= self.next_compaction {
+            self.next_compaction = now + SECOND;
             let store = &raft.state().store;
             let revision = store.revision().saturating_sub_unsigned(self.config.retention);
             if revision > store.compact_revision().max(1) {
@@ -128,7 +128,7 @@ impl Member {
                 self.propose(raft, &request, None, effects);
             }
         }
-        self.settle(raft, effects);
+        self.process_outputs(raft, effects);
     }
 
     pub(super) fn deliver(
@@ -145,7 +145,7 @@ impl Member {
         match body {
             Body::Call(request) => {
                 self.calls += 1;
-                let delay = self.late.delay(self.config.late);
+                let delay = self.delays.delay(self.config.late);
                 let call = Call {
                     client: from,
                     stream,
@@ -154,7 +154,7 @@ impl Member {
                 };
                 match delay {
                     0 => self.call(raft, call, now, effects),
-                    delay => self.late.keep(call, now + delay),
+                    delay => self.delays.keep(call, now + delay),
                 }
             }
             Body::Watch { request, hasleader } => {
@@ -167,12 +167,12 @@ impl Member {
                     revision: store.revision(),
                     ..ResponseHeader::default()
                 };
-                let news = WatchResponse {
+                let response = WatchResponse {
                     header,
                     watch_id: -1,
                     ..WatchResponse::default()
                 };
-                send(from, stream, Body::News(news), effects);
+                send(from, stream, Body::News(response), effects);
             }
             Body::Progress if self.streams.contains_key(&stream) => store.request_progress(stream),
             // The stream predates the member's restart.
@@ -183,17 +183,17 @@ impl Member {
             }
             Body::Answer(_) | Body::Refusal { .. } | Body::News(_) => {}
         }
-        self.settle(raft, effects);
+        self.process_outputs(raft, effects);
     }
 
     /// Handles leadership changes and the store's outputs. Call this after every input to the Raft node.
-    pub(super) fn settle(&mut self, raft: &mut RaftMachine<Keys>, effects: &mut Effects) {
-        self.look_who_leads(raft, effects);
+    pub(super) fn process_outputs(&mut self, raft: &mut RaftMachine<Keys>, effects: &mut Effects) {
+        self.update_leader(raft, effects);
         while let Some(output) = raft.state_mut().store.poll() {
             match output {
                 Output::News { stream, response } => {
-                    if let Some(news) = self.late.pass(self.config.overtaking, stream, response) {
-                        self.tell(stream, news, effects);
+                    if let Some(response) = self.delays.pass(self.config.overtaking, stream, response) {
+                        self.send_response(stream, response, effects);
                     }
                 }
                 Output::LeaseEnded { id } => {
@@ -236,25 +236,25 @@ impl Member {
         raft.state_mut().store.watch(stream, request);
     }
 
-    fn look_who_leads(&mut self, raft: &mut RaftMachine<Keys>, effects: &mut Effects) {
+    fn update_leader(&mut self, raft: &mut RaftMachine<Keys>, effects: &mut Effects) {
         let Some(node) = raft.node() else { return };
         let (term, lead) = (node.hard_state().term, node.soft_state().lead);
-        let leads_in = if node.soft_state().role == Role::Leader {
+        let leader_term = if node.soft_state().role == Role::Leader {
             term
         } else {
             0
         };
         let keys = raft.state_mut();
         keys.store.set_term(term);
-        if leads_in != self.leads_in {
-            self.leads_in = leads_in;
-            keys.leads = leads_in != 0;
-            keys.store.set_primary(keys.leads, self.extra_ms, keys.now);
+        if leader_term != self.leader_term {
+            self.leader_term = leader_term;
+            keys.is_leader = leader_term != 0;
+            keys.store.set_primary(keys.is_leader, self.extra_ms, keys.now);
         }
         // A new leader invalidates pending reads (`requestCurrentIndex`, `LeaseRenew` in etcd's `v3_server.go`).
         if core::mem::replace(&mut self.lead, lead) != lead && lead != 0 {
-            for (number, by_clock) in core::mem::take(&mut self.reads) {
-                let error = match by_clock {
+            for (number, is_lease_read) in core::mem::take(&mut self.reads) {
+                let error = match is_lease_read {
                     true => Error::NotPrimary,
                     false => Error::LeaderChanged,
                 };
@@ -267,30 +267,30 @@ impl Member {
 
     fn call(&mut self, raft: &mut RaftMachine<Keys>, call: Call, now: Time, effects: &mut Effects) {
         let lead = raft.node().map_or(0, |node| node.soft_state().lead);
-        let by_clock = matches!(call.request, Request::LeaseKeepAlive(_) | Request::LeaseTimeToLive(_));
+        let is_lease_read = matches!(call.request, Request::LeaseKeepAlive(_) | Request::LeaseTimeToLive(_));
         if self.config.refusals && lead == 0 {
             // Clients require a leader only for keep-alives.
-            let error = match by_clock {
+            let error = match is_lease_read {
                 true => Error::NoLeader,
                 false if now >= call.until => Error::Timeout,
-                false => return self.late.keep(call, now),
+                false => return self.delays.keep(call, now),
             };
             return send(call.client, call.stream, Body::Answer(Err(error)), effects);
         }
         let (from, stream, request) = (call.client, call.stream, &call.request);
         let refuse = |lead, effects: &mut Effects| send(from, stream, Body::Refusal { lead }, effects);
-        if by_clock && self.leads_in == 0 {
+        if is_lease_read && self.leader_term == 0 {
             return refuse(lead, effects);
         }
-        let is_read = by_clock || matches!(request, Request::Range(_) | Request::LeaseLeases(_));
-        if !is_read || self.config.raft.reads == Reads::Log && !by_clock {
+        let is_read = is_lease_read || matches!(request, Request::Range(_) | Request::LeaseLeases(_));
+        if !is_read || self.config.raft.reads == Reads::Log && !is_lease_read {
             return self.propose(raft, request, Some((from, stream)), effects);
         }
         // A deposed leader may not know that it was replaced and would return stale data, so confirm with a quorum.
-        let alone = self.config.raft.reads == Reads::Local && !by_clock;
+        let is_local = self.config.raft.reads == Reads::Local && !is_lease_read;
         #[cfg(feature = "broken-rules")]
-        let alone = alone || by_clock && self.is_broken(Broken::RenewAlone);
-        if alone {
+        let is_local = is_local || is_lease_read && self.is_broken(Broken::RenewAlone);
+        if is_local {
             let keys = raft.state_mut();
             let answer = keys.store.apply(request, keys.now);
             return send(from, stream, Body::Answer(answer), effects);
@@ -300,7 +300,7 @@ impl Member {
             raft.state_mut().forget(number);
             refuse(lead, effects);
         } else if self.config.refusals {
-            self.reads.push((number, by_clock));
+            self.reads.push((number, is_lease_read));
         }
     }
 
@@ -321,44 +321,48 @@ impl Member {
     }
 
     #[cfg_attr(not(feature = "broken-rules"), allow(clippy::needless_pass_by_ref_mut))]
-    fn tell(&mut self, stream: u64, news: WatchResponse, effects: &mut Effects) {
+    fn send_response(&mut self, stream: u64, response: WatchResponse, effects: &mut Effects) {
         let Some(client) = self.streams.get(&stream).map(|watcher| watcher.client) else {
             return;
         };
         #[cfg(feature = "broken-rules")]
-        let Some(news) = self.distorted(client, stream, news, effects) else {
+        let Some(response) = self.apply_broken_rules(client, stream, response, effects) else {
             return;
         };
-        send(client, stream, Body::News(news), effects);
+        send(client, stream, Body::News(response), effects);
     }
 
     /// Applies the broken watch rules to a response. Returns `None` to drop it.
     #[cfg(feature = "broken-rules")]
-    fn distorted(
+    fn apply_broken_rules(
         &mut self,
         client: Address,
         stream: u64,
-        mut news: WatchResponse,
+        mut response: WatchResponse,
         effects: &mut Effects,
     ) -> Option<WatchResponse> {
-        if news.events.is_empty() {
-            if self.is_broken(Broken::EarlyProgress) && !news.created && !news.canceled {
-                news.header.revision += 1;
+        if response.events.is_empty() {
+            if self.is_broken(Broken::EarlyProgress) && !response.created && !response.canceled {
+                response.header.revision += 1;
             }
-            return Some(news);
+            return Some(response);
         }
-        self.news += 1;
-        if self.is_broken(Broken::LoseNews) && self.news.is_multiple_of(8) {
+        self.sent_responses += 1;
+        if self.is_broken(Broken::LoseNews) && self.sent_responses.is_multiple_of(8) {
             return None;
         }
         let revision = |event: &quorate::revision::Event| event.kv.mod_revision;
-        let last = news.events.last().map(revision);
-        let count = news.events.iter().filter(|event| Some(revision(event)) == last).count();
+        let last = response.events.last().map(revision);
+        let count = response
+            .events
+            .iter()
+            .filter(|event| Some(revision(event)) == last)
+            .count();
         if self.is_broken(Broken::SplitNews) && count > 1 {
-            let rest = news.events.split_off(news.events.len() - 1);
-            send(client, stream, Body::News(news.clone()), effects);
-            news.events = rest;
+            let rest = response.events.split_off(response.events.len() - 1);
+            send(client, stream, Body::News(response.clone()), effects);
+            response.events = rest;
         }
-        Some(news)
+        Some(response)
     }
 }

@@ -3,18 +3,18 @@
 pub(crate) mod action;
 mod client;
 pub(crate) mod config;
+mod delays;
 pub(crate) mod drawing;
+mod guarantees;
 pub(crate) mod invariants;
 pub(crate) mod keys;
-mod late;
 mod member;
 pub(crate) mod payload;
-mod promises;
 pub(crate) mod questions;
 mod site;
 pub(crate) mod storm;
 pub(crate) mod view;
-mod watching;
+mod watch_guarantees;
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -32,7 +32,7 @@ pub(crate) enum Fact {
     /// A member applied the request at this log index.
     Applied { index: u64, request: Arc<Request> },
     /// A watcher received the changes of a revision or, if `relisted`, all differences since its last revision.
-    Told {
+    Notified {
         revision: i64,
         events: Vec<Event>,
         relisted: bool,
@@ -40,15 +40,15 @@ pub(crate) enum Fact {
     /// A watcher was notified that it has all changes up to a revision.
     Bookmark { revision: i64 },
     /// A watcher started with no state.
-    Began,
+    WatchStarted,
     /// A watcher lost its watch stream.
-    Lost,
+    WatchLost,
     /// A client acquired the lock or leadership with this fencing token.
     Held { token: i64 },
     /// A worker generated an ID with this worker number and timestamp.
     Id { number: u32, unix_ms: u64 },
     /// A client's session failed while it was still valid for `left`.
-    GaveUp { lease: i64, left: Time },
+    SessionFailed { lease: i64, left: Time },
     /// A member could not decode a log entry.
     Broken(String),
 }

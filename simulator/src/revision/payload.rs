@@ -63,7 +63,7 @@ impl Body {
     pub(crate) fn into_reply(self) -> Reply {
         match self {
             Self::Answer(answer) => Reply::Answer(answer),
-            Self::News(news) => Reply::News(news),
+            Self::News(response) => Reply::News(response),
             Self::Refusal { .. } => Reply::Unreachable,
             _ => Reply::Lost,
         }
@@ -106,9 +106,9 @@ impl fmt::Display for Payload {
             Body::Refusal { lead } => write!(f, "ask {lead}"),
             Body::Watch { request, .. } => write!(f, "watch {} from {}", text(&request.key), request.start_revision),
             Body::Progress => f.write_str("how far?"),
-            Body::News(news) if news.canceled => write!(f, "ended, compacted {}", news.compact_revision),
-            Body::News(news) if news.events.is_empty() => write!(f, "all up to {}", news.header.revision),
-            Body::News(news) => f.write_str(&changes(&news.events)),
+            Body::News(response) if response.canceled => write!(f, "ended, compacted {}", response.compact_revision),
+            Body::News(response) if response.events.is_empty() => write!(f, "all up to {}", response.header.revision),
+            Body::News(response) => f.write_str(&changes(&response.events)),
             Body::End => f.write_str("end"),
         }
     }

@@ -70,15 +70,15 @@ pub(super) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         }
         ["watches", node] => site.member_at(node.parse().ok()?)?.watches().to_string(),
         ["calls", node] => site.member_at(node.parse().ok()?)?.calls.to_string(),
-        ["number", who] => or_none(client(who)?.number()),
-        ["ids", who] => client(who)?.ids().to_string(),
+        ["number", name] => or_none(client(name)?.number()),
+        ["ids", name] => client(name)?.ids().to_string(),
         ["queue"] => queue(site, LOCK),
         ["candidates"] => queue(site, ELECTION),
         ["holder"] => or_none(holder(site).map(|client| format!("c{}", client.id))),
-        ["holds", who] => or_none(client(who)?.holds()),
-        ["txn", who] => client(who)?.order().to_string(),
-        ["told", who] => list(client(who)?.told().iter().map(ToString::to_string)),
-        ["relists", who] => client(who)?.relists().to_string(),
+        ["holds", name] => or_none(client(name)?.holds()),
+        ["txn", name] => client(name)?.last_result().to_string(),
+        ["told", name] => list(client(name)?.recent_revisions().iter().map(ToString::to_string)),
+        ["relists", name] => client(name)?.relists().to_string(),
         words => return raft::answer(site.machines(), words),
     })
 }
@@ -125,7 +125,7 @@ pub(super) fn converged(site: &Site) -> bool {
     let mut awake = site.clients().iter().filter(|client| client.is_awake());
     let waits = awake.clone().any(Client::wants_lock);
     raft::converged(site.machines())
-        && awake.all(|client| site.truth().is_told_all(client.id))
-        && site.promises().are_kept(site.clients())
+        && awake.all(|client| site.reference().has_received_all(client.id))
+        && site.guarantees().are_met(site.clients())
         && (!waits || holder(site).is_some_and(Client::is_awake))
 }

@@ -7,11 +7,11 @@ use alloc::vec::Vec;
 use super::action::{ClientAction, RevisionAction};
 use super::client::Client;
 use super::config::RevisionExtras;
+use super::guarantees::ClientGuarantees;
 use super::invariants::Checker;
 use super::keys::Keys;
 use super::member::Member;
-use super::promises::Promises;
-use super::watching::Truth;
+use super::watch_guarantees::ReferenceStore;
 use crate::action::Deed;
 use crate::config::Config;
 use crate::error::Error;
@@ -40,12 +40,12 @@ pub(crate) struct Site {
 }
 
 /// The minimum number of clients.
-const CLIENTS: u64 = 9;
+const MIN_CLIENTS: u64 = 9;
 
 impl Site {
     pub(crate) fn new(config: &Config, settings: &RevisionExtras) -> Self {
         let machines = 1..=settings.raft.machines();
-        let clients = 1..=config.busy_clients().max(CLIENTS);
+        let clients = 1..=config.busy_clients().max(MIN_CLIENTS);
         Self {
             machines: machines
                 .clone()
@@ -79,18 +79,18 @@ impl Site {
         self.clients.get(usize::try_from(client).ok()?.checked_sub(1)?)
     }
 
-    pub(super) fn truth(&self) -> &Truth {
-        self.checker.truth()
+    pub(super) fn reference(&self) -> &ReferenceStore {
+        self.checker.reference()
     }
 
-    pub(super) fn promises(&self) -> &Promises {
-        self.checker.promises()
+    pub(super) fn guarantees(&self) -> &ClientGuarantees {
+        self.checker.guarantees()
     }
 
     /// Returns a machine. The engine passes only valid node numbers.
     fn at(&mut self, node: u64) -> (&mut Member, &mut RaftMachine<Keys>) {
-        let place = node as usize - 1;
-        (&mut self.members[place], &mut self.machines[place])
+        let index = node as usize - 1;
+        (&mut self.members[index], &mut self.machines[index])
     }
 
     /// Runs `act` on a client, and records the violation that it returns.
@@ -116,13 +116,13 @@ impl Site {
                 "{action}: etcd members take requests only from clients"
             ))),
         };
-        member.settle(raft, effects);
+        member.process_outputs(raft, effects);
         result
     }
 
-    fn order(&mut self, client: u64, action: &ClientAction, here: Here<'_>, effects: &mut Effects) {
-        let whose = match action {
-            ClientAction::Revoke(whose) => self.client(*whose).and_then(Client::latest_lease),
+    fn act_on_client(&mut self, client: u64, action: &ClientAction, here: Here<'_>, effects: &mut Effects) {
+        let target = match action {
+            ClientAction::Revoke(target) => self.client(*target).and_then(Client::latest_lease),
             _ => None,
         };
         self.with_client(client, |client, history| {
@@ -134,7 +134,7 @@ impl Site {
                     guarded,
                 } => client.txn(conditions, *guarded, changes, here, history, effects),
                 ClientAction::Compact(revision) => client.compact(*revision, here, history, effects),
-                ClientAction::Revoke(_) => client.revoke(whose.unwrap_or(0), here, history, effects),
+                ClientAction::Revoke(_) => client.revoke(target.unwrap_or(0), here, history, effects),
                 ClientAction::Lock => client.lock(here, history, effects),
                 ClientAction::Campaign(value) => client.campaign(value, here, history, effects),
                 ClientAction::Unlock | ClientAction::Resign => client.unlock(here, history, effects),
@@ -163,7 +163,7 @@ impl Scene for Site {
         let (member, raft) = self.at(node);
         raft.state_mut().now = here.now / MILLISECOND;
         raft.start(effects)?;
-        member.settle(raft, effects);
+        member.process_outputs(raft, effects);
         Ok(())
     }
 
@@ -195,7 +195,7 @@ impl Scene for Site {
             Payload::Raft(RaftPayload::Message(message)) => {
                 raft.state_mut().now = here.now / MILLISECOND;
                 raft.receive(*message, effects);
-                member.settle(raft, effects);
+                member.process_outputs(raft, effects);
             }
             Payload::Raft(_) | Payload::Redis(_) => {}
         }
@@ -206,14 +206,14 @@ impl Scene for Site {
         let (member, raft) = self.at(node);
         raft.state_mut().now = here.now / MILLISECOND;
         raft.durable(effects);
-        member.settle(raft, effects);
+        member.process_outputs(raft, effects);
     }
 
     fn report(&mut self, node: u64, peer: u64, ok: bool, here: Here<'_>, effects: &mut Effects) {
         self.now = here.now;
         let (member, raft) = self.at(node);
         raft.report(peer, ok, effects);
-        member.settle(raft, effects);
+        member.process_outputs(raft, effects);
     }
 
     fn clients(&self) -> u64 {
@@ -260,9 +260,9 @@ impl Scene for Site {
 
     fn check(&self, deed: &Deed) -> Result<(), Error> {
         match deed {
-            Deed::Revision(RevisionAction::Client(_, ClientAction::Revoke(whose))) => {
-                let client = self.client(*whose).ok_or(Error::UnknownClient(*whose))?;
-                let has_none = || Error::InvalidAction(alloc::format!("c{whose} never had a lease"));
+            Deed::Revision(RevisionAction::Client(_, ClientAction::Revoke(target))) => {
+                let client = self.client(*target).ok_or(Error::UnknownClient(*target))?;
+                let has_none = || Error::InvalidAction(alloc::format!("c{target} never had a lease"));
                 client.latest_lease().map(drop).ok_or_else(has_none)
             }
             Deed::Revision(_) => Ok(()),
@@ -277,19 +277,20 @@ impl Scene for Site {
         match deed {
             Deed::Revision(RevisionAction::Member(action)) => self.member(action, effects),
             Deed::Revision(RevisionAction::Client(client, action)) => {
-                self.order(*client, action, here, effects);
+                self.act_on_client(*client, action, here, effects);
                 Ok(())
             }
             other => self.check(other),
         }
     }
 
-    fn look(&mut self, who: Address, effects: &mut Effects) {
-        self.checker.look(who, effects, &self.machines, &self.clients, self.now);
+    fn look(&mut self, source: Address, effects: &mut Effects) {
+        self.checker
+            .check(source, effects, &self.machines, &self.clients, self.now);
     }
 
     fn violations(&self) -> &[Violation] {
-        self.checker.found()
+        self.checker.violations()
     }
 
     fn converged(&self) -> bool {
@@ -305,8 +306,8 @@ impl Scene for Site {
     }
 
     fn view(&self, node: u64) -> StateView {
-        let place = node as usize - 1;
-        StateView::Store(Box::new(self.members[place].view(&self.machines[place])))
+        let index = node as usize - 1;
+        StateView::Store(Box::new(self.members[index].view(&self.machines[index])))
     }
 
     fn client_views(&self) -> Vec<ClientView> {

@@ -63,7 +63,7 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
         false => RevisionExtras {
             proxy: seed % 4 == 3,
             workers: if seed % 5 == 4 { 2 } else { 0 },
-            ..unkind(draw, settings)
+            ..worst_case(draw, settings)
         },
     };
     Config {
@@ -83,7 +83,7 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
 }
 
 /// Draws the worst behavior of members and clients, and enables the checks of the clients' guarantees.
-fn unkind(draw: &mut Draw, settings: RevisionConfig) -> RevisionExtras {
+fn worst_case(draw: &mut Draw, settings: RevisionConfig) -> RevisionExtras {
     let own_session = draw.one_in(2);
     RevisionExtras {
         own_session,
@@ -139,7 +139,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             (Vec::from([order(ClientAction::Compact(back + 2))]), None)
         }
         26 => (Vec::from([draw.surgery(one, two)]), None),
-        27..29 => (Vec::from([order(several(draw))]), None),
+        27..29 => (Vec::from([order(multi_key_txn(draw))]), None),
         _ => {
             let kind = MessageKind::named(draw.pick(&["App", "AppResp", "Heartbeat", "News", "Answer"]));
             let (from, to) = (Vec::from([one]), Vec::new());
@@ -156,7 +156,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
 }
 
 /// Draws a multi-key transaction on keys that other operations do not write.
-fn several(draw: &mut Draw) -> ClientAction {
+fn multi_key_txn(draw: &mut Draw) -> ClientAction {
     let changes = (1..=2 + draw.below(3)).map(|key| {
         let key = format!("t{key}");
         match draw.below(4) {

@@ -18,18 +18,18 @@ use crate::network::{Address, Numbers};
 use crate::operation::{Fate, Op, Operation};
 use crate::payload::Effects;
 use crate::redis::payload::{self, Body};
-use crate::redis::{Asker, Workload, host, node_at, send};
+use crate::redis::{RedisClient, Workload, host, node_at, send};
 use crate::scene::Here;
 use crate::time::Time;
 use crate::view::ClientView;
 
 /// An outbound connection.
 #[derive(Clone, Debug)]
-struct Opened {
+struct Outbound {
     /// The discovery's link ID; `None` for a connection to a server that a script addressed directly.
     link: Option<LinkId>,
     to: u64,
-    stands: bool,
+    is_connected: bool,
     waiting: Vec<Vec<Bytes>>,
 }
 
@@ -40,7 +40,7 @@ struct Pending {
     /// The node that a script addressed directly.
     to: Option<u64>,
     /// The connection on which the command was sent.
-    over: Option<u64>,
+    sent_on: Option<u64>,
     deadline: Time,
 }
 
@@ -49,21 +49,21 @@ pub(crate) struct Client {
     workload: Workload,
     discovery: Option<Discovery>,
     numbers: Numbers,
-    opened: BTreeMap<u64, Opened>,
+    outbound: BTreeMap<u64, Outbound>,
     /// The connection to the master, once discovery has resolved it.
     master: Option<u64>,
-    looking: bool,
+    is_resolving: bool,
     target: u64,
     pending: Option<Pending>,
     token: u64,
     /// The time of the scheduled wake-up.
-    wakes: Option<Time>,
+    wake_at: Option<Time>,
 }
 
 /// Returns a client's sentinels and the name of its master.
 pub(super) fn sentinels(id: u64, settings: &SentinelConfig) -> Servers {
     let first = settings.all_servers() + 1;
-    let sentinels = (0..settings.sentinels).map(|place| first + (place + id - 1) % settings.sentinels);
+    let sentinels = (0..settings.sentinels).map(|index| first + (index + id - 1) % settings.sentinels);
     Servers::Sentinels {
         name: group_name((id - 1) % settings.groups),
         sentinels: sentinels
@@ -77,7 +77,7 @@ impl Client {
         let group = group_name((id - 1) % settings.groups);
         let first = settings.all_servers() + 1;
         let sentinels: Vec<CoreAddress> = (0..settings.sentinels)
-            .map(|place| first + (place + id - 1) % settings.sentinels)
+            .map(|index| first + (index + id - 1) % settings.sentinels)
             .map(|node| CoreAddress::new(&host(node), SENTINEL_PORT))
             .collect();
         let discovery = Discovery::new(DiscoveryConfig {
@@ -91,13 +91,13 @@ impl Client {
             // The discovery's settings are valid for any world settings.
             discovery: discovery.ok().map(Discovery::with_legacy_rules),
             numbers: Numbers::of(Address::Client(id)),
-            opened: BTreeMap::new(),
+            outbound: BTreeMap::new(),
             master: None,
-            looking: false,
+            is_resolving: false,
             target: 0,
             pending: None,
             token: 0,
-            wakes: None,
+            wake_at: None,
         }
     }
 
@@ -112,7 +112,7 @@ impl Client {
         self.pending = Some(Pending {
             argv: self.workload.begin(op, here, history, effects),
             to,
-            over: None,
+            sent_on: None,
             deadline: here.now + here.config.timeout.max(1),
         });
     }
@@ -134,7 +134,7 @@ impl Client {
     }
 
     fn closed(&mut self, connection: u64, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
-        let link = self.opened.remove(&connection).and_then(|opened| opened.link);
+        let link = self.outbound.remove(&connection).and_then(|outbound| outbound.link);
         if self.master == Some(connection) {
             self.master = None;
         }
@@ -144,7 +144,7 @@ impl Client {
         if self
             .pending
             .as_ref()
-            .is_some_and(|pending| pending.over == Some(connection))
+            .is_some_and(|pending| pending.sent_on == Some(connection))
         {
             self.end(Fate::Unknown, here, history, effects);
         }
@@ -152,9 +152,9 @@ impl Client {
 
     /// Closes a connection whose reply timed out.
     fn close(&mut self, connection: u64, here: Here<'_>, effects: &mut Effects) {
-        if let Some(opened) = self.opened.remove(&connection) {
-            send(Address::Node(opened.to), connection, Body::Close, effects);
-            if let (Some(link), Some(discovery)) = (opened.link, &mut self.discovery) {
+        if let Some(outbound) = self.outbound.remove(&connection) {
+            send(Address::Node(outbound.to), connection, Body::Close, effects);
+            if let (Some(link), Some(discovery)) = (outbound.link, &mut self.discovery) {
                 let _ = discovery.disconnected(link, millis(here.now));
             }
         }
@@ -171,7 +171,7 @@ impl Client {
     // ---- outputs
 
     /// Processes outputs, sends the pending command and schedules the next wake-up.
-    fn go_on(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn drive(&mut self, here: Here<'_>, effects: &mut Effects) {
         self.drain(here, effects);
         self.send_pending(here, effects);
         self.drain(here, effects);
@@ -181,69 +181,69 @@ impl Client {
         let discovery = discovery.map(|at| at.max(0).cast_unsigned() * 1_000);
         let due = [deadline, self.workload.next(), discovery].into_iter().flatten().min();
         let due = due.map(|due| due.max(here.now + 1));
-        if due.is_some() && due != self.wakes {
-            self.wakes = due;
+        if due.is_some() && due != self.wake_at {
+            self.wake_at = due;
             self.token += 1;
             effects.wake = due.map(|due| (self.token, due - here.now));
         }
     }
 
     fn send_pending(&mut self, here: Here<'_>, effects: &mut Effects) {
-        let Some(pending) = self.pending.as_ref().filter(|pending| pending.over.is_none()) else {
+        let Some(pending) = self.pending.as_ref().filter(|pending| pending.sent_on.is_none()) else {
             return;
         };
         let argv = pending.argv.clone();
         let connection = match pending.to {
             Some(node) => {
-                let own = |(_, opened): &(&u64, &Opened)| opened.link.is_none() && opened.to == node;
-                let open = self.opened.iter().find(own).map(|(connection, _)| *connection);
+                let own = |(_, outbound): &(&u64, &Outbound)| outbound.link.is_none() && outbound.to == node;
+                let open = self.outbound.iter().find(own).map(|(connection, _)| *connection);
                 open.unwrap_or_else(|| self.open(None, node, effects))
             }
             None => match self.master {
                 Some(connection) => connection,
                 None => {
-                    if let Some(discovery) = self.discovery.as_mut().filter(|_| !self.looking) {
-                        self.looking = discovery.request(ReadPreference::Primary, millis(here.now)).is_ok();
+                    if let Some(discovery) = self.discovery.as_mut().filter(|_| !self.is_resolving) {
+                        self.is_resolving = discovery.request(ReadPreference::Primary, millis(here.now)).is_ok();
                     }
                     return;
                 }
             },
         };
         if let Some(pending) = &mut self.pending {
-            pending.over = Some(connection);
+            pending.sent_on = Some(connection);
         }
-        self.say(connection, argv, effects);
+        self.send_command(connection, argv, effects);
     }
 
     fn open(&mut self, link: Option<LinkId>, to: u64, effects: &mut Effects) -> u64 {
         let connection = self.numbers.next();
-        let opened = Opened {
+        let outbound = Outbound {
             link,
             to,
-            stands: false,
+            is_connected: false,
             waiting: Vec::new(),
         };
-        self.opened.insert(connection, opened);
+        self.outbound.insert(connection, outbound);
         send(Address::Node(to), connection, Body::Connect, effects);
         connection
     }
 
-    fn say(&mut self, connection: u64, argv: Vec<Bytes>, effects: &mut Effects) {
-        if let Some(opened) = self.opened.get_mut(&connection) {
-            self.target = if opened.link.is_none() || self.master == Some(connection) {
-                opened.to
+    fn send_command(&mut self, connection: u64, argv: Vec<Bytes>, effects: &mut Effects) {
+        if let Some(outbound) = self.outbound.get_mut(&connection) {
+            self.target = if outbound.link.is_none() || self.master == Some(connection) {
+                outbound.to
             } else {
                 self.target
             };
-            match opened.stands {
-                true => send(Address::Node(opened.to), connection, Body::Command(argv), effects),
-                false => opened.waiting.push(argv),
+            match outbound.is_connected {
+                true => send(Address::Node(outbound.to), connection, Body::Command(argv), effects),
+                false => outbound.waiting.push(argv),
             }
         }
     }
 
     fn connection_of(&self, link: LinkId) -> Option<u64> {
-        let found = self.opened.iter().find(|(_, opened)| opened.link == Some(link));
+        let found = self.outbound.iter().find(|(_, outbound)| outbound.link == Some(link));
         found.map(|(connection, _)| *connection)
     }
 
@@ -260,20 +260,20 @@ impl Client {
                 },
                 Output::Send { link, argv } => {
                     if let Some(connection) = self.connection_of(link) {
-                        self.say(connection, argv, effects);
+                        self.send_command(connection, argv, effects);
                     }
                 }
                 Output::Resolved { link, .. } => {
-                    self.looking = false;
+                    self.is_resolving = false;
                     self.master = self.connection_of(link);
                 }
-                Output::Failed { .. } => self.looking = false,
+                Output::Failed { .. } => self.is_resolving = false,
                 Output::Close { link } | Output::Invalidate { link, .. } => {
                     let Some(connection) = self.connection_of(link) else {
                         continue;
                     };
-                    if let Some(opened) = self.opened.remove(&connection) {
-                        send(Address::Node(opened.to), connection, Body::Close, effects);
+                    if let Some(outbound) = self.outbound.remove(&connection) {
+                        send(Address::Node(outbound.to), connection, Body::Close, effects);
                     }
                     if self.master == Some(connection) {
                         self.master = None;
@@ -285,7 +285,7 @@ impl Client {
     }
 }
 
-impl Asker for Client {
+impl RedisClient for Client {
     fn is_waiting(&self) -> bool {
         self.workload.is_waiting()
     }
@@ -295,31 +295,35 @@ impl Asker for Client {
     }
 
     fn view(&self, history: &[Operation]) -> Option<ClientView> {
-        let attempts = self.pending.iter().filter(|pending| pending.over.is_some()).count() as u64;
+        let attempts = self.pending.iter().filter(|pending| pending.sent_on.is_some()).count() as u64;
         self.workload.view(self.target, attempts, history)
     }
 
     fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
         self.workload.think(here);
-        self.go_on(here, effects);
+        self.drive(here, effects);
     }
 
     fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) {
         self.begin_op(op.clone(), node, here, history, effects);
-        self.go_on(here, effects);
+        self.drive(here, effects);
     }
 
     fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
         if token != self.token {
             return false;
         }
-        self.wakes = None;
+        self.wake_at = None;
         if let Some(pending) = self.pending.as_ref().filter(|pending| pending.deadline <= here.now) {
-            let over = pending.over;
+            let sent_on = pending.sent_on;
             // A command that was sent may still be executed.
-            let fate = if over.is_some() { Fate::Unknown } else { Fate::Refused };
+            let fate = if sent_on.is_some() {
+                Fate::Unknown
+            } else {
+                Fate::Refused
+            };
             self.end(fate, here, history, effects);
-            if let Some(connection) = over {
+            if let Some(connection) = sent_on {
                 self.close(connection, here, effects);
             }
         }
@@ -329,21 +333,21 @@ impl Asker for Client {
         if let Some(discovery) = &mut self.discovery {
             discovery.tick(millis(here.now));
         }
-        self.go_on(here, effects);
+        self.drive(here, effects);
         true
     }
 
     fn answer(&mut self, payload: payload::Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         let (now, connection) = (millis(here.now), payload.connection);
-        let Some(opened) = self.opened.get_mut(&connection) else {
+        let Some(outbound) = self.outbound.get_mut(&connection) else {
             return;
         };
-        let link = opened.link;
+        let link = outbound.link;
         match payload.body {
             Body::Accept => {
-                opened.stands = true;
-                for argv in core::mem::take(&mut opened.waiting) {
-                    send(Address::Node(opened.to), connection, Body::Command(argv), effects);
+                outbound.is_connected = true;
+                for argv in core::mem::take(&mut outbound.waiting) {
+                    send(Address::Node(outbound.to), connection, Body::Command(argv), effects);
                 }
                 if let (Some(link), Some(discovery)) = (link, &mut self.discovery) {
                     let _ = discovery.connected(link, now);
@@ -354,7 +358,7 @@ impl Asker for Client {
                 let own = self
                     .pending
                     .as_ref()
-                    .is_some_and(|pending| pending.over == Some(connection));
+                    .is_some_and(|pending| pending.sent_on == Some(connection));
                 if own {
                     self.answered(&value, link, here, history, effects);
                 } else if let (Some(link), Some(discovery)) = (link, &mut self.discovery) {
@@ -364,7 +368,7 @@ impl Asker for Client {
             }
             _ => {}
         }
-        self.go_on(here, effects);
+        self.drive(here, effects);
     }
 }
 

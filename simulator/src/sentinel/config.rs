@@ -160,8 +160,8 @@ impl SentinelConfig {
 
     /// Returns the settings of server `id`.
     pub(super) fn server(&self, id: u64, seed: u64) -> Settings {
-        let place = usize::try_from((id - 1) % self.servers).unwrap_or(usize::MAX);
-        let priority = self.priorities.get(place).or(self.priorities.last());
+        let index = usize::try_from((id - 1) % self.servers).unwrap_or(usize::MAX);
+        let priority = self.priorities.get(index).or(self.priorities.last());
         let master = self.first_master((id - 1) / self.servers);
         Settings {
             replication: quorate::replication::Config {

@@ -7,12 +7,12 @@ use alloc::vec::Vec;
 
 use quorate::sentinel::EventKind;
 
-use super::watcher::Watcher;
+use super::machine::SentinelMachine;
 use super::{Fact, group_name, group_named, node_of};
 use crate::invariant::{Invariant, Violation};
 use crate::network::Address;
 use crate::payload::Effects;
-use crate::redis::{self, Books, Redis, Write, host, node_at, write_name};
+use crate::redis::{self, Redis, Write, WriteTracker, host, node_at, write_name};
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 
 /// The invariants of a Sentinel world.
@@ -27,43 +27,43 @@ pub(crate) const ALL: [Invariant; 6] = [
 
 /// When a server last heard from each replica, and when it last ticked.
 #[derive(Clone, Debug, Default)]
-struct Ear {
+struct ReplicaContacts {
     heard: BTreeMap<u64, Time>,
     ticked: Time,
 }
 
 #[derive(Clone, Debug)]
 pub(crate) struct Checker {
-    books: Books,
+    tracker: WriteTracker,
     leaders: BTreeMap<(u64, u64), u64>,
     /// Manual failovers, which need no votes, as (sentinel, group, epoch).
-    ordered: BTreeSet<(u64, u64, u64)>,
-    settled: BTreeMap<(String, u64), (String, u64)>,
+    manual_failovers: BTreeSet<(u64, u64, u64)>,
+    configs: BTreeMap<(String, u64), (String, u64)>,
     votes: BTreeMap<(u64, u64, u64), String>,
-    ears: BTreeMap<u64, Ear>,
+    contacts: BTreeMap<u64, ReplicaContacts>,
     /// The first violation of each invariant.
-    found: Vec<Violation>,
+    violations: Vec<Violation>,
 }
 
 impl Checker {
     pub(super) fn new() -> Self {
         Self {
-            books: Books::default(),
+            tracker: WriteTracker::default(),
             leaders: BTreeMap::new(),
-            ordered: BTreeSet::new(),
-            settled: BTreeMap::new(),
+            manual_failovers: BTreeSet::new(),
+            configs: BTreeMap::new(),
             votes: BTreeMap::new(),
-            ears: BTreeMap::new(),
-            found: Vec::new(),
+            contacts: BTreeMap::new(),
+            violations: Vec::new(),
         }
     }
 
-    pub(super) fn found(&self) -> &[Violation] {
-        &self.found
+    pub(super) fn violations(&self) -> &[Violation] {
+        &self.violations
     }
 
-    pub(super) fn books(&self) -> &Books {
-        &self.books
+    pub(super) fn tracker(&self) -> &WriteTracker {
+        &self.tracker
     }
 
     /// Returns the (epoch, leader) pairs of a group's elections, in epoch order.
@@ -73,15 +73,15 @@ impl Checker {
     }
 
     /// Records a manual failover.
-    pub(super) fn ordered(&mut self, node: u64, group: u64, epoch: u64) {
-        self.ordered.insert((node, group, epoch));
+    pub(super) fn record_manual_failover(&mut self, node: u64, group: u64, epoch: u64) {
+        self.manual_failovers.insert((node, group, epoch));
     }
 
     fn violated(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, text: String) {
-        if self.found.iter().any(|violation| violation.invariant == invariant) {
+        if self.violations.iter().any(|violation| violation.invariant == invariant) {
             return;
         }
-        self.found.push(Violation {
+        self.violations.push(Violation {
             invariant,
             nodes,
             term: epoch,
@@ -90,38 +90,38 @@ impl Checker {
         });
     }
 
-    pub(super) fn look(
+    pub(super) fn check(
         &mut self,
-        who: Address,
+        source: Address,
         effects: &mut Effects,
         servers: &[Redis],
-        watchers: &[Watcher],
+        sentinels: &[SentinelMachine],
         now: Time,
     ) {
-        let node = match who {
+        let node = match source {
             Address::Node(node) => node,
             Address::Client(_) => 0,
         };
         for fact in &effects.redis {
             match fact {
                 redis::Fact::Executed { write, .. } => self.check_window(node, *write, servers, now),
-                redis::Fact::Heard(connection) => {
-                    self.ears.entry(node).or_default().heard.insert(*connection, now);
+                redis::Fact::HeardFromReplica(connection) => {
+                    self.contacts.entry(node).or_default().heard.insert(*connection, now);
                 }
-                redis::Fact::Ticked => self.ears.entry(node).or_default().ticked = now,
-                redis::Fact::Forgot => self.ears.entry(node).or_default().heard.clear(),
+                redis::Fact::Ticked => self.contacts.entry(node).or_default().ticked = now,
+                redis::Fact::ReplicasReset => self.contacts.entry(node).or_default().heard.clear(),
                 redis::Fact::Broken(text) => self.violated(Invariant::Fence, Vec::from([node]), 0, text.clone()),
                 _ => {}
             }
         }
         if !effects.redis.is_empty()
-            && let Some((nodes, text)) = self.books.look(node, effects, servers, now)
+            && let Some((nodes, text)) = self.tracker.record(node, effects, servers, now)
         {
             self.violated(Invariant::LedgerTruth, nodes, 0, text);
         }
         for fact in &effects.sentinel {
             match fact {
-                Fact::Told { kind, group } => self.told(node, *kind, group.as_deref(), watchers),
+                Fact::Event { kind, group } => self.on_event(node, *kind, group.as_deref(), sentinels),
                 Fact::Voted { group, leader, epoch } => self.voted(node, *group, leader, *epoch),
                 Fact::Broken(text) => self.violated(Invariant::Fence, Vec::from([node]), 0, text.clone()),
             }
@@ -141,13 +141,13 @@ impl Checker {
             return;
         };
         let (needed, lag) = (config.min_replicas_to_write, config.min_replicas_max_lag_s);
-        let ear = self.ears.entry(node).or_default();
+        let contact = self.contacts.entry(node).or_default();
         // A server that was paused recounts its replicas only at its next tick.
-        let slept = now - ear.ticked > SECOND + 100 * MILLISECOND;
-        if needed == 0 || lag == 0 || slept {
+        let was_paused = now - contact.ticked > SECOND + 100 * MILLISECOND;
+        if needed == 0 || lag == 0 || was_paused {
             return;
         }
-        let mut heard: Vec<Time> = ear.heard.values().copied().collect();
+        let mut heard: Vec<Time> = contact.heard.values().copied().collect();
         heard.sort_unstable_by(|one, two| two.cmp(one));
         let last = heard.get(usize::try_from(needed - 1).unwrap_or(usize::MAX)).copied();
         let window = (lag + 2) * SECOND + 10 * MILLISECOND;
@@ -164,22 +164,22 @@ impl Checker {
 
     // ---- sentinels
 
-    fn told(&mut self, node: u64, kind: EventKind, group: Option<&str>, watchers: &[Watcher]) {
-        let watcher = watchers.iter().find(|watcher| watcher.id == node);
+    fn on_event(&mut self, node: u64, kind: EventKind, group: Option<&str>, sentinels: &[SentinelMachine]) {
+        let machine = sentinels.iter().find(|machine| machine.id == node);
         match kind {
             EventKind::ElectedLeader => {
                 let Some(group) = group else {
                     return;
                 };
-                let epoch = watcher
-                    .and_then(|watcher| watcher.master(group))
+                let epoch = machine
+                    .and_then(|machine| machine.master(group))
                     .map(|master| master.failover_epoch);
                 if let (Some(epoch), Some(group)) = (epoch, group_named(group)) {
                     self.elected(node, group, epoch);
                 }
             }
             EventKind::PromotedSlave | EventKind::SwitchMaster | EventKind::ConfigUpdateFrom => {
-                let Some(status) = watcher.and_then(Watcher::status) else {
+                let Some(status) = machine.and_then(SentinelMachine::status) else {
                     return;
                 };
                 for master in &status.masters {
@@ -190,7 +190,7 @@ impl Checker {
                             Some(server) => format!("{}:{}", host(server), address.port),
                             None => format!("{address}"),
                         };
-                        self.settled(node, &master.name, master.config_epoch, address);
+                        self.check_config(node, &master.name, master.config_epoch, address);
                     }
                 }
             }
@@ -199,7 +199,7 @@ impl Checker {
     }
 
     fn elected(&mut self, node: u64, group: u64, epoch: u64) {
-        if self.ordered.contains(&(node, group, epoch)) {
+        if self.manual_failovers.contains(&(node, group, epoch)) {
             return;
         }
         let first = *self.leaders.entry((group, epoch)).or_insert(node);
@@ -210,8 +210,8 @@ impl Checker {
         }
     }
 
-    fn settled(&mut self, node: u64, group: &str, epoch: u64, address: String) {
-        let entry = self.settled.entry((group.into(), epoch));
+    fn check_config(&mut self, node: u64, group: &str, epoch: u64, address: String) {
+        let entry = self.configs.entry((group.into(), epoch));
         let (first, by) = entry.or_insert_with(|| (address.clone(), node)).clone();
         if first != address {
             let text = format!(
@@ -228,11 +228,11 @@ impl Checker {
             .or_insert_with(|| leader.into())
             .clone();
         if !first.eq_ignore_ascii_case(leader) {
-            let who = |run_id: &str| node_of(run_id).unwrap_or(0);
+            let node_label = |run_id: &str| node_of(run_id).unwrap_or(0);
             let text = format!(
                 "sentinel {node} voted for {} and for {} in epoch {epoch} of {}",
-                who(&first),
-                who(leader),
+                node_label(&first),
+                node_label(leader),
                 group_name(group)
             );
             self.violated(Invariant::OneVote, Vec::from([node]), epoch, text);

@@ -2,16 +2,16 @@
 //! master.
 
 pub(crate) mod action;
-mod calm;
 mod client;
 pub(crate) mod config;
 pub(crate) mod drawing;
+mod fault_free;
 pub(crate) mod invariants;
+mod machine;
 pub(crate) mod questions;
 mod site;
 pub(crate) mod storm;
 pub(crate) mod view;
-mod watcher;
 
 use alloc::format;
 use alloc::string::String;
@@ -24,7 +24,7 @@ pub(crate) use site::Site;
 #[derive(Clone, Debug)]
 pub(crate) enum Fact {
     /// A sentinel published an event, possibly about a group.
-    Told { kind: EventKind, group: Option<String> },
+    Event { kind: EventKind, group: Option<String> },
     /// A sentinel voted for the run ID `leader`.
     Voted { group: u64, leader: String, epoch: u64 },
     /// A sentinel misbehaved, for example by misreading its own configuration, or received an invalid input.

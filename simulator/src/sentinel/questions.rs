@@ -7,8 +7,8 @@ use alloc::string::{String, ToString};
 use quorate::sentinel::{EventKind, FailoverState, MasterStatus, Sentinel};
 
 use super::group_named;
+use super::machine::{SentinelMachine, voted_for};
 use super::site::Site;
-use super::watcher::{Watcher, voted_for};
 use crate::predicate::{list, or_none, yes_or_no};
 use crate::redis::{self, Redis, node_at};
 
@@ -53,8 +53,8 @@ pub(crate) const QUESTIONS: [(&str, usize); 36] = [
 ];
 
 pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
-    if let [what, sentinel, group] = words
-        && let Some(answer) = of_group(site, what, sentinel, group)
+    if let [question, sentinel, group] = words
+        && let Some(answer) = of_group(site, question, sentinel, group)
     {
         return answer;
     }
@@ -73,17 +73,17 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         ["sdown", sentinel, node] => {
             let node = node.parse().ok()?;
             yes_or_no(
-                flags(watcher(site, sentinel)?, node)?
+                flags(machine(site, sentinel)?, node)?
                     .split(',')
                     .any(|flag| flag == "s_down"),
             )
         }
-        ["flags", sentinel, node] => flags(watcher(site, sentinel)?, node.parse().ok()?)?,
-        ["epoch", sentinel] => or_none(watcher(site, sentinel)?.sentinel().map(Sentinel::current_epoch)),
-        ["tilt", sentinel] => yes_or_no(watcher(site, sentinel)?.sentinel().is_some_and(Sentinel::in_tilt)),
+        ["flags", sentinel, node] => flags(machine(site, sentinel)?, node.parse().ok()?)?,
+        ["epoch", sentinel] => or_none(machine(site, sentinel)?.sentinel().map(Sentinel::current_epoch)),
+        ["tilt", sentinel] => yes_or_no(machine(site, sentinel)?.sentinel().is_some_and(Sentinel::in_tilt)),
         ["told", sentinel, event] => {
             let kind = EventKind::ALL.iter().find(|kind| kind.name() == *event)?;
-            watcher(site, sentinel)?.told(*kind).to_string()
+            machine(site, sentinel)?.event_count(*kind).to_string()
         }
         ["elected", group] => or_none(
             site.checker
@@ -96,13 +96,13 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
             list(leaders.map(|(epoch, node)| format!("{node}@{epoch}")))
         }
         ["undone"] => redis::undone(&site.servers, &site.history),
-        words => return redis::answer(&site.servers, site.checker.books(), words),
+        words => return redis::answer(&site.servers, site.checker.tracker(), words),
     })
 }
 
 /// Answers a question about a sentinel's view of a group. The outer `None` means that `question` is not of this type.
-fn of_group(site: &Site, what: &str, sentinel: &str, group: &str) -> Option<Option<String>> {
-    let about: fn(&MasterStatus) -> String = match what {
+fn of_group(site: &Site, question: &str, sentinel: &str, group: &str) -> Option<Option<String>> {
+    let about: fn(&MasterStatus) -> String = match question {
         "master" => |master| or_none(node_at(master.current_address.target())),
         "odown" => |master| yes_or_no(master.instance.flags.iter().any(|flag| flag == "o_down")),
         "agree" => |master| master.agree.to_string(),
@@ -116,8 +116,8 @@ fn of_group(site: &Site, what: &str, sentinel: &str, group: &str) -> Option<Opti
         "replicas" => |master| master.replicas.len().to_string(),
         _ => return None,
     };
-    let known = group_of(site, group).and(watcher(site, sentinel));
-    Some(known.map(|watcher| watcher.master(group).as_ref().map_or_else(|| "none".to_string(), about)))
+    let known = group_of(site, group).and(machine(site, sentinel));
+    Some(known.map(|machine| machine.master(group).as_ref().map_or_else(|| "none".to_string(), about)))
 }
 
 fn promoted(master: &MasterStatus) -> Option<u64> {
@@ -131,13 +131,13 @@ fn group_of(site: &Site, name: &str) -> Option<u64> {
     site.groups().any(|(known, _)| known == group).then_some(group)
 }
 
-fn watcher<'a>(site: &'a Site, word: &str) -> Option<&'a Watcher> {
+fn machine<'a>(site: &'a Site, word: &str) -> Option<&'a SentinelMachine> {
     site.sentinel(word.parse().ok()?)
 }
 
 /// Returns the flags that a sentinel has for a node.
-fn flags(watcher: &Watcher, node: u64) -> Option<String> {
-    let status = watcher.status()?;
+fn flags(machine: &SentinelMachine, node: u64) -> Option<String> {
+    let status = machine.status()?;
     let instances = status.masters.iter().flat_map(|master| {
         let replicas = master.replicas.iter().map(|replica| &replica.instance);
         let sentinels = master.sentinels.iter().map(|sentinel| &sentinel.instance);
@@ -149,7 +149,7 @@ fn flags(watcher: &Watcher, node: u64) -> Option<String> {
 
 /// Returns the distinct (master, config epoch) pairs that the running sentinels have for a group.
 fn masters(site: &Site, group: &str) -> BTreeSet<(Option<u64>, u64)> {
-    let known = site.sentinels.iter().filter_map(|watcher| watcher.master(group));
+    let known = site.sentinels.iter().filter_map(|machine| machine.master(group));
     known
         .map(|master| (node_at(master.current_address.target()), master.config_epoch))
         .collect()
@@ -180,23 +180,29 @@ pub(super) fn converged(site: &Site) -> bool {
             .iter()
             .filter(|server| site.group_of(server.id) == group)
             .all(follows)
-            && site.sentinels.iter().all(|watcher| is_calm(site, watcher, &name))
+            && site.sentinels.iter().all(|machine| is_stable(site, machine, &name))
     })
 }
 
 /// Returns whether a sentinel knows all instances of a group, flags none as down, and is in neither a failover nor
 /// TILT.
-fn is_calm(site: &Site, watcher: &Watcher, group: &str) -> bool {
-    let Some(master) = watcher.master(group) else {
+fn is_stable(site: &Site, machine: &SentinelMachine, group: &str) -> bool {
+    let Some(master) = machine.master(group) else {
         return false;
     };
     let servers = site.servers.len() / site.groups().count().max(1);
-    let well = |flags: &[String]| flags.iter().all(|flag| flag != "s_down" && flag != "o_down");
+    let is_healthy = |flags: &[String]| flags.iter().all(|flag| flag != "s_down" && flag != "o_down");
     master.failover_state == FailoverState::None
         && master.replicas.len() + 1 == servers
         && master.sentinels.len() + 1 == site.sentinels.len()
-        && well(&master.instance.flags)
-        && master.replicas.iter().all(|replica| well(&replica.instance.flags))
-        && master.sentinels.iter().all(|sentinel| well(&sentinel.instance.flags))
-        && !watcher.sentinel().is_none_or(Sentinel::in_tilt)
+        && is_healthy(&master.instance.flags)
+        && master
+            .replicas
+            .iter()
+            .all(|replica| is_healthy(&replica.instance.flags))
+        && master
+            .sentinels
+            .iter()
+            .all(|sentinel| is_healthy(&sentinel.instance.flags))
+        && !machine.sentinel().is_none_or(Sentinel::in_tilt)
 }

@@ -12,7 +12,7 @@ use super::client::Client;
 use super::config::SentinelConfig;
 use super::group_name;
 use super::invariants::Checker;
-use super::watcher::Watcher;
+use super::machine::SentinelMachine;
 use crate::action::Deed;
 use crate::config::Config;
 use crate::error::Error;
@@ -21,7 +21,7 @@ use crate::network::Address;
 use crate::operation::{Op, Operation};
 use crate::payload::{Effects, Payload};
 use crate::random::Random;
-use crate::redis::{Asker, Either, Redis, Whole, text};
+use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
 use crate::scene::{Here, Scene};
 use crate::time::Time;
 use crate::view::{ClientView, StateView};
@@ -29,8 +29,8 @@ use crate::view::{ClientView, StateView};
 #[derive(Clone, Debug)]
 pub(crate) struct Site {
     pub(super) servers: Vec<Redis>,
-    pub(super) sentinels: Vec<Watcher>,
-    pub(super) clients: Vec<Either<Client>>,
+    pub(super) sentinels: Vec<SentinelMachine>,
+    pub(super) clients: Vec<AnyClient<Client>>,
     pub(super) history: Vec<Operation>,
     pub(super) checker: Checker,
     /// The time of the last input.
@@ -39,12 +39,12 @@ pub(crate) struct Site {
 }
 
 /// The minimum number of clients, so that scripts can use those that generate no operations.
-const CLIENTS: u64 = 9;
+const MIN_CLIENTS: u64 = 9;
 
 /// A server or a sentinel.
 enum Machine<'a> {
     Server(&'a mut Redis),
-    Sentinel(&'a mut Watcher),
+    Sentinel(&'a mut SentinelMachine),
 }
 
 impl Site {
@@ -56,12 +56,14 @@ impl Site {
                 .map(|id| Redis::new(id, settings.server(id, config.seed)))
                 .collect(),
             sentinels: (servers + 1..=settings.machines())
-                .map(|id| Watcher::new(id, config, settings))
+                .map(|id| SentinelMachine::new(id, config, settings))
                 .collect(),
-            clients: (1..=config.clients.max(CLIENTS))
+            clients: (1..=config.clients.max(MIN_CLIENTS))
                 .map(|id| match whole {
-                    true => Either::Whole(Whole::new(id, config, super::client::sentinels(id, settings)).into()),
-                    false => Either::Parts(Client::new(id, config, settings)),
+                    true => {
+                        AnyClient::Whole(WholeClient::new(id, config, super::client::sentinels(id, settings)).into())
+                    }
+                    false => AnyClient::Parts(Client::new(id, config, settings)),
                 })
                 .collect(),
             history: Vec::new(),
@@ -75,9 +77,9 @@ impl Site {
         self.servers.get(usize::try_from(node).ok()?.checked_sub(1)?)
     }
 
-    pub(super) fn sentinel(&self, node: u64) -> Option<&Watcher> {
-        let place = node.checked_sub(1 + self.servers.len() as u64)?;
-        self.sentinels.get(usize::try_from(place).ok()?)
+    pub(super) fn sentinel(&self, node: u64) -> Option<&SentinelMachine> {
+        let index = node.checked_sub(1 + self.servers.len() as u64)?;
+        self.sentinels.get(usize::try_from(index).ok()?)
     }
 
     pub(super) fn groups(&self) -> impl Iterator<Item = (u64, String)> {
@@ -91,10 +93,10 @@ impl Site {
 
     /// Returns a machine. The engine passes only valid node numbers.
     fn machine(&mut self, node: u64) -> Machine<'_> {
-        let (place, servers) = (node as usize - 1, self.servers.len());
-        match place.checked_sub(servers) {
-            None => Machine::Server(&mut self.servers[place]),
-            Some(place) => Machine::Sentinel(&mut self.sentinels[place]),
+        let (index, servers) = (node as usize - 1, self.servers.len());
+        match index.checked_sub(servers) {
+            None => Machine::Server(&mut self.servers[index]),
+            Some(index) => Machine::Sentinel(&mut self.sentinels[index]),
         }
     }
 
@@ -109,12 +111,12 @@ impl Site {
             let reason = text(&reason);
             return Err(Error::Refused { node, reason });
         }
-        if let ([sentinel, failover, group], Some(watcher)) = (words, self.sentinel(node))
+        if let ([sentinel, failover, group], Some(machine)) = (words, self.sentinel(node))
             && sentinel.eq_ignore_ascii_case("sentinel")
             && failover.eq_ignore_ascii_case("failover")
-            && let (Some(master), Some(number)) = (watcher.master(group), super::group_named(group))
+            && let (Some(master), Some(number)) = (machine.master(group), super::group_named(group))
         {
-            self.checker.ordered(node, number, master.failover_epoch);
+            self.checker.record_manual_failover(node, number, master.failover_epoch);
         }
         Ok(())
     }
@@ -128,7 +130,7 @@ impl Scene for Site {
     fn is_up(&self, node: u64) -> bool {
         match self.server(node) {
             Some(server) => server.server().is_some(),
-            None => self.sentinel(node).is_some_and(|watcher| watcher.sentinel().is_some()),
+            None => self.sentinel(node).is_some_and(|machine| machine.sentinel().is_some()),
         }
     }
 
@@ -224,7 +226,7 @@ impl Scene for Site {
     }
 
     fn stop_clients(&mut self) {
-        self.clients.iter_mut().for_each(Asker::stop);
+        self.clients.iter_mut().for_each(RedisClient::stop);
     }
 
     fn check(&self, deed: &Deed) -> Result<(), Error> {
@@ -253,15 +255,15 @@ impl Scene for Site {
         }
     }
 
-    fn look(&mut self, who: Address, effects: &mut Effects) {
+    fn look(&mut self, source: Address, effects: &mut Effects) {
         if !effects.redis.is_empty() || !effects.sentinel.is_empty() {
             self.checker
-                .look(who, effects, &self.servers, &self.sentinels, self.now);
+                .check(source, effects, &self.servers, &self.sentinels, self.now);
         }
     }
 
     fn violations(&self) -> &[Violation] {
-        self.checker.found()
+        self.checker.violations()
     }
 
     /// Sentinels know all machines of each group, and servers have connections with all sentinels.
@@ -286,12 +288,12 @@ impl Scene for Site {
         if let Some(server) = self.server(node) {
             return StateView::Server(Box::new(server.view(
                 group_name(self.group_of(node)),
-                self.checker.books().ledger(),
+                self.checker.tracker().ledger(),
                 self.now,
             )));
         }
-        let place = node as usize - 1 - self.servers.len();
-        StateView::Sentinel(Box::new(self.sentinels[place].view(self.now)))
+        let index = node as usize - 1 - self.servers.len();
+        StateView::Sentinel(Box::new(self.sentinels[index].view(self.now)))
     }
 
     fn client_views(&self) -> Vec<ClientView> {
@@ -311,7 +313,7 @@ impl Scene for Site {
     fn describe_history(&self, into: &mut String) {
         use core::fmt::Write as _;
         crate::operation::describe(&self.history, into);
-        let counts = self.checker.books().ledger().counts();
+        let counts = self.checker.tracker().ledger().counts();
         let _ = writeln!(into, "{} {} {}", counts.acknowledged, counts.lost, counts.replicated);
     }
 }

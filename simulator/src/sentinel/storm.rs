@@ -20,10 +20,10 @@ use crate::time::{MILLISECOND, SECOND, Time};
 /// The time before the first fault, in which sentinels discover each other and all replicas. No invariant holds
 /// earlier: each sentinel may consider itself a majority of one (redis/redis#6459), and a replica that is unknown when
 /// its master dies is never discovered.
-const CALM: Time = 5 * SECOND;
+const WARM_UP: Time = 5 * SECOND;
 
 /// The duration of a storm, including the warm-up.
-pub(crate) const LASTS: Time = CALM + 12 * SECOND;
+pub(crate) const LASTS: Time = WARM_UP + 12 * SECOND;
 
 /// The time allowed for convergence after the faults end.
 pub(crate) const PATIENCE: Time = 90 * SECOND;
@@ -33,12 +33,12 @@ pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
     let pace = Pace {
-        lasts: LASTS - CALM,
+        lasts: LASTS - WARM_UP,
         calm: [300, 600, 1_500],
         fault: 4 * SECOND,
     };
     let actions = draw.faults(&config, pace, fault);
-    let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (CALM + at, action)).collect();
+    let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (WARM_UP + at, action)).collect();
     // Chosen without a random draw, so that the other seeds keep their storms.
     if seed.is_multiple_of(12) {
         actions.extend(deployment(&mut draw, &config));
@@ -77,7 +77,7 @@ fn deployment(draw: &mut Draw, config: &Config) -> Vec<(Time, Action)> {
     for node in servers + 1..=settings.machines() {
         actions.push(command(0, node, "sentinel config set resolve-hostnames yes"));
     }
-    let (node, at) = (servers + 1 + draw.below(settings.sentinels), CALM - 2 * SECOND);
+    let (node, at) = (servers + 1 + draw.below(settings.sentinels), WARM_UP - 2 * SECOND);
     actions.extend([
         (
             at,

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use quorate::sentinel::Status;
 
-use super::watcher::Watcher;
+use super::machine::SentinelMachine;
 use crate::time::Time;
 
 /// The state of a simulated sentinel. While it is down, only its clock and its saved configuration are shown.
@@ -20,7 +20,7 @@ pub struct SentinelView {
     pub lines: Vec<String>,
 }
 
-impl Watcher {
+impl SentinelMachine {
     pub(super) fn view(&self, now: Time) -> SentinelView {
         SentinelView {
             clock_ms: self.clock_ms(now),

@@ -4,17 +4,17 @@ use alloc::string::{String, ToString};
 
 use quorate::resp::Value;
 
-use super::words::*;
+use super::convert::*;
 use super::{Db, Hash};
 use crate::redis::ok;
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {
     let [key, args @ ..] = args else { return Ok(None) };
-    let none = Hash::new();
-    let hash = db.get(key).map(|hash| hash.unwrap_or(&none));
+    let empty = Hash::new();
+    let hash = db.get(key).map(|hash| hash.unwrap_or(&empty));
     Ok(Some(match (name, args) {
-        ("hget", [field]) => maybe(hash?.get(*field)),
-        ("hmget", fields) => hash.map(|hash| array(fields.iter().map(|field| maybe(hash.get(*field)))))?,
+        ("hget", [field]) => bulk_or_null(hash?.get(*field)),
+        ("hmget", fields) => hash.map(|hash| array(fields.iter().map(|field| bulk_or_null(hash.get(*field)))))?,
         ("hgetall", []) => Value::Map(hash?.iter().map(|(field, value)| (bulk(field), bulk(value))).collect()),
         ("hkeys", []) => array(hash?.keys().map(bulk)),
         ("hvals", []) => array(hash?.values().map(bulk)),
@@ -32,8 +32,8 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         }
         ("hdel", fields) => {
             let hash = db.open::<Hash>(key)?;
-            let gone = fields.iter().filter_map(|field| hash.remove(*field)).count();
-            db.changes(gone)
+            let removed = fields.iter().filter_map(|field| hash.remove(*field)).count();
+            db.changes(removed)
         }
         ("hincrby", [field, by]) => {
             let (by, before) = (int(by)?, hash?.get(*field).map_or(Ok(0), |value| int(value)));

@@ -6,8 +6,8 @@ use alloc::string::String;
 use quorate::resp::Value;
 use quorate::text::glob;
 
-use super::words::*;
-use super::{Answer, Db};
+use super::convert::*;
+use super::{CommandResult, Db};
 use crate::redis::{ok, text};
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {
@@ -21,7 +21,11 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
                 .map(|(key, _)| bulk(key)),
         ),
         ("dbsize", []) => count(db.entries().count()),
-        ("randomkey", []) => maybe(db.entries().nth(db.any(db.entries().count())).map(|(key, _)| key)),
+        ("randomkey", []) => bulk_or_null(
+            db.entries()
+                .nth(db.random_index(db.entries().count()))
+                .map(|(key, _)| key),
+        ),
         ("flushdb", _) => {
             db.opened = core::mem::take(db.table).into_keys().map(|key| key.to_vec()).collect();
             db.changed = true;
@@ -60,7 +64,7 @@ fn scale(name: &str) -> i64 {
     if name.starts_with('p') { 1 } else { 1_000 }
 }
 
-fn expire(db: &mut Db<'_>, name: &str, key: &[u8], time: &[u8], options: &[&[u8]]) -> Answer {
+fn expire(db: &mut Db<'_>, name: &str, key: &[u8], time: &[u8], options: &[&[u8]]) -> CommandResult {
     const OPTIONS: [&str; 4] = ["nx", "xx", "gt", "lt"];
     if let Some(other) = options.iter().find(|word| !OPTIONS.iter().any(|known| is(word, known))) {
         return Err(format!("ERR Unsupported option {}", text(other)));

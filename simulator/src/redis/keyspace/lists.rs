@@ -4,28 +4,28 @@ use alloc::string::String;
 
 use quorate::resp::Value;
 
-use super::words::*;
-use super::{Answer, Db, List, Text};
+use super::convert::*;
+use super::{CommandResult, Db, List, Text};
 use crate::redis::ok;
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<Value>, String> {
     let [key, args @ ..] = all else { return Ok(None) };
-    let (none, left) = (List::new(), name.trim_start_matches('b').starts_with('l'));
-    let list = db.get(key).map(|list| list.unwrap_or(&none));
+    let (empty, left) = (List::new(), name.trim_start_matches('b').starts_with('l'));
+    let list = db.get(key).map(|list| list.unwrap_or(&empty));
     Ok(Some(match (name, args) {
         ("llen", []) => count(list?.len()),
         ("lrange", [start, stop]) => {
-            let places = span(int(start)?, int(stop)?, list?.len());
-            array(list?.range(places).map(bulk))
+            let positions = span(int(start)?, int(stop)?, list?.len());
+            array(list?.range(positions).map(bulk))
         }
         ("lindex", _) if list?.is_empty() => Value::Null,
-        ("lindex", [place]) => maybe(list?.range(span(int(place)?, int(place)?, list?.len())).next()),
+        ("lindex", [position]) => bulk_or_null(list?.range(span(int(position)?, int(position)?, list?.len())).next()),
         ("lset", _) if list?.is_empty() => return Err("ERR no such key".into()),
-        ("lset", [place, value]) => {
-            let place = span(int(place)?, int(place)?, list?.len())
+        ("lset", [position, value]) => {
+            let position = span(int(position)?, int(position)?, list?.len())
                 .next()
                 .ok_or("ERR index out of range")?;
-            db.change::<List>(key)?[place] = value.to_vec();
+            db.change::<List>(key)?[position] = value.to_vec();
             ok()
         }
         ("lpushx" | "rpushx", _) if list?.is_empty() => count(false),
@@ -34,10 +34,10 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<V
             values.iter().for_each(|value| push(list, left, value.to_vec()));
             count(list.len())
         }
-        ("lpop" | "rpop", []) => maybe(pop(db, key, left)?),
-        ("lpop" | "rpop", [most]) => match (amount(most)?, list?.is_empty()) {
+        ("lpop" | "rpop", []) => bulk_or_null(pop(db, key, left)?),
+        ("lpop" | "rpop", [limit]) => match (amount(limit)?, list?.is_empty()) {
             (_, true) => Value::NullArray,
-            (most, _) => array((0..most).map_while(|_| pop(db, key, left).ok()?).map(bulk)),
+            (limit, _) => array((0..limit).map_while(|_| pop(db, key, left).ok()?).map(bulk)),
         },
         ("blpop" | "brpop", _) => {
             for key in &all[..args.len()] {
@@ -62,30 +62,30 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<V
             }
             ok()
         }
-        ("linsert", [place, pivot, value]) => match (
-            side(place, "after", "before")?,
+        ("linsert", [position, pivot, value]) => match (
+            side(position, "after", "before")?,
             list?.iter().position(|item| item == pivot),
         ) {
-            (after, Some(place)) => {
+            (after, Some(position)) => {
                 let list = db.change::<List>(key)?;
-                list.insert(place + usize::from(after), value.to_vec());
+                list.insert(position + usize::from(after), value.to_vec());
                 count(list.len())
             }
             _ => Value::Integer(-i64::from(!list?.is_empty())),
         },
-        ("lrem", [most, value]) => {
-            let (most, equal) = (int(most)?, list?.iter().filter(|item| item == value).count());
-            let (gone, mut seen) = (
-                if most < 0 {
-                    span(most, -1, equal)
+        ("lrem", [limit, value]) => {
+            let (limit, equal) = (int(limit)?, list?.iter().filter(|item| item == value).count());
+            let (removed, mut seen) = (
+                if limit < 0 {
+                    span(limit, -1, equal)
                 } else {
-                    span(0, most - 1, equal)
+                    span(0, limit - 1, equal)
                 },
                 0..,
             );
             db.open::<List>(key)?
-                .retain(|item| item != value || seen.next().is_some_and(|nth| !gone.contains(&nth)));
-            db.changes(gone.len())
+                .retain(|item| item != value || seen.next().is_some_and(|nth| !removed.contains(&nth)));
+            db.changes(removed.len())
         }
         _ => return Ok(None),
     }))
@@ -108,7 +108,7 @@ fn pop(db: &mut Db<'_>, key: &[u8], left: bool) -> Result<Option<Text>, &'static
     db.change(key).map(if left { List::pop_front } else { List::pop_back })
 }
 
-fn shift(db: &mut Db<'_>, from: (&[u8], bool), to: (&[u8], bool)) -> Answer {
+fn shift(db: &mut Db<'_>, from: (&[u8], bool), to: (&[u8], bool)) -> CommandResult {
     if db.get::<List>(from.0)?.is_some() {
         db.get::<List>(to.0)?;
     }

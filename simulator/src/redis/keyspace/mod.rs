@@ -4,6 +4,7 @@
 //! A command depends only on the keys, a time and a seed, so a replica that receives the time and seed gets the same
 //! result as its master.
 
+mod convert;
 mod hashes;
 mod keys;
 mod lists;
@@ -11,7 +12,6 @@ mod scan;
 mod sets;
 mod sorted_sets;
 mod strings;
-mod words;
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
@@ -21,11 +21,11 @@ use alloc::vec::Vec;
 use quorate::resp::Value;
 use serde::{Deserialize, Serialize};
 
+pub(super) use convert::{array, count, float, int, is, wrong_arity};
 use sorted_sets::SortedSet;
-pub(super) use words::{array, count, float, int, is, wrong_arity};
 
 /// A reply, or the text of an error.
-pub(super) type Answer = Result<Value, String>;
+pub(super) type CommandResult = Result<Value, String>;
 
 type Text = Vec<u8>;
 type Hash = BTreeMap<Text, Text>;
@@ -113,7 +113,7 @@ impl<'a> Db<'a> {
     }
 
     /// Executes a command; `name` is in lower case. Returns the reply and the changed keys.
-    pub(super) fn run(mut self, name: &str, args: &[&[u8]]) -> (Answer, Vec<Text>) {
+    pub(super) fn run(mut self, name: &str, args: &[&[u8]]) -> (CommandResult, Vec<Text>) {
         let families = [
             strings::run,
             keys::run,
@@ -133,17 +133,17 @@ impl<'a> Db<'a> {
             }
         }
         self.opened.retain(|_| self.changed);
-        (answer.unwrap_or_else(|| Err(absent(name))), self.opened)
+        (answer.unwrap_or_else(|| Err(unsupported(name))), self.opened)
     }
 
     fn entry(&self, key: &[u8]) -> Option<&Entry> {
-        self.table.get(key).filter(|entry| entry.lives(self.now_ms))
+        self.table.get(key).filter(|entry| entry.is_live(self.now_ms))
     }
 
     fn entries(&self) -> impl Iterator<Item = (&[u8], &Entry)> {
         self.table
             .iter()
-            .filter(|(_, entry)| entry.lives(self.now_ms))
+            .filter(|(_, entry)| entry.is_live(self.now_ms))
             .map(|(key, entry)| (&**key, entry))
     }
 
@@ -173,9 +173,9 @@ impl<'a> Db<'a> {
     }
 
     /// Records that `amount` items changed, and returns that number as the reply.
-    fn changes(&mut self, so_many: usize) -> Value {
-        self.changed |= so_many > 0;
-        count(so_many)
+    fn changes(&mut self, amount: usize) -> Value {
+        self.changed |= amount > 0;
+        count(amount)
     }
 
     fn put(&mut self, key: &[u8], entry: Entry) {
@@ -198,8 +198,8 @@ impl<'a> Db<'a> {
     }
 
     /// Returns a pseudo-random index below `len`, or 0 if `len` is 0.
-    fn any(&self, len: usize) -> usize {
-    crate::random::Random::new(self.seed, 0).below(len.max(1) as u64) as usize
+    fn random_index(&self, len: usize) -> usize {
+        crate::random::Random::new(self.seed, 0).below(len.max(1) as u64) as usize
     }
 }
 
@@ -211,12 +211,12 @@ impl Entry {
         }
     }
 
-    pub(super) fn lives(&self, now_ms: i64) -> bool {
+    pub(super) fn is_live(&self, now_ms: i64) -> bool {
         self.expires_ms.is_none_or(|at| now_ms < at)
     }
 }
 
 /// Returns the error for a Redis command or option that the simulated server lacks.
-pub(super) fn absent(name: &str) -> String {
+pub(super) fn unsupported(name: &str) -> String {
     alloc::format!("ERR unknown command '{name}': a simulated server does not have it, or not with these arguments")
 }

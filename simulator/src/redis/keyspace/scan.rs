@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use quorate::resp::Value;
 use quorate::text::glob;
 
-use super::words::*;
+use super::convert::*;
 use super::{Db, Hash, Set, SortedSet};
 
 /// Bounds the number of pages of a scan, because each page visits every element.
@@ -19,11 +19,11 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         ("hscan" | "sscan" | "zscan", [key, cursor, options @ ..]) => (*key, cursor, options),
         _ => return Ok(None),
     };
-    let (cursor, mut pattern, mut most, mut kind) = (int(cursor).or(Err("ERR invalid cursor"))?, &b"*"[..], 10, None);
+    let (cursor, mut pattern, mut limit, mut kind) = (int(cursor).or(Err("ERR invalid cursor"))?, &b"*"[..], 10, None);
     for [option, value] in pairs(name, options).or(Err(SYNTAX))? {
         match &option.to_ascii_lowercase()[..] {
             b"match" => pattern = value,
-            b"count" if int(value)? > 0 => most = amount(value)?,
+            b"count" if int(value)? > 0 => limit = amount(value)?,
             b"type" if name == "scan" => kind = Some(value),
             _ => return Err(SYNTAX.into()),
         }
@@ -54,18 +54,18 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
             wanted.map(|(key, _)| (key, None)).collect()
         }
     };
-    let place = |name: &[u8]| i64::from(crate::hash::hash(name) as u32);
-    let mut places: Vec<i64> = all
+    let position = |name: &[u8]| i64::from(crate::hash::hash(name) as u32);
+    let mut positions: Vec<i64> = all
         .iter()
-        .map(|(name, _)| place(name))
-        .filter(|place| *place >= cursor)
+        .map(|(name, _)| position(name))
+        .filter(|position| *position >= cursor)
         .collect();
-    places.sort_unstable();
-    places.dedup();
-    let next = places.get(most.max(all.len() / PAGES)).copied();
+    positions.sort_unstable();
+    positions.dedup();
+    let next = positions.get(limit.max(all.len() / PAGES)).copied();
     let page = all
         .into_iter()
-        .filter(|(name, _)| (cursor..next.unwrap_or(i64::MAX)).contains(&place(name)) && glob(pattern, name));
+        .filter(|(name, _)| (cursor..next.unwrap_or(i64::MAX)).contains(&position(name)) && glob(pattern, name));
     let page = page.flat_map(|(name, value)| [Some(bulk(name)), value]).flatten();
     Ok(Some(array([bulk(next.unwrap_or(0).to_string()), array(page)])))
 }

@@ -5,18 +5,18 @@ use alloc::vec::Vec;
 
 use quorate::resp::Value;
 
-use super::words::*;
+use super::convert::*;
 use super::{Db, Entry, Set, Text};
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<Value>, String> {
     let [key, args @ ..] = all else { return Ok(None) };
-    let none = Set::new();
-    let set = db.get(key).map(|set| set.unwrap_or(&none));
-    let some = |set: &Set, most: usize| -> Vec<Text> {
+    let empty = Set::new();
+    let set = db.get(key).map(|set| set.unwrap_or(&empty));
+    let sample = |set: &Set, limit: usize| -> Vec<Text> {
         set.iter()
             .cycle()
-            .skip(db.any(set.len()))
-            .take(most.min(set.len()))
+            .skip(db.random_index(set.len()))
+            .take(limit.min(set.len()))
             .cloned()
             .collect()
     };
@@ -48,23 +48,23 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<V
             db.changes(changed)
         }
         ("smove", [to, member]) => {
-            let is_there = !set?.is_empty() && db.get::<Set>(to).and(set)?.contains(*member);
-            if is_there && key != to {
+            let is_member = !set?.is_empty() && db.get::<Set>(to).and(set)?.contains(*member);
+            if is_member && key != to {
                 db.change::<Set>(key)?.remove(*member);
                 db.change::<Set>(to)?.insert(member.to_vec());
             }
-            count(is_there)
+            count(is_member)
         }
-        ("srandmember", []) => maybe(some(set?, 1).first()),
-        ("srandmember", [most]) if int(most)? >= 0 => array(some(set?, amount(most)?).iter().map(bulk)),
+        ("srandmember", []) => bulk_or_null(sample(set?, 1).first()),
+        ("srandmember", [limit]) if int(limit)? >= 0 => array(sample(set?, amount(limit)?).iter().map(bulk)),
         ("spop", [] | [_]) => {
-            let most = args.first().map_or(Ok(1), |most| amount(most))?;
-            let taken = some(set?, most);
+            let limit = args.first().map_or(Ok(1), |limit| amount(limit))?;
+            let taken = sample(set?, limit);
             for member in &taken {
                 db.change::<Set>(key)?.remove(member);
             }
             if args.is_empty() {
-                maybe(taken.first())
+                bulk_or_null(taken.first())
             } else {
                 Value::Set(taken.iter().map(bulk).collect())
             }
@@ -74,10 +74,10 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<V
 }
 
 fn combine(db: &Db<'_>, name: &str, keys: &[&[u8]]) -> Result<Set, &'static str> {
-    let (none, mut result) = (Set::new(), Set::new());
-    for (place, key) in keys.iter().enumerate() {
-        let set = db.get(key)?.unwrap_or(&none);
-        match place == 0 || name.starts_with("sunion") {
+    let (empty, mut result) = (Set::new(), Set::new());
+    for (index, key) in keys.iter().enumerate() {
+        let set = db.get(key)?.unwrap_or(&empty);
+        match index == 0 || name.starts_with("sunion") {
             true => result.extend(set.iter().cloned()),
             false => result.retain(|member| set.contains(member) == name.starts_with("sinter")),
         }

@@ -7,8 +7,8 @@ use alloc::vec::Vec;
 use quorate::resp::Value;
 use serde::{Deserialize, Serialize};
 
-use super::words::*;
-use super::{Answer, Db, Text, absent};
+use super::convert::*;
+use super::{CommandResult, Db, Text, unsupported};
 
 /// A double encoded as an integer with the same order. Adding 1 gives the next double.
 type Score = i64;
@@ -57,8 +57,8 @@ impl SortedSet {
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<Value>, String> {
     let [key, args @ ..] = all else { return Ok(None) };
-    let none = SortedSet::default();
-    let set = db.get(key).map(|set| set.unwrap_or(&none));
+    let empty = SortedSet::default();
+    let set = db.get(key).map(|set| set.unwrap_or(&empty));
     let score_of = |set: &SortedSet, member| set.get(member).map_or(Value::Null, Value::Double);
     Ok(Some(match (name, args) {
         ("zcard", []) => count(set?.scores.len()),
@@ -92,7 +92,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<V
             }
         }
         ("zpopmin" | "zpopmax", []) => with_scores(&pop(db, name, key, 1)?, false),
-        ("zpopmin" | "zpopmax", [most]) => with_scores(&pop(db, name, key, amount(most)?)?, db.resp3),
+        ("zpopmin" | "zpopmax", [limit]) => with_scores(&pop(db, name, key, amount(limit)?)?, db.resp3),
         ("bzpopmin" | "bzpopmax", _) => {
             for key in &all[..args.len()] {
                 if let Some((score, member)) = pop(db, name, key, 1)?.pop() {
@@ -116,17 +116,17 @@ fn with_scores(members: &[Member], nested: bool) -> Value {
     }
 }
 
-fn remove<'a>(db: &mut Db<'_>, key: &[u8], members: impl Iterator<Item = &'a [u8]>) -> Answer {
+fn remove<'a>(db: &mut Db<'_>, key: &[u8], members: impl Iterator<Item = &'a [u8]>) -> CommandResult {
     let set = db.open::<SortedSet>(key)?;
-    let gone = members.filter(|member| set.remove(member)).count();
-    Ok(db.changes(gone))
+    let removed = members.filter(|member| set.remove(member)).count();
+    Ok(db.changes(removed))
 }
 
-fn pop(db: &mut Db<'_>, name: &str, key: &[u8], most: usize) -> Result<Vec<Member>, String> {
+fn pop(db: &mut Db<'_>, name: &str, key: &[u8], limit: usize) -> Result<Vec<Member>, String> {
     let Some(set) = db.get::<SortedSet>(key)? else {
         return Ok(Vec::new());
     };
-    let taken = take(set.order.iter(), name.ends_with("max"), 0, most);
+    let taken = take(set.order.iter(), name.ends_with("max"), 0, limit);
     remove(db, key, taken.iter().map(|(_, member)| &member[..]))?;
     Ok(taken)
 }
@@ -135,15 +135,15 @@ fn take<'a>(
     members: impl DoubleEndedIterator<Item = &'a Member>,
     reverse: bool,
     skip: usize,
-    most: usize,
+    limit: usize,
 ) -> Vec<Member> {
     match reverse {
-        true => members.rev().skip(skip).take(most).cloned().collect(),
-        false => members.skip(skip).take(most).cloned().collect(),
+        true => members.rev().skip(skip).take(limit).cloned().collect(),
+        false => members.skip(skip).take(limit).cloned().collect(),
     }
 }
 
-fn add_members(db: &mut Db<'_>, key: &[u8], words: &[&[u8]]) -> Answer {
+fn add_members(db: &mut Db<'_>, key: &[u8], words: &[&[u8]]) -> CommandResult {
     const OPTIONS: [&str; 6] = ["nx", "xx", "gt", "lt", "ch", "incr"];
     let (options, words) = words.split_at(
         words
@@ -210,8 +210,8 @@ impl Query {
                 (b"withscores", _) => query.with_scores = true,
                 (b"rev", _) if name == "zrange" => query.reverse = true,
                 (b"byscore", _) if name == "zrange" => query.by_score = true,
-                (b"bylex", _) => return Err(absent("zrange bylex")),
-                (b"limit", [skip, most, rest @ ..]) => (query.limit, options) = ([int(skip)?, int(most)?], rest),
+                (b"bylex", _) => return Err(unsupported("zrange bylex")),
+                (b"limit", [skip, limit, rest @ ..]) => (query.limit, options) = ([int(skip)?, int(limit)?], rest),
                 _ => return Err(SYNTAX.into()),
             }
         }
@@ -224,8 +224,8 @@ impl Query {
     /// Returns the members in the range. An invalid bound is reported before a wrong type.
     fn find(&self, set: Result<&SortedSet, &'static str>, from: &[u8], to: &[u8]) -> Result<Vec<Member>, &'static str> {
         if !self.by_score {
-            let places = span(int(from)?, int(to)?, set?.order.len());
-            return Ok(take(set?.order.iter(), self.reverse, places.start, places.len()));
+            let ranks = span(int(from)?, int(to)?, set?.order.len());
+            return Ok(take(set?.order.iter(), self.reverse, ranks.start, ranks.len()));
         }
         let bound = |word: &[u8], inwards: Score| {
             let (word, step) = word.strip_prefix(b"(").map_or((word, 0), |rest| (rest, inwards));
@@ -233,14 +233,14 @@ impl Query {
                 .map(|value| score(value) + step)
                 .or(Err("ERR min or max is not a float"))
         };
-        let (least, most) = if self.reverse { (to, from) } else { (from, to) };
-        let (least, end) = (bound(least, 1)?, bound(most, -1)? + 1);
-        let [skip, most] = self.limit.map(|number| usize::try_from(number).unwrap_or(usize::MAX));
+        let (min, max) = if self.reverse { (to, from) } else { (from, to) };
+        let (min, end) = (bound(min, 1)?, bound(max, -1)? + 1);
+        let [skip, limit] = self.limit.map(|number| usize::try_from(number).unwrap_or(usize::MAX));
         Ok(take(
-            set?.order.range((least, Text::new())..(end.max(least), Text::new())),
+            set?.order.range((min, Text::new())..(end.max(min), Text::new())),
             self.reverse,
             skip,
-            most,
+            limit,
         ))
     }
 }

@@ -5,14 +5,14 @@ use alloc::string::{String, ToString};
 
 use quorate::resp::Value;
 
-use super::words::*;
-use super::{Answer, Db, Entry, Text};
+use super::convert::*;
+use super::{CommandResult, Db, Entry, Text};
 use crate::redis::ok;
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {
     Ok(Some(match (name, args) {
-        ("get", [key]) => maybe(db.get::<Text>(key)?),
-        ("mget", keys) => array(keys.iter().map(|key| maybe(db.get::<Text>(key).ok().flatten()))),
+        ("get", [key]) => bulk_or_null(db.get::<Text>(key)?),
+        ("mget", keys) => array(keys.iter().map(|key| bulk_or_null(db.get::<Text>(key).ok().flatten()))),
         ("getrange", [key, start, stop]) => {
             let (start, stop) = (int(start)?, int(stop)?);
             let text = db.get::<Text>(key)?.map_or(&[][..], AsRef::as_ref);
@@ -40,7 +40,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
             if name == "mset" { ok() } else { count(is_done) }
         }
         ("getdel" | "getex", [key, options @ ..]) => {
-            let value = maybe(db.get::<Text>(key)?);
+            let value = bulk_or_null(db.get::<Text>(key)?);
             match options {
                 _ if value == Value::Null => {}
                 _ if name == "getdel" => drop(db.remove(key)),
@@ -69,13 +69,13 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
     }))
 }
 
-fn increment(db: &mut Db<'_>, key: &[u8], by: i64) -> Answer {
+fn increment(db: &mut Db<'_>, key: &[u8], by: i64) -> CommandResult {
     let sum = add(db.get::<Text>(key)?.map_or(Ok(0), |text| int(text))?, by)?;
     *db.change::<Text>(key)? = sum.to_string().into();
     Ok(Value::Integer(sum))
 }
 
-fn set(db: &mut Db<'_>, name: &str, key: &[u8], value: &[u8], mut options: &[&[u8]]) -> Answer {
+fn set(db: &mut Db<'_>, name: &str, key: &[u8], value: &[u8], mut options: &[&[u8]]) -> CommandResult {
     let (mut must_exist, mut gets, mut keeps, mut expiry) = (None, false, false, None);
     while let Some(word) = options.split_off_first() {
         match &word.to_ascii_lowercase()[..] {
@@ -88,7 +88,11 @@ fn set(db: &mut Db<'_>, name: &str, key: &[u8], value: &[u8], mut options: &[&[u
         }
     }
     let expires_ms = expiry.map(|(unit, time)| deadline(db, name, unit, time)).transpose()?;
-    let before = if gets { maybe(db.get::<Text>(key)?) } else { Value::Null };
+    let before = if gets {
+        bulk_or_null(db.get::<Text>(key)?)
+    } else {
+        Value::Null
+    };
     if must_exist.is_some_and(|must| must != db.entry(key).is_some()) {
         return Ok(before);
     }

@@ -10,10 +10,10 @@ use crate::redis::{error, ok};
 impl Redis {
     /// Applies all options or none. `key-load-delay` and `stream-transactions` outlast a restart; the others do not.
     pub(super) fn set(&mut self, options: &[&str], clock: u64) -> Value {
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return error("ERR down");
         };
-        let mut config = life.server.config().clone();
+        let mut config = process.server.config().clone();
         let (mut key_load_delay, mut wraps_writes) = (self.key_load_delay, self.wraps_writes);
         for pair in options.chunks(2) {
             let [name, value] = pair else {
@@ -32,7 +32,7 @@ impl Redis {
                 _ => return error("ERR Unknown option or number of arguments for CONFIG SET"),
             }
         }
-        if let Err(refused) = life.server.configure(config, clock) {
+        if let Err(refused) = process.server.configure(config, clock) {
             return error(&format!("ERR CONFIG SET failed: {refused}"));
         }
         (self.key_load_delay, self.wraps_writes) = (key_load_delay, wraps_writes);

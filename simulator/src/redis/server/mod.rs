@@ -1,7 +1,7 @@
 //! A simulated `redis-server`. Replication comes from [`quorate::replication::Server`]; this module adds the rest.
 
 mod config_set;
-mod greeting;
+mod guest_commands;
 mod pubsub;
 mod session;
 
@@ -45,8 +45,8 @@ impl Peer {
     /// Returns whether a command would be propagated to replicas.
     fn may_replicate(&self, argv: &[Bytes]) -> bool {
         let is = |argv: &[Bytes], word: &[u8]| argv.first().is_some_and(|name| name.eq_ignore_ascii_case(word));
-        let spreads = |argv: &[Bytes]| is_write(argv) || is(argv, b"PUBLISH");
-        spreads(argv) || (is(argv, b"EXEC") && self.queued.iter().flatten().any(|argv| spreads(argv)))
+        let propagates = |argv: &[Bytes]| is_write(argv) || is(argv, b"PUBLISH");
+        propagates(argv) || (is(argv, b"EXEC") && self.queued.iter().flatten().any(|argv| propagates(argv)))
     }
 }
 
@@ -60,7 +60,7 @@ struct Link {
 
 /// The state of a running server, which a crash discards.
 #[derive(Clone, Debug)]
-struct Life {
+struct Process {
     server: Server,
     run_id: String,
     peers: BTreeMap<u64, Peer>,
@@ -68,7 +68,7 @@ struct Life {
     guests: BTreeMap<u64, session::Session>,
     link: Option<Link>,
     /// The snapshot that is sent to replicas.
-    frozen: Shared,
+    snapshot: Shared,
     /// The bytes of an incoming snapshot received so far.
     loading: Vec<u8>,
     /// When a slow load of that snapshot ends.
@@ -80,10 +80,10 @@ struct Life {
     /// The end of the current `CLIENT PAUSE`.
     paused_until: Time,
     /// Whether any command is held back by a pause.
-    holds: bool,
+    has_held_commands: bool,
 }
 
-impl Life {
+impl Process {
     fn is_paused(&self, now: Time) -> bool {
         now < self.paused_until || self.server.is_failing_over()
     }
@@ -91,9 +91,9 @@ impl Life {
 
 /// A disk write in progress.
 #[derive(Clone, Debug)]
-enum Writing {
+enum DiskWrite {
     /// A snapshot for replicas.
-    Frozen,
+    ForReplicas,
     /// A snapshot that survives a crash.
     Saved(Shared, Stored),
     /// The auxiliary file.
@@ -126,7 +126,7 @@ pub(crate) struct Settings {
 pub(crate) struct Redis {
     pub(crate) id: u64,
     settings: Settings,
-    life: Option<Life>,
+    process: Option<Process>,
     /// The dataset. While the server is down, the dataset that it had when it stopped.
     data: Shared,
     saved: Option<(Shared, Stored)>,
@@ -139,13 +139,13 @@ pub(crate) struct Redis {
     pub(crate) in_cluster: bool,
     /// `replicaof` in the configuration file.
     follows: Option<u64>,
-    writing: VecDeque<Writing>,
-    lives: u64,
+    writing: VecDeque<DiskWrite>,
+    starts: u64,
     /// The offset of its clock from the world's, in milliseconds.
     pub(crate) ahead_ms: i64,
     numbers: Numbers,
     /// The history last reported to the invariant checkers.
-    told: Option<History>,
+    reported: Option<History>,
     /// `key-load-delay`: how long each key of a primary's snapshot takes to load.
     key_load_delay: Time,
     /// `stream-transactions`: whether each write reaches replicas between `MULTI` and `EXEC`.
@@ -161,7 +161,7 @@ impl Redis {
         let saved = founding.map(|id| (Shared::default(), Stored { id, offset: 0 }));
         Self {
             id,
-            life: None,
+            process: None,
             data: Shared::default(),
             saved,
             file: settings.file.clone(),
@@ -170,13 +170,13 @@ impl Redis {
             in_cluster: false,
             follows: settings.follows,
             writing: VecDeque::new(),
-            lives: 0,
+            starts: 0,
             // Stagger the clocks, so that they do not all reach the next second together.
             ahead_ms: Random::new(settings.replication.seed, 500 + id)
                 .below(1_000)
                 .cast_signed(),
             numbers: Numbers::of(Address::Node(id)),
-            told: None,
+            reported: None,
             key_load_delay: 0,
             wraps_writes: false,
             refused: 0,
@@ -185,7 +185,7 @@ impl Redis {
     }
 
     pub(crate) fn server(&self) -> Option<&Server> {
-        self.life.as_ref().map(|life| &life.server)
+        self.process.as_ref().map(|process| &process.server)
     }
 
     pub(crate) fn data(&self) -> &Shared {
@@ -198,20 +198,20 @@ impl Redis {
 
     /// Returns the master's node number, if this server is a replica.
     pub(crate) fn follows(&self) -> Option<u64> {
-        match &self.life {
-            Some(life) => life.server.primary().and_then(|primary| node_at(&primary.host)),
+        match &self.process {
+            Some(process) => process.server.primary().and_then(|primary| node_at(&primary.host)),
             None => self.follows,
         }
     }
 
     pub(crate) fn connections(&self) -> usize {
-        self.life.as_ref().map_or(0, |life| life.peers.len())
+        self.process.as_ref().map_or(0, |process| process.peers.len())
     }
 
     // ---- inputs
 
     pub(crate) fn start(&mut self, now: Time, effects: &mut Effects) -> Result<(), Error> {
-        self.lives += 1;
+        self.starts += 1;
         let clock = self.clock_ms(now);
         let primary = self.follows.map(|node| PrimaryAddress {
             host: host(node),
@@ -238,28 +238,28 @@ impl Redis {
             .map_or_else(Shared::default, |(data, _)| data.clone());
         self.keys_changed = true;
         let before = core::mem::replace(&mut self.data, data);
-        effects.redis.push(Fact::Forgot);
+        effects.redis.push(Fact::ReplicasReset);
         if self.saved.is_none() {
-            effects.redis.push(Fact::Gone);
+            effects.redis.push(Fact::DataLost);
         }
-        self.told = None;
-        effects.redis.push(Fact::Replaced(before));
-        self.life = Some(Life {
+        self.reported = None;
+        effects.redis.push(Fact::DataReplaced(before));
+        self.process = Some(Process {
             was_master: server.is_primary(),
             server,
-            run_id: run_id(self.id, self.lives),
+            run_id: run_id(self.id, self.starts),
             peers: BTreeMap::new(),
             guests: BTreeMap::new(),
             link: None,
-            frozen: Shared::default(),
+            snapshot: Shared::default(),
             loading: Vec::new(),
             load_ends: None,
             in_transaction: false,
             saved_at: now,
             paused_until: 0,
-            holds: false,
+            has_held_commands: false,
         });
-        self.settle(now, effects);
+        self.process_outputs(now, effects);
         Ok(())
     }
 
@@ -267,13 +267,13 @@ impl Redis {
         let settings = &self.settings.replication;
         ServerConfig {
             port: SERVER_PORT,
-            seed: Random::new(settings.seed, self.id << 16 | self.lives).next(),
+            seed: Random::new(settings.seed, self.id << 16 | self.starts).next(),
             ..settings.clone()
         }
     }
 
     pub(crate) fn crash(&mut self, random: &mut Random, torn: bool, effects: &mut Effects) {
-        let Some(life) = self.life.take() else {
+        let Some(process) = self.process.take() else {
             return;
         };
         // Each write replaces the previous snapshot or file atomically.
@@ -283,16 +283,16 @@ impl Redis {
             .take(if torn { reached as usize } else { 0 })
         {
             match writing {
-                Writing::Saved(data, stored) => self.saved = Some((data, stored)),
-                Writing::File { text, .. } => self.file = Some(text),
-                Writing::Frozen => {}
+                DiskWrite::Saved(data, stored) => self.saved = Some((data, stored)),
+                DiskWrite::File { text, .. } => self.file = Some(text),
+                DiskWrite::ForReplicas => {}
             }
         }
         // The host closes the connections of the process.
-        for (connection, peer) in &life.peers {
+        for (connection, peer) in &process.peers {
             send(peer.address, *connection, Body::Close, effects);
         }
-        if let Some(link) = life.link {
+        if let Some(link) = process.link {
             send(Address::Node(link.node), link.connection, Body::Close, effects);
         }
         effects.see(|| What::Crashed { node: self.id });
@@ -309,32 +309,32 @@ impl Redis {
             .server()
             .map_or(0, |server| server.next_tick_ms().saturating_sub(clock));
         // Blocking commands time out on a tick, as with Redis's `hz`.
-        let has_guests = self.life.as_ref().is_some_and(|life| !life.guests.is_empty());
+        let has_guests = self.process.as_ref().is_some_and(|process| !process.guests.is_empty());
         wait.clamp(1, if has_guests { 100 } else { 1_000 }) * 1_000
     }
 
     pub(crate) fn tick(&mut self, now: Time, effects: &mut Effects) {
         let clock = self.clock_ms(now);
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
-        life.server.tick(clock);
+        process.server.tick(clock);
         effects.redis.push(Fact::Ticked);
         self.keys_changed |= core::mem::take(&mut self.guests_wrote);
         let every = self.settings.save_every;
-        if every > 0 && now - life.saved_at >= every {
-            life.saved_at = now;
-            let stored = life.server.stored();
+        if every > 0 && now - process.saved_at >= every {
+            process.saved_at = now;
+            let stored = process.server.stored();
             let old = self.saved.as_ref();
             if old.is_none_or(|(data, old)| *old != stored || !Arc::ptr_eq(data, &self.data)) {
-                self.writing.push_back(Writing::Saved(self.data.clone(), stored));
+                self.writing.push_back(DiskWrite::Saved(self.data.clone(), stored));
                 effects.writes += 1;
             }
         }
-        if life.load_ends.take_if(|ends| *ends <= now).is_some() {
+        if process.load_ends.take_if(|ends| *ends <= now).is_some() {
             self.load_snapshot(now, effects);
         }
-        self.settle(now, effects);
+        self.process_outputs(now, effects);
     }
 
     /// Completes the oldest disk write. Returns its ticket if it wrote the auxiliary file.
@@ -342,17 +342,17 @@ impl Redis {
         let writing = self.writing.pop_front()?;
         effects.see(|| What::Durable { node: self.id });
         match writing {
-            Writing::Saved(data, stored) => self.saved = Some((data, stored)),
-            Writing::File { ticket, text } => {
+            DiskWrite::Saved(data, stored) => self.saved = Some((data, stored)),
+            DiskWrite::File { ticket, text } => {
                 self.file = Some(text);
                 return Some(ticket);
             }
-            Writing::Frozen => {
+            DiskWrite::ForReplicas => {
                 let clock = self.clock_ms(now);
-                if let Some(life) = &mut self.life {
-                    let _ = life.server.snapshot_taken(true, clock);
+                if let Some(process) = &mut self.process {
+                    let _ = process.server.snapshot_taken(true, clock);
                 }
-                self.settle(now, effects);
+                self.process_outputs(now, effects);
             }
         }
         None
@@ -372,7 +372,7 @@ impl Redis {
 
     /// Starts a write of the auxiliary file.
     pub(crate) fn write_file(&mut self, ticket: u64, text: String, effects: &mut Effects) {
-        self.writing.push_back(Writing::File { ticket, text });
+        self.writing.push_back(DiskWrite::File { ticket, text });
         effects.writes += 1;
     }
 
@@ -383,7 +383,7 @@ impl Redis {
 
     /// Returns whether the connection is open and belongs to a client, not a replica.
     pub(crate) fn serves(&self, connection: u64) -> bool {
-        let peer = self.life.as_ref().and_then(|life| life.peers.get(&connection));
+        let peer = self.process.as_ref().and_then(|process| process.peers.get(&connection));
         peer.is_some_and(|peer| peer.requests.is_none())
     }
 
@@ -401,31 +401,31 @@ impl Redis {
         let argv: Vec<Bytes> = [&b"DEL"[..]].into_iter().chain(keys).map(Bytes::from).collect();
         let args: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
         let clock = self.clock_ms(now);
-        if let Some(life) = &mut self.life {
-            life.server.propagate(0, &args, clock);
+        if let Some(process) = &mut self.process {
+            process.server.propagate(0, &args, clock);
         }
         let writes = self.data.writes.iter().filter(|(_, key)| wanted(key.as_bytes()));
         effects
             .redis
             .push(Fact::Dropped(writes.map(|(write, _)| *write).collect()));
         self.keys_changed |= Arc::make_mut(&mut self.data).apply(&argv);
-        self.settle(now, effects);
+        self.process_outputs(now, effects);
     }
 
     pub(crate) fn deliver(&mut self, from: Address, payload: payload::Payload, now: Time, effects: &mut Effects) {
         let (connection, kind) = (payload.connection, payload.kind());
         let clock = self.clock_ms(now);
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
-        let paused = life.is_paused(now) && from != GUESTS;
-        if let (Body::Command(argv), Some(peer)) = (&payload.body, life.peers.get_mut(&connection))
+        let paused = process.is_paused(now) && from != GUESTS;
+        if let (Body::Command(argv), Some(peer)) = (&payload.body, process.peers.get_mut(&connection))
             && (!peer.held.is_empty() || (paused && peer.may_replicate(argv)))
         {
-            life.holds = true;
+            process.has_held_commands = true;
             return peer.held.push_back(payload);
         }
-        let link = life.link.filter(|link| link.connection == connection);
+        let link = process.link.filter(|link| link.connection == connection);
         match payload.body {
             Body::Connect => {
                 let peer = Peer {
@@ -435,66 +435,66 @@ impl Redis {
                     requests: None,
                     held: VecDeque::new(),
                 };
-                life.peers.insert(connection, peer);
+                process.peers.insert(connection, peer);
                 send(from, connection, Body::Accept, effects);
             }
             Body::Accept => match link {
-                Some(link) => drop(life.server.connected(link.attempt, clock)),
+                Some(link) => drop(process.server.connected(link.attempt, clock)),
                 None => send(from, connection, Body::Close, effects),
             },
             Body::Close => {
                 if let Some(link) = link {
-                    life.link = None;
-                    let _ = life.server.closed(link.attempt, clock);
-                } else if life
+                    process.link = None;
+                    let _ = process.server.closed(link.attempt, clock);
+                } else if process
                     .peers
                     .remove(&connection)
                     .is_some_and(|peer| peer.requests.is_some())
                 {
-                    let _ = life.server.replica_closed(connection, clock);
+                    let _ = process.server.replica_closed(connection, clock);
                 }
             }
             Body::Stream(bytes) => match link {
-                Some(link) => drop(life.server.received(link.attempt, &bytes, clock)),
-                None => self.replica_says(from, connection, &bytes, now, effects),
+                Some(link) => drop(process.server.received(link.attempt, &bytes, clock)),
+                None => self.on_replica_bytes(from, connection, &bytes, now, effects),
             },
-            Body::Command(argv) if from == GUESTS && life.peers.contains_key(&connection) => {
-                life.guests.entry(connection).or_default().inbox.push_back(argv);
+            Body::Command(argv) if from == GUESTS && process.peers.contains_key(&connection) => {
+                process.guests.entry(connection).or_default().inbox.push_back(argv);
             }
-            Body::Command(argv) if life.peers.contains_key(&connection) => {
-                let value = self.answer(connection, &argv, now, effects);
+            Body::Command(argv) if process.peers.contains_key(&connection) => {
+                let value = self.handle_command(connection, &argv, now, effects);
                 send(from, connection, Body::Reply(kind, value), effects);
             }
             Body::Command(_) => send(from, connection, Body::Close, effects),
             Body::Reply(..) | Body::Message(_) | Body::ConnectBus | Body::Bus(..) => {}
         }
-        self.settle(now, effects);
+        self.process_outputs(now, effects);
     }
 
-    fn replica_says(&mut self, from: Address, connection: u64, bytes: &[u8], now: Time, effects: &mut Effects) {
+    fn on_replica_bytes(&mut self, from: Address, connection: u64, bytes: &[u8], now: Time, effects: &mut Effects) {
         let clock = self.clock_ms(now);
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
-        let Some(peer) = life.peers.get_mut(&connection) else {
+        let Some(peer) = process.peers.get_mut(&connection) else {
             send(from, connection, Body::Close, effects);
             return;
         };
         if peer.requests.is_none() {
-            let _ = life.server.accept(connection, &host_of(from), clock);
+            let _ = process.server.accept(connection, &host_of(from), clock);
         }
         let requests = peer.requests.get_or_insert_default();
         requests.feed(bytes);
-        effects.redis.push(Fact::Heard(connection));
+        effects.redis.push(Fact::HeardFromReplica(connection));
         // A replica that loads a snapshot sends empty lines, which the decoder skips.
         if bytes.trim_ascii().is_empty() {
-            let _ = life.server.request(connection, &[], clock);
+            let _ = process.server.request(connection, &[], clock);
         }
         loop {
             match requests.poll() {
                 Ok(Some(request)) => {
                     let args: Vec<&[u8]> = request.args().collect();
-                    if let Err(error) = life.server.request(connection, &args, clock) {
+                    if let Err(error) = process.server.request(connection, &args, clock) {
                         effects.redis.push(Fact::Broken(error.to_string()));
                     }
                 }
@@ -512,16 +512,20 @@ impl Redis {
     /// Executes a command without a connection, as a local operator would.
     pub(crate) fn command(&mut self, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let value = self.execute(0, argv, now, effects);
-        self.settle(now, effects);
+        self.process_outputs(now, effects);
         value
     }
 
-    fn answer(&mut self, connection: u64, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
+    fn handle_command(&mut self, connection: u64, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let is = |word: &str| {
             argv.first()
                 .is_some_and(|name| name.eq_ignore_ascii_case(word.as_bytes()))
         };
-        let Some(peer) = self.life.as_mut().and_then(|life| life.peers.get_mut(&connection)) else {
+        let Some(peer) = self
+            .process
+            .as_mut()
+            .and_then(|process| process.peers.get_mut(&connection))
+        else {
             return error("ERR no such connection");
         };
         if is("MULTI") {
@@ -547,22 +551,22 @@ impl Redis {
 
     fn execute(&mut self, connection: u64, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let clock = self.clock_ms(now);
-        if self.life.as_ref().is_some_and(|life| life.load_ends.is_some()) && !runs_while_loading(argv) {
+        if self.process.as_ref().is_some_and(|process| process.load_ends.is_some()) && !runs_while_loading(argv) {
             return error("LOADING Redis is loading the dataset in memory");
         }
         if let [name, channel, message] = argv
             && name.eq_ignore_ascii_case(b"PUBLISH")
         {
             // A replica does not propagate a `PUBLISH`; it only delivers it to its own subscribers.
-            if let Some(life) = self.life.as_mut().filter(|life| life.server.is_primary()) {
-                life.server.propagate(0, &[name, channel, message], clock);
+            if let Some(process) = self.process.as_mut().filter(|process| process.server.is_primary()) {
+                process.server.propagate(0, &[name, channel, message], clock);
             }
             return Value::Integer(self.publish(channel, message, effects));
         }
-        if let ([name, ..], Some(life)) = (argv, &self.life)
+        if let ([name, ..], Some(process)) = (argv, &self.process)
             && name.eq_ignore_ascii_case(b"PING")
         {
-            return match life.server.check(Access::Read) {
+            return match process.server.check(Access::Read) {
                 Err(refusal) => error(refusal.reply()),
                 Ok(()) => Value::SimpleString("PONG".into()),
             };
@@ -573,68 +577,71 @@ impl Redis {
         if is_write(argv) {
             return self.write(argv, now, effects);
         }
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return error("ERR down");
         };
         match (name.as_str(), rest.as_slice()) {
             ("INFO", _) => bulk(&self.info()),
             ("ROLE", _) => self.role(),
-            ("GET", [key]) => match life.server.check(Access::Read) {
+            ("GET", [key]) => match process.server.check(Access::Read) {
                 Err(refusal) => error(refusal.reply()),
                 Ok(()) => bulk(self.data.get(key)),
             },
-            ("MGET", keys) => match life.server.check(Access::Read) {
+            ("MGET", keys) => match process.server.check(Access::Read) {
                 Err(refusal) => error(refusal.reply()),
                 Ok(()) => Value::Array(keys.iter().map(|key| bulk(self.data.get(key))).collect()),
             },
             ("SUBSCRIBE", [channel]) => {
-                if let Some(peer) = life.peers.get_mut(&connection) {
+                if let Some(peer) = process.peers.get_mut(&connection) {
                     peer.subscribed = true;
                 }
                 Value::Array(Vec::from([bulk("subscribe"), bulk(channel), Value::Integer(1)]).into())
             }
             ("FAILOVER", _) => {
                 let args: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
-                let begun = life.server.failover(&args, clock);
+                let begun = process.server.failover(&args, clock);
                 begun.map_or_else(|refused| error(&format!("ERR {refused}")), |()| ok())
             }
-            ("SLAVEOF" | "REPLICAOF", _) if life.server.is_failing_over() => {
+            ("SLAVEOF" | "REPLICAOF", _) if process.server.is_failing_over() => {
                 error("ERR REPLICAOF not allowed while failing over.")
             }
             ("SLAVEOF" | "REPLICAOF", [host, port]) => {
                 let changed = if host.eq_ignore_ascii_case("no") && port.eq_ignore_ascii_case("one") {
-                    life.server.promote(clock)
+                    process.server.promote(clock)
                 } else {
                     match port.parse() {
-                        Ok(port) => life.server.replicate_from(host, port, clock),
+                        Ok(port) => process.server.replicate_from(host, port, clock),
                         Err(_) => return error("ERR Invalid master port"),
                     }
                 };
                 if changed {
-                    effects.redis.push(Fact::Forgot);
+                    effects.redis.push(Fact::ReplicasReset);
                 }
                 ok()
             }
-            ("CONFIG", [what, options @ ..]) if what.eq_ignore_ascii_case("set") => self.set(options, clock),
-            ("CONFIG", [what]) if what.eq_ignore_ascii_case("rewrite") => {
+            ("CONFIG", [subcommand, options @ ..]) if subcommand.eq_ignore_ascii_case("set") => {
+                self.set(options, clock)
+            }
+            ("CONFIG", [subcommand]) if subcommand.eq_ignore_ascii_case("rewrite") => {
                 self.follows = self.follows();
                 ok()
             }
-            ("CLIENT", [what, kind, class, ..])
-                if what.eq_ignore_ascii_case("kill") && kind.eq_ignore_ascii_case("type") =>
+            ("CLIENT", [subcommand, kind, class, ..])
+                if subcommand.eq_ignore_ascii_case("kill") && kind.eq_ignore_ascii_case("type") =>
             {
                 let subscribers = class.eq_ignore_ascii_case("pubsub");
                 Value::Integer(self.kill(connection, subscribers, effects))
             }
-            ("CLIENT", [what, span, ..]) if what.eq_ignore_ascii_case("pause") => match span.parse::<u32>() {
+            ("CLIENT", [subcommand, span, ..]) if subcommand.eq_ignore_ascii_case("pause") => match span.parse::<u32>()
+            {
                 Ok(span_ms) => {
-                    life.paused_until = life.paused_until.max(now + Time::from(span_ms) * 1_000);
+                    process.paused_until = process.paused_until.max(now + Time::from(span_ms) * 1_000);
                     ok()
                 }
                 Err(_) => error("ERR timeout is not an integer or out of range"),
             },
-            ("CLIENT", [what]) if what.eq_ignore_ascii_case("unpause") => {
-                life.paused_until = 0;
+            ("CLIENT", [subcommand]) if subcommand.eq_ignore_ascii_case("unpause") => {
+                process.paused_until = 0;
                 ok()
             }
             ("CLIENT", _) => ok(),
@@ -646,28 +653,28 @@ impl Redis {
     /// Executes a write of a simulated client.
     fn write(&mut self, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let clock = self.clock_ms(now);
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return error("ERR down");
         };
         let args: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
-        let is_wrapped = self.wraps_writes && life.server.check(Access::Write).is_ok();
+        let is_wrapped = self.wraps_writes && process.server.check(Access::Write).is_ok();
         if is_wrapped {
-            life.server.propagate(0, &[b"MULTI"], clock);
+            process.server.propagate(0, &[b"MULTI"], clock);
         }
-        let mut written = life.server.write(0, &args, clock);
+        let mut written = process.server.write(0, &args, clock);
         if is_wrapped {
-            written = written.and(Ok(life.server.propagate(0, &[b"EXEC"], clock)));
+            written = written.and(Ok(process.server.propagate(0, &[b"EXEC"], clock)));
         }
         #[cfg(feature = "broken-rules")]
         if written == Err(ReplicationError::Refused(Refusal::NoReplicas)) && self.settings.ignores_lag {
-            written = Ok(life.server.propagate(0, &args, clock));
+            written = Ok(process.server.propagate(0, &args, clock));
         }
         match written {
             Ok(offset) => {
-                let id = life.server.history().id;
+                let id = process.server.history().id;
                 self.keys_changed |= Arc::make_mut(&mut self.data).apply(argv);
                 // A master without a backlog does not advance its offset, so the ledger cannot track its writes.
-                let counted = life.server.backlog().is_some();
+                let counted = process.server.backlog().is_some();
                 let names = argv
                     .get(3)
                     .filter(|_| counted)
@@ -686,20 +693,20 @@ impl Redis {
     }
 
     fn info(&self) -> String {
-        let Some(life) = &self.life else {
+        let Some(process) = &self.process else {
             return String::new();
         };
         format!(
             "# Server\r\nredis_version:7.0.15\r\nrun_id:{}\r\ntcp_port:{SERVER_PORT}\r\n# Replication\r\n{}",
-            life.run_id,
-            life.server.info()
+            process.run_id,
+            process.server.info()
         )
     }
 
     fn role(&self) -> Value {
         let mut decoder = Decoder::default();
-        if let Some(life) = &self.life {
-            decoder.feed(&life.server.role().encode());
+        if let Some(process) = &self.process {
+            decoder.feed(&process.server.role().encode());
         }
         match decoder.poll() {
             Ok(Some(view)) => view.to_value(),
@@ -709,11 +716,11 @@ impl Redis {
 
     /// Executes `CLIENT KILL TYPE`, which spares the caller. Replicas are a separate type.
     fn kill(&mut self, connection: u64, subscribers: bool, effects: &mut Effects) -> i64 {
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return 0;
         };
         let mut killed = 0;
-        life.peers.retain(|other, peer| {
+        process.peers.retain(|other, peer| {
             if *other == connection || peer.requests.is_some() || peer.subscribed != subscribers {
                 return true;
             }
@@ -727,28 +734,28 @@ impl Redis {
     /// Delivers a message to subscribers and returns their number. Subscribers other than guests are sentinels, which
     /// use only the hello channel.
     pub(crate) fn publish(&self, channel: &[u8], message: &[u8], effects: &mut Effects) -> i64 {
-        let Some(life) = &self.life else {
+        let Some(process) = &self.process else {
             return 0;
         };
-        let guests = life.guests.iter();
-        let mut told = guests
-            .map(|(connection, guest)| guest.hear(*connection, channel, message, effects))
+        let guests = process.guests.iter();
+        let mut receivers = guests
+            .map(|(connection, guest)| guest.deliver_message(*connection, channel, message, effects))
             .sum();
         if channel != b"__sentinel__:hello" {
-            return told;
+            return receivers;
         }
         let parts = [b"message", channel, message].map(|part| Value::BulkString(part.into()));
         let message = Arc::new(Value::Array(Vec::from(parts).into()));
-        for (connection, peer) in life.peers.iter().filter(|(_, peer)| peer.subscribed) {
+        for (connection, peer) in process.peers.iter().filter(|(_, peer)| peer.subscribed) {
             send(peer.address, *connection, Body::Message(message.clone()), effects);
-            told += 1;
+            receivers += 1;
         }
-        told
+        receivers
     }
 
     // ---- outputs
 
-    fn settle(&mut self, now: Time, effects: &mut Effects) {
+    fn process_outputs(&mut self, now: Time, effects: &mut Effects) {
         self.replicate(now, effects);
         self.release(now, effects);
         if !self.in_cluster {
@@ -758,28 +765,32 @@ impl Redis {
 
     /// Processes the outputs of replication, and reports the resulting history.
     fn replicate(&mut self, now: Time, effects: &mut Effects) {
-        while let Some(output) = self.life.as_mut().and_then(|life| life.server.poll()) {
-            self.carry_out(output, now, effects);
+        while let Some(output) = self.process.as_mut().and_then(|process| process.server.poll()) {
+            self.handle_output(output, now, effects);
         }
-        if self.life.as_ref().is_some_and(|life| life.in_transaction) {
+        if self.process.as_ref().is_some_and(|process| process.in_transaction) {
             let text = format!("the offset of node {} is inside a transaction", self.id);
             effects.redis.push(Fact::Broken(text));
         }
-        self.see_role(effects);
+        self.emit_role(effects);
         let history = self.server().map(|server| *server.history());
-        if history != self.told {
-            self.told = history;
-            effects.redis.extend(history.map(Fact::At));
+        if history != self.reported {
+            self.reported = history;
+            effects.redis.extend(history.map(Fact::Position));
         }
     }
 
     /// Delivers the commands that were held back, once the pause has ended.
     fn release(&mut self, now: Time, effects: &mut Effects) {
-        let Some(life) = self.life.as_mut().filter(|life| life.holds && !life.is_paused(now)) else {
+        let Some(process) = self
+            .process
+            .as_mut()
+            .filter(|process| process.has_held_commands && !process.is_paused(now))
+        else {
             return;
         };
-        life.holds = false;
-        let held = life
+        process.has_held_commands = false;
+        let held = process
             .peers
             .values_mut()
             .map(|peer| (peer.address, core::mem::take(&mut peer.held)));
@@ -790,13 +801,13 @@ impl Redis {
         }
     }
 
-    fn see_role(&mut self, effects: &mut Effects) {
-        let Some(life) = &mut self.life else {
+    fn emit_role(&mut self, effects: &mut Effects) {
+        let Some(process) = &mut self.process else {
             return;
         };
-        let master = life.server.is_primary();
-        if master != life.was_master || self.told.is_none() {
-            life.was_master = master;
+        let master = process.server.is_primary();
+        if master != process.was_master || self.reported.is_none() {
+            process.was_master = master;
             let node = self.id;
             effects.see(|| What::Role {
                 node,
@@ -807,67 +818,67 @@ impl Redis {
         }
     }
 
-    fn carry_out(&mut self, output: Output, now: Time, effects: &mut Effects) {
+    fn handle_output(&mut self, output: Output, now: Time, effects: &mut Effects) {
         let clock = self.clock_ms(now);
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
         match output {
             Output::Send { replica, bytes } => {
-                if let Some(peer) = life.peers.get(&replica) {
+                if let Some(peer) = process.peers.get(&replica) {
                     send(peer.address, replica, Body::Stream(bytes), effects);
                 }
             }
             Output::Close { replica } => {
-                if let Some(peer) = life.peers.remove(&replica) {
+                if let Some(peer) = process.peers.remove(&replica) {
                     send(peer.address, replica, Body::Close, effects);
                 }
             }
             Output::TakeSnapshot { .. } => {
-                life.frozen = self.data.clone();
-                self.writing.push_back(Writing::Frozen);
+                process.snapshot = self.data.clone();
+                self.writing.push_back(DiskWrite::ForReplicas);
                 effects.writes += 1;
             }
             Output::SendSnapshot { replica, framing } => {
-                let data = life.frozen.encode();
+                let data = process.snapshot.encode();
                 let bytes = [&framing.head(data.len() as u64)[..], &data, framing.tail()].concat();
-                if let Some(peer) = life.peers.get(&replica) {
+                if let Some(peer) = process.peers.get(&replica) {
                     send(peer.address, replica, Body::Stream(bytes), effects);
                 }
-                let _ = life.server.snapshot_sent(replica, true, clock);
+                let _ = process.server.snapshot_sent(replica, true, clock);
                 // A replica that goes online counts as heard from (`replicaPutOnline`).
-                effects.redis.push(Fact::Heard(replica));
+                effects.redis.push(Fact::HeardFromReplica(replica));
             }
             Output::Connect { attempt, host, .. } => match node_at(&host) {
                 Some(node) => {
                     let connection = self.numbers.next();
-                    life.link = Some(Link {
+                    process.link = Some(Link {
                         attempt,
                         connection,
                         node,
                     });
                     send(Address::Node(node), connection, Body::Connect, effects);
                 }
-                None => drop(life.server.closed(attempt, clock)),
+                None => drop(process.server.closed(attempt, clock)),
             },
             Output::Disconnect { attempt } => {
-                if let Some(link) = life.link.take_if(|link| link.attempt == attempt) {
+                if let Some(link) = process.link.take_if(|link| link.attempt == attempt) {
                     send(Address::Node(link.node), link.connection, Body::Close, effects);
                 }
             }
             Output::SendToPrimary { attempt, bytes } => {
-                if let Some(link) = life.link.filter(|link| link.attempt == attempt) {
+                if let Some(link) = process.link.filter(|link| link.attempt == attempt) {
                     send(Address::Node(link.node), link.connection, Body::Stream(bytes), effects);
                 }
             }
             Output::SnapshotBegins { .. } | Output::SnapshotAborted => {
-                life.loading.clear();
-                life.load_ends = None;
+                process.loading.clear();
+                process.load_ends = None;
             }
-            Output::SnapshotBytes(bytes) => life.loading.extend(bytes),
+            Output::SnapshotBytes(bytes) => process.loading.extend(bytes),
             Output::LoadSnapshot if self.key_load_delay > 0 => {
-                let keys = Data::decode(&life.loading).keys().count() as u64;
-                life.load_ends = Some(now.saturating_add(self.key_load_delay.saturating_mul(keys)));
+                let keys = Data::decode(&process.loading).keys().count() as u64;
+                process.load_ends = Some(now.saturating_add(self.key_load_delay.saturating_mul(keys)));
             }
             Output::LoadSnapshot => self.load_snapshot(now, effects),
             Output::Apply { args, .. } => {
@@ -875,19 +886,19 @@ impl Redis {
                     args.first()
                         .is_some_and(|name| name.eq_ignore_ascii_case(word.as_bytes()))
                 };
-                life.in_transaction = is("MULTI") || (life.in_transaction && !is("EXEC"));
+                process.in_transaction = is("MULTI") || (process.in_transaction && !is("EXEC"));
                 if let [_, channel, message] = &args[..]
                     && is("PUBLISH")
                 {
                     self.publish(channel, message, effects);
                 } else if args.first().is_some_and(|name| name[..] == *GUEST_WRITE) {
                     self.guests_wrote = true;
-                    Arc::make_mut(&mut self.data).repeat(&args[1..]);
+                    Arc::make_mut(&mut self.data).replay(&args[1..]);
                 } else if ["SET", "APPEND", "DEL", "RESTORE-ASKING"].into_iter().any(is) {
                     self.keys_changed |= Arc::make_mut(&mut self.data).apply(&args);
                 }
             }
-            Output::HistoryChanged { history, cause } => effects.redis.push(Fact::Changed(history, cause)),
+            Output::HistoryChanged { history, cause } => effects.redis.push(Fact::HistoryChanged(history, cause)),
             _ => {}
         }
     }
@@ -895,40 +906,40 @@ impl Redis {
     /// Replaces the dataset with the received snapshot.
     fn load_snapshot(&mut self, now: Time, effects: &mut Effects) {
         let clock = self.clock_ms(now);
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
         #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
-        let mut data = Data::decode(&core::mem::take(&mut life.loading));
+        let mut data = Data::decode(&core::mem::take(&mut process.loading));
         #[cfg(feature = "broken-rules")]
         if self.settings.keeps_data {
             data.writes.extend(self.data.writes.clone());
         }
         self.keys_changed = true;
         let before = core::mem::replace(&mut self.data, Arc::new(data));
-        effects.redis.push(Fact::Replaced(before));
-        let _ = life.server.snapshot_loaded(true, clock);
+        effects.redis.push(Fact::DataReplaced(before));
+        let _ = process.server.snapshot_loaded(true, clock);
         if self.saved.is_some() {
             // The received snapshot becomes the file that the next start loads.
-            self.saved = Some((self.data.clone(), life.server.stored()));
+            self.saved = Some((self.data.clone(), process.server.stored()));
         }
     }
 
     /// Appends the server's state as text, for the state hash.
     pub(crate) fn describe(&self, into: &mut String) {
-        let _ = match &self.life {
+        let _ = match &self.process {
             None => writeln!(into, "server {} down", self.id),
-            Some(life) => writeln!(
+            Some(process) => writeln!(
                 into,
                 "server {} {} {} {} link {} good {} replicas {} peers {}",
                 self.id,
-                role_name(life.server.is_primary()),
-                life.server.history().id,
-                life.server.history().offset,
-                life.server.link_state().as_str(),
-                life.server.good_replicas(),
-                life.server.replicas().count(),
-                life.peers.len(),
+                role_name(process.server.is_primary()),
+                process.server.history().id,
+                process.server.history().offset,
+                process.server.link_state().as_str(),
+                process.server.good_replicas(),
+                process.server.replicas().count(),
+                process.peers.len(),
             ),
         };
         let _ = writeln!(

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use quorate::resp::Value;
 use quorate::text::glob;
 
-use super::session::{Session, Turn};
+use super::session::{CommandContext, Session};
 use crate::network::GUESTS;
 use crate::payload::Effects;
 use crate::redis::keyspace::count;
@@ -15,14 +15,20 @@ use crate::redis::{bulk, send};
 
 impl Session {
     /// Sends a message for each matching subscription. Returns the number sent.
-    pub(super) fn hear(&self, connection: u64, channel: &[u8], message: &[u8], effects: &mut Effects) -> i64 {
+    pub(super) fn deliver_message(
+        &self,
+        connection: u64,
+        channel: &[u8],
+        message: &[u8],
+        effects: &mut Effects,
+    ) -> i64 {
         let [channels, patterns] = &self.subscribed;
         let direct = channels.get(channel).map(|_| Vec::from([b"message", channel, message]));
-        let fitting = patterns.iter().filter(|pattern| glob(pattern, channel));
+        let matching = patterns.iter().filter(|pattern| glob(pattern, channel));
         let mut sent = 0;
         for parts in direct
             .into_iter()
-            .chain(fitting.map(|pattern| [b"pmessage", &pattern[..], channel, message].into()))
+            .chain(matching.map(|pattern| [b"pmessage", &pattern[..], channel, message].into()))
         {
             let push = Value::Push(parts.into_iter().map(Value::bulk).collect());
             send(GUESTS, connection, Body::Message(Arc::new(push)), effects);
@@ -32,25 +38,27 @@ impl Session {
     }
 
     fn subscriptions(&self) -> usize {
-        self.subscribed.iter().map(|some| some.len()).sum()
+        self.subscribed.iter().map(|set| set.len()).sum()
     }
 }
 
-impl Turn<'_, '_> {
-    pub(super) fn only_listens(&self) -> bool {
+impl CommandContext<'_, '_> {
+    pub(super) fn is_subscriber_only(&self) -> bool {
         !self.session.resp3 && self.session.subscriptions() > 0
     }
 
     pub(super) fn publish(&mut self, channel: &[u8], message: &[u8]) -> Value {
         let clock = self.redis.clock_ms(self.now);
-        match (&mut self.gate, &mut self.redis.life) {
+        match (&mut self.gate, &mut self.redis.process) {
             (Some(gate), _) => gate.node.publish(channel, message, false, clock),
-            (_, Some(life)) if life.server.is_primary() => {
-                _ = life.server.propagate(0, &[b"PUBLISH", channel, message], clock);
+            (_, Some(process)) if process.server.is_primary() => {
+                _ = process.server.propagate(0, &[b"PUBLISH", channel, message], clock);
             }
             _ => {}
         }
-        let own = self.session.hear(self.connection, channel, message, self.effects);
+        let own = self
+            .session
+            .deliver_message(self.connection, channel, message, self.effects);
         Value::Integer(own + self.redis.publish(channel, message, self.effects))
     }
 

@@ -16,8 +16,8 @@ use super::Redis;
 use crate::network::GUESTS;
 use crate::payload::Effects;
 use crate::redis::data::{GUEST_WRITE, Stamp};
-use crate::redis::gate::{Gate, judge, writes};
-use crate::redis::keyspace::{Answer, array, float, int, wrong_arity};
+use crate::redis::gate::{Gate, check_routing, writes};
+use crate::redis::keyspace::{CommandResult, array, float, int, wrong_arity};
 use crate::redis::payload::{Body, kind_of};
 use crate::redis::{Fact, Write, error, guest_write, ok, send, text};
 use crate::time::Time;
@@ -46,7 +46,7 @@ pub(super) struct Session {
 }
 
 /// The context of a running command. Its session is removed from the server meanwhile.
-pub(super) struct Turn<'a, 'b> {
+pub(super) struct CommandContext<'a, 'b> {
     pub(super) redis: &'a mut Redis,
     pub(super) gate: Option<&'a mut Gate<'b>>,
     pub(super) session: Session,
@@ -62,10 +62,12 @@ impl Redis {
     /// Executes all guest commands that are not blocked. Returns whether it executed any.
     pub(crate) fn serve_guests(&mut self, mut gate: Option<Gate<'_>>, now: Time, effects: &mut Effects) -> bool {
         let mut any = false;
-        while let Some(life) = self.life.as_mut().filter(|life| !life.guests.is_empty()) {
-            life.guests.retain(|connection, _| life.peers.contains_key(connection));
+        while let Some(process) = self.process.as_mut().filter(|process| !process.guests.is_empty()) {
+            process
+                .guests
+                .retain(|connection, _| process.peers.contains_key(connection));
             // The longest-blocked connection goes first.
-            let asking = life.guests.iter().filter(|(_, session)| !session.inbox.is_empty());
+            let asking = process.guests.iter().filter(|(_, session)| !session.inbox.is_empty());
             let asking: BTreeSet<_> = asking
                 .map(|(connection, session)| (session.blocked.unwrap_or(Time::MAX), *connection))
                 .collect();
@@ -88,9 +90,9 @@ impl Redis {
         now: Time,
         effects: &mut Effects,
     ) -> Option<()> {
-        let mut session = self.life.as_mut()?.guests.remove(&connection)?;
+        let mut session = self.process.as_mut()?.guests.remove(&connection)?;
         let argv = session.inbox.pop_front()?;
-        let mut turn = Turn {
+        let mut context = CommandContext {
             redis: self,
             gate,
             session,
@@ -100,41 +102,41 @@ impl Redis {
             wrote: false,
             quits: false,
         };
-        let reply = turn.process(&argv).unwrap_or_else(|refusal| Some(error(&refusal)));
+        let reply = context.process(&argv).unwrap_or_else(|refusal| Some(error(&refusal)));
         let (
             write,
-            Turn {
+            CommandContext {
                 mut session,
                 wrote,
                 quits,
                 ..
             },
-        ) = (turn.write(), turn);
-        let life = self.life.as_mut()?;
+        ) = (context.write(), context);
+        let process = self.process.as_mut()?;
         let Some(reply) = reply else {
             session.inbox.push_front(argv);
-            life.guests.insert(connection, session);
+            process.guests.insert(connection, session);
             return None;
         };
         if wrote {
-            let (id, offset) = (life.server.history().id, session.offset);
+            let (id, offset) = (process.server.history().id, session.offset);
             effects.redis.push(Fact::GuestWrote(write));
             effects
                 .redis
-                .extend(life.server.backlog().map(|_| Fact::Executed { write, id, offset }));
+                .extend(process.server.backlog().map(|_| Fact::Executed { write, id, offset }));
         }
         (session.answered, session.blocked) = (session.answered + 1, None);
         send(GUESTS, connection, Body::Reply(kind_of(&argv), reply), effects);
-        life.guests.insert(connection, session);
+        process.guests.insert(connection, session);
         if quits {
-            life.peers.remove(&connection);
+            process.peers.remove(&connection);
             send(GUESTS, connection, Body::Close, effects);
         }
         Some(())
     }
 }
 
-impl Turn<'_, '_> {
+impl CommandContext<'_, '_> {
     fn write(&self) -> Write {
         guest_write(self.connection, self.session.answered + 1)
     }
@@ -148,7 +150,11 @@ impl Turn<'_, '_> {
                 false => self.session.queued.iter_mut().for_each(|(_, refused)| *refused = true),
             });
         let is_paused = self.gate.as_ref().is_some_and(|gate| gate.paused)
-            || self.redis.life.as_ref().is_some_and(|life| life.is_paused(self.now));
+            || self
+                .redis
+                .process
+                .as_ref()
+                .is_some_and(|process| process.is_paused(self.now));
         if is_paused
             && info
                 .as_ref()
@@ -156,7 +162,7 @@ impl Turn<'_, '_> {
         {
             return Ok(None);
         }
-        let reply = info.and_then(|info| self.carry_out(info, argv));
+        let reply = info.and_then(|info| self.dispatch(info, argv));
         if reply != Ok(None) && self.session.queued.is_none() {
             self.session.asking = argv[0].eq_ignore_ascii_case(b"asking");
         }
@@ -176,8 +182,8 @@ impl Turn<'_, '_> {
                 text(&argv[0])
             )
         })?;
-        let least = usize::from(info.arity.unsigned_abs());
-        if argv.len() < least || (info.arity > 0 && argv.len() > least) {
+        let min_args = usize::from(info.arity.unsigned_abs());
+        if argv.len() < min_args || (info.arity > 0 && argv.len() > min_args) {
             return Err(wrong_arity(info.name));
         }
         let commands: Vec<&[Bytes]> = match (&self.session.queued, info.name) {
@@ -185,7 +191,7 @@ impl Turn<'_, '_> {
             _ => [argv].into(),
         };
         if let Some(gate) = &self.gate {
-            judge(
+            check_routing(
                 gate.node,
                 self.redis.data(),
                 &commands,
@@ -206,7 +212,7 @@ impl Turn<'_, '_> {
                 "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)".into(),
             ),
             Some((Err(refusal), _)) => Err(refusal.reply().into()),
-            _ if self.only_listens()
+            _ if self.is_subscriber_only()
                 && !info.name.ends_with("subscribe")
                 && !matches!(info.name, "ping" | "quit" | "reset") =>
             {
@@ -219,7 +225,7 @@ impl Turn<'_, '_> {
         }
     }
 
-    fn carry_out(&mut self, info: &CommandInfo, argv: &[Bytes]) -> Result<Option<Value>, String> {
+    fn dispatch(&mut self, info: &CommandInfo, argv: &[Bytes]) -> Result<Option<Value>, String> {
         match (info.name, &mut self.session.queued) {
             ("multi", None) => self.session.queued = Some(Default::default()),
             ("multi", _) => return Err("ERR MULTI calls can not be nested".into()),
@@ -263,7 +269,7 @@ impl Turn<'_, '_> {
             .tables
             .get(database)
             .and_then(|table| table.get(&key[..]));
-        entry.is_some_and(|entry| entry.lives(self.redis.clock_ms(self.now).cast_signed()))
+        entry.is_some_and(|entry| entry.is_live(self.redis.clock_ms(self.now).cast_signed()))
     }
 
     pub(super) fn end_transaction(&mut self) -> (Vec<Vec<Bytes>>, bool) {
@@ -271,7 +277,7 @@ impl Turn<'_, '_> {
         self.session.queued.take().unwrap_or_default()
     }
 
-    fn exec(&mut self) -> Answer {
+    fn exec(&mut self) -> CommandResult {
         let is_touched =
             self.session.is_touched || self.session.watched.iter().any(|(key, was)| self.exists(key) != *was);
         match self.end_transaction() {
@@ -294,47 +300,47 @@ impl Turn<'_, '_> {
     }
 
     fn block(&mut self, argv: &[Bytes]) -> Result<Option<Value>, String> {
-        let is_over =
+        let has_timed_out =
             self.has_waited(float(&argv[argv.len() - 1]).or(Err("ERR timeout is not a float or out of range"))?)?;
         Ok(match self.execute(argv)? {
-            Value::Null | Value::NullArray => is_over.then_some(Value::NullArray),
+            Value::Null | Value::NullArray => has_timed_out.then_some(Value::NullArray),
             reply => Some(reply),
         })
     }
 
     fn wait(&mut self, replicas: i64, timeout_ms: i64) -> Result<Option<Value>, String> {
-        let (is_new, is_over) = (
+        let (is_new, has_timed_out) = (
             self.session.blocked.is_none(),
             self.has_waited(timeout_ms as f64 / 1e3)?,
         );
         let clock = self.redis.clock_ms(self.now);
         let primary = self
             .redis
-            .life
+            .process
             .as_mut()
-            .map(|life| &mut life.server)
+            .map(|process| &mut process.server)
             .filter(|server| server.is_primary());
         let server = primary.ok_or("ERR WAIT cannot be used with replica instances.")?;
         let have = server.count_acknowledged(self.session.offset).cast_signed();
         if is_new && have < replicas {
             server.propagate(0, &[b"REPLCONF", b"GETACK", b"*"], clock);
         }
-        Ok((have >= replicas || is_over).then_some(Value::Integer(have)))
+        Ok((have >= replicas || has_timed_out).then_some(Value::Integer(have)))
     }
 
     /// Executes a keyspace command. Changes are propagated to replicas and abort the transactions that watch the keys.
-    pub(super) fn on_keys(&mut self, database: u8, name: &str, args: &[&[u8]]) -> Answer {
+    pub(super) fn on_keys(&mut self, database: u8, name: &str, args: &[&[u8]]) -> CommandResult {
         let stamp = Stamp {
             write: self.write(),
             database,
             now_ms: self.redis.clock_ms(self.now),
         };
         let (answer, changed) = Arc::make_mut(&mut self.redis.data).run(stamp, self.session.resp3, name, args);
-        if let Some(life) = self.redis.life.as_mut().filter(|_| !changed.is_empty()) {
+        if let Some(process) = self.redis.process.as_mut().filter(|_| !changed.is_empty()) {
             let head = [GUEST_WRITE, &saved::encode(&stamp), name.as_bytes()];
-            self.session.offset = life.server.propagate(0, &[&head, args].concat(), stamp.now_ms);
+            self.session.offset = process.server.propagate(0, &[&head, args].concat(), stamp.now_ms);
             (self.wrote, self.redis.guests_wrote) = (true, true);
-            for session in life.guests.values_mut().chain([&mut self.session]) {
+            for session in process.guests.values_mut().chain([&mut self.session]) {
                 session.is_touched |= session
                     .watched
                     .keys()

@@ -6,7 +6,7 @@ use quorate::revision::client::CallFailure;
 use quorate::revision::{Request, Response};
 
 use super::Client;
-use super::driver::{Asker, Part};
+use super::driver::{Caller, Part};
 #[cfg(feature = "broken-rules")]
 use crate::revision::config::BrokenRevision as Broken;
 
@@ -25,7 +25,7 @@ impl Client {
     }
 
     /// Returns whether the client abandons its session on this reply.
-    pub(super) fn ends_with(&self, part: Part, answer: &Result<Response, CallFailure>) -> bool {
+    pub(super) fn abandons_session(&self, part: Part, answer: &Result<Response, CallFailure>) -> bool {
         #[cfg(feature = "broken-rules")]
         if self.settings.broken.contains(&Broken::EndAtRefusal) {
             return part == Part::Session && matches!(answer, Err(CallFailure::Refused(_)));
@@ -35,9 +35,9 @@ impl Client {
     }
 
     /// Returns the request to send, altered by any broken rules.
-    pub(super) fn distorted(&self, asker: Asker, request: Request) -> Request {
+    pub(super) fn apply_broken_rules(&self, caller: Caller, request: Request) -> Request {
         #[cfg(feature = "broken-rules")]
-        if let (Asker::Part(Part::Queue, _), Request::Txn(mut txn)) = (asker, request.clone()) {
+        if let (Caller::Part(Part::Queue, _), Request::Txn(mut txn)) = (caller, request.clone()) {
             let broken = |rule| self.settings.broken.contains(&rule);
             let deletes = txn.success.iter().any(|op| matches!(op, RequestOp::DeleteRange(_)));
             if deletes && broken(Broken::DeleteBlindly) {
@@ -52,7 +52,7 @@ impl Client {
             }
             return Request::Txn(txn);
         }
-        let _ = asker;
+        let _ = caller;
         request
     }
 }

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use quorate::revision::client::{self, CallFailure, Output};
 use quorate::revision::{Error, ErrorClass, Event, Request, Response, WatchCreateRequest};
 
-use super::{By, Client, REMEMBERED, State};
+use super::{Client, LeaseSource, MAX_RECENT_REVISIONS, State};
 use crate::invariant::Violation;
 use crate::linearizable::History;
 use crate::network::Address;
@@ -21,8 +21,8 @@ use crate::scene::Here;
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The silence after which the driver probes a watch, and the silence after which it abandons the watch.
-pub(super) const QUIET: Time = SECOND;
-pub(super) const DEAD: Time = 3 * SECOND;
+pub(super) const PROBE_AFTER: Time = SECOND;
+pub(super) const WATCH_TIMEOUT: Time = 3 * SECOND;
 
 /// The client machines that a client can have, at most one of each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -52,30 +52,30 @@ pub(super) struct Watch {
 }
 
 /// Returns whether a retry, later or on another member, may succeed. The request may have been executed.
-fn passes(error: &Error) -> bool {
+fn is_transient(error: &Error) -> bool {
     error.class() == ErrorClass::Transient
 }
 
 /// The consumer of a call's reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Asker {
+pub(super) enum Caller {
     Part(Part, u64),
     /// The pending operation of the history.
     Op,
     /// A scripted request, or the lock holder's own write.
-    Order,
+    Direct,
     /// A machine that has been replaced. The reply is discarded.
-    Nobody,
+    Replaced,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct Call {
-    pub(super) asker: Asker,
+    pub(super) caller: Caller,
     pub(super) request: Request,
     pub(super) to: u64,
     pub(super) until: Time,
     /// The number of times that the call was redirected to another member.
-    pub(super) moves: u64,
+    pub(super) redirects: u64,
 }
 
 impl Client {
@@ -88,22 +88,22 @@ impl Client {
         self.parts.insert(part, machine);
         // The new machine reuses the call IDs.
         for call in self.calls.values_mut() {
-            if matches!(call.asker, Asker::Part(asker, _) if asker == part) {
-                call.asker = Asker::Nobody;
+            if matches!(call.caller, Caller::Part(caller, _) if caller == part) {
+                call.caller = Caller::Replaced;
             }
         }
     }
 
-    pub(super) fn call(&mut self, asker: Asker, request: Request, here: Here<'_>, effects: &mut Effects) {
+    pub(super) fn call(&mut self, caller: Caller, request: Request, here: Here<'_>, effects: &mut Effects) {
         let until = here.now + here.config.timeout.max(1);
-        let request = self.distorted(asker, request);
+        let request = self.apply_broken_rules(caller, request);
         self.send(
             Call {
-                asker,
+                caller,
                 request,
                 to: self.target,
                 until,
-                moves: 0,
+                redirects: 0,
             },
             effects,
         );
@@ -112,7 +112,7 @@ impl Client {
     fn send(&mut self, call: Call, effects: &mut Effects) {
         let stream = self.numbers.next();
         send(
-            door(self.proxy, call.to),
+            destination(self.proxy, call.to),
             stream,
             Body::Call(call.request.clone()),
             effects,
@@ -121,7 +121,7 @@ impl Client {
     }
 
     /// Switches to the next member if `node`, which failed, is the current target.
-    fn turn_from(&mut self, node: u64) {
+    fn switch_from(&mut self, node: u64) {
         if self.target == node {
             self.target = node % self.machines + 1;
         }
@@ -143,11 +143,11 @@ impl Client {
             }
             State::Dead => return None,
         }
-        let found = self.take(payload, here, history, effects);
-        found.or(self.go_on(here, history, effects))
+        let found = self.receive(payload, here, history, effects);
+        found.or(self.drive(here, history, effects))
     }
 
-    pub(super) fn take(
+    pub(super) fn receive(
         &mut self,
         payload: Payload,
         here: Here<'_>,
@@ -155,38 +155,38 @@ impl Client {
         effects: &mut Effects,
     ) -> Option<Violation> {
         if let Some(relay) = &mut self.relay {
-            relay.take(payload, here.now / MILLISECOND, effects);
+            relay.receive(payload, here.now / MILLISECOND, effects);
             return None;
         }
         let Payload { stream, body } = payload;
         match body {
             Body::Answer(answer) => {
                 let call = self.calls.remove(&stream)?;
-                if answer.as_ref().is_err_and(passes) {
-                    self.turn_from(call.to);
+                if answer.as_ref().is_err_and(is_transient) {
+                    self.switch_from(call.to);
                 }
                 return self.answered(call, answer.map_err(CallFailure::Refused), here, history, effects);
             }
             Body::Refusal { lead } => {
                 let mut call = self.calls.remove(&stream)?;
-                if lead == 0 || call.moves >= here.config.retries {
-                    self.turn_from(call.to);
+                if lead == 0 || call.redirects >= here.config.retries {
+                    self.switch_from(call.to);
                     return self.refused(call, here, history, effects);
                 }
-                (call.to, call.moves) = (lead, call.moves + 1);
+                (call.to, call.redirects) = (lead, call.redirects + 1);
                 self.target = lead;
                 self.send(call, effects);
             }
-            Body::News(news) => {
+            Body::News(response) => {
                 let part = self.parts.values_mut().find(|part| part.watches(stream))?;
                 if let Some(watch) = &mut part.watch {
                     (watch.heard, watch.asked) = (here.now, false);
                 }
-                part.tell(|inner| inner.watched(&news, here.now / MILLISECOND));
+                part.feed(|inner| inner.watched(&response, here.now / MILLISECOND));
             }
             Body::End => {
                 if let Some(call) = self.calls.remove(&stream) {
-                    self.turn_from(call.to);
+                    self.switch_from(call.to);
                     return self.answered(call, Err(CallFailure::Lost), here, history, effects);
                 }
                 self.watch_lost(stream, here, effects);
@@ -201,10 +201,10 @@ impl Client {
         let Some((name, part)) = part else { return };
         let to = part.watch.take().map_or(0, |watch| watch.to);
         if *name == Part::Tracker {
-            effects.revision.push(Fact::Lost);
+            effects.revision.push(Fact::WatchLost);
         }
-        part.tell(|inner| inner.watch_lost(here.now / MILLISECOND));
-        self.turn_from(to);
+        part.feed(|inner| inner.watch_lost(here.now / MILLISECOND));
+        self.switch_from(to);
     }
 
     /// Handles a call that no member executed. The operation has definitely failed, unless it was attempted before.
@@ -215,8 +215,8 @@ impl Client {
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
-        match call.asker {
-            Asker::Op if self.pending.as_ref().is_some_and(|pending| pending.attempts == 1) => {
+        match call.caller {
+            Caller::Op if self.pending.as_ref().is_some_and(|pending| pending.attempts == 1) => {
                 self.end_op(Fate::Refused, here, history, effects)
             }
             _ => self.answered(call, Err(CallFailure::Lost), here, history, effects),
@@ -231,9 +231,9 @@ impl Client {
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
-        match call.asker {
-            Asker::Part(part, id) => {
-                if self.ends_with(part, &answer) {
+        match call.caller {
+            Caller::Part(part, id) => {
+                if self.abandons_session(part, &answer) {
                     self.session_failed(here, effects);
                 }
                 if let Some(part) = self.parts.get_mut(&part) {
@@ -241,9 +241,9 @@ impl Client {
                 }
                 None
             }
-            Asker::Nobody => None,
-            Asker::Order => {
-                self.order = match answer {
+            Caller::Replaced => None,
+            Caller::Direct => {
+                self.last_result = match answer {
                     Ok(Response::Txn(txn)) if !txn.succeeded => "no".to_string(),
                     Ok(Response::Txn(txn)) => txn.header.revision.to_string(),
                     Ok(_) => "ok".to_string(),
@@ -252,12 +252,12 @@ impl Client {
                 };
                 None
             }
-            Asker::Op => {
+            Caller::Op => {
                 let pending = self.pending.as_mut()?;
                 // Reads are safe to retry.
                 if answer.is_err() && pending.op.is_get() && pending.attempts <= here.config.retries {
                     pending.attempts += 1;
-                    self.call(Asker::Op, call.request, here, effects);
+                    self.call(Caller::Op, call.request, here, effects);
                     return None;
                 }
                 let fate = match answer {
@@ -265,7 +265,7 @@ impl Client {
                         Fate::Done(found.kvs.first().map(|kv| text(&kv.value)).unwrap_or_default())
                     }
                     Ok(_) => Fate::Done(String::new()),
-                    Err(CallFailure::Refused(error)) if !passes(&error) => Fate::Refused,
+                    Err(CallFailure::Refused(error)) if !is_transient(&error) => Fate::Refused,
                     // The request may still be executed.
                     Err(_) => Fate::Unknown,
                 };
@@ -283,33 +283,33 @@ impl Client {
         history: &mut History,
         effects: &mut Effects,
     ) -> (bool, Option<Violation>) {
-        if token != self.token_of_wake || !self.is_awake() {
+        if token != self.wake_token || !self.is_awake() {
             return (false, None);
         }
-        (true, self.look_at_clock(here, history, effects))
+        (true, self.run_timers(here, history, effects))
     }
 
-    pub(super) fn look_at_clock(
+    pub(super) fn run_timers(
         &mut self,
         here: Here<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
-        self.wakes = None;
+        self.wake_at = None;
         let mut found = None;
         let due = |at: Option<Time>| at.is_some_and(|at| at <= here.now);
         let late = self.calls.iter().filter(|(_, call)| call.until <= here.now);
         for stream in Vec::from_iter(late.map(|(stream, _)| *stream)) {
             if let Some(call) = self.calls.remove(&stream) {
-                self.turn_from(call.to);
+                self.switch_from(call.to);
                 found = found.or(self.answered(call, Err(CallFailure::Lost), here, history, effects));
             }
         }
         if self.settings.probing {
-            self.look_after_watches(here, effects);
+            self.probe_watches(here, effects);
         }
         for part in self.parts.values_mut() {
-            part.tell(|inner| inner.tick(here.now / MILLISECOND));
+            part.feed(|inner| inner.tick(here.now / MILLISECOND));
         }
         if let Some(relay) = &mut self.relay {
             relay.proxy.tick(here.now / MILLISECOND);
@@ -320,8 +320,8 @@ impl Client {
         if due(self.next_session) {
             self.begin_session(here, effects);
         }
-        if due(self.leaves) {
-            self.leave(effects);
+        if due(self.release_at) {
+            self.release(effects);
         }
         if due(self.next_work) {
             self.work(here, effects);
@@ -330,43 +330,43 @@ impl Client {
             let op = Op::draw(&mut self.random, here.config, self.id, self.serial + 1);
             self.begin_op(op, here, history, effects);
         }
-        found.or(self.go_on(here, history, effects))
+        found.or(self.drive(here, history, effects))
     }
 
     /// Probes silent watches and abandons dead ones. A paused or unreachable member sends nothing, not even a close.
-    fn look_after_watches(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn probe_watches(&mut self, here: Here<'_>, effects: &mut Effects) {
         let mut dead = Vec::new();
         for watch in self.parts.values_mut().filter_map(|part| part.watch.as_mut()) {
-            if here.now >= watch.heard + DEAD {
+            if here.now >= watch.heard + WATCH_TIMEOUT {
                 dead.push(*watch);
-            } else if here.now >= watch.heard + QUIET && !watch.asked {
+            } else if here.now >= watch.heard + PROBE_AFTER && !watch.asked {
                 watch.asked = true;
-                send(door(self.proxy, watch.to), watch.stream, Body::Progress, effects);
+                send(destination(self.proxy, watch.to), watch.stream, Body::Progress, effects);
             }
         }
         for Watch { stream, to, .. } in dead {
-            send(door(self.proxy, to), stream, Body::End, effects);
+            send(destination(self.proxy, to), stream, Body::End, effects);
             self.watch_lost(stream, here, effects);
         }
     }
 
     /// Processes the outputs of the machines and schedules the next wake-up.
-    pub(super) fn go_on(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) -> Option<Violation> {
+    pub(super) fn drive(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) -> Option<Violation> {
         let mut found = None;
         while let Some((part, output)) = self
             .parts
             .iter_mut()
             .find_map(|(name, part)| Some((*name, part.inner.poll()?)))
         {
-            found = found.or(self.carry_out(part, output, here, history, effects));
+            found = found.or(self.handle_output(part, output, here, history, effects));
         }
         let probed = self.parts.values().filter(|_| self.settings.probing);
         let watches = probed.filter_map(|part| part.watch.as_ref());
-        let watches = watches.map(|watch| watch.heard + if watch.asked { DEAD } else { QUIET });
+        let watches = watches.map(|watch| watch.heard + if watch.asked { WATCH_TIMEOUT } else { PROBE_AFTER });
         let ticks = self.parts.values().filter(|part| !part.is_deaf);
         let ticks = ticks.filter_map(|part| part.inner.next_tick_ms());
         let relayed = self.relay.as_mut().and_then(|relay| {
-            relay.go_on(effects);
+            relay.drive(effects);
             relay.proxy.next_tick_ms()
         });
         let ticks = ticks.chain(relayed).map(|at| at.saturating_mul(MILLISECOND));
@@ -376,19 +376,19 @@ impl Client {
             self.next_session,
             self.next_work,
             self.next_id,
-            self.leaves,
+            self.release_at,
         ];
         let due = own.into_iter().flatten().chain(watches).chain(ticks).chain(calls).min();
         let due = due.map(|due| due.max(here.now + 1).max(self.drowsy_until));
-        if due.is_some() && due != self.wakes {
-            self.wakes = due;
-            self.token_of_wake += 1;
-            effects.wake = due.map(|due| (self.token_of_wake, due - here.now));
+        if due.is_some() && due != self.wake_at {
+            self.wake_at = due;
+            self.wake_token += 1;
+            effects.wake = due.map(|due| (self.wake_token, due - here.now));
         }
         found
     }
 
-    fn carry_out(
+    fn handle_output(
         &mut self,
         part: Part,
         output: Output,
@@ -397,8 +397,8 @@ impl Client {
         effects: &mut Effects,
     ) -> Option<Violation> {
         match output {
-            Output::Call(call) => self.call(Asker::Part(part, call.id), call.request, here, effects),
-            output if part == Part::Worker => self.worker_says(&output, effects),
+            Output::Call(call) => self.call(Caller::Part(part, call.id), call.request, here, effects),
+            output if part == Part::Worker => self.on_worker_output(&output, effects),
             Output::Watch(request) => self.watch(part, request, here, effects),
             Output::RequestProgress | Output::EndWatch => {
                 let machine = self.parts.get_mut(&part)?;
@@ -410,12 +410,12 @@ impl Client {
                     }
                     _ => Body::Progress,
                 };
-                send(door(self.proxy, watch.to), watch.stream, body, effects);
+                send(destination(self.proxy, watch.to), watch.stream, body, effects);
             }
-            Output::Started { lease } => self.queue(By::Lease(lease), effects),
-            Output::Held { token, .. } => self.got(token, here, effects),
-            Output::Elected { leader, .. } => self.got(leader.rev, here, effects),
-            Output::Released | Output::Resigned => self.left(here, effects),
+            Output::Started { lease } => self.queue(LeaseSource::Lease(lease), effects),
+            Output::Held { token, .. } => self.on_acquired(token, here, effects),
+            Output::Elected { leader, .. } => self.on_acquired(leader.rev, here, effects),
+            Output::Released | Output::Resigned => self.on_released(here, effects),
             Output::Answered | Output::Conflict => self.append(),
             Output::Committed { .. } => {
                 let written = self.pending.as_ref().map(|pending| pending.written.clone());
@@ -425,19 +425,19 @@ impl Client {
             Output::Ended { .. } => self.lose_session(here, effects),
             Output::Failed(failure) => match part {
                 Part::Session => self.session_failed(here, effects),
-                Part::Queue => self.failed(&failure, here, effects),
+                Part::Queue => self.on_queue_failure(&failure, here, effects),
                 Part::Stm => return self.end_op(Fate::Unknown, here, history, effects),
                 Part::Tracker | Part::Worker => {}
             },
             Output::Relisting { .. } => {
                 self.relists += 1;
-                self.learn("relists", String::new, effects);
+                self.emit("relists", String::new, effects);
             }
             Output::Changed {
                 revision,
                 events,
                 relisted,
-            } => self.tell(revision, events, relisted, effects),
+            } => self.on_changed(revision, events, relisted, effects),
             Output::Progress { revision } => effects.revision.push(Fact::Bookmark { revision }),
             _ => {}
         }
@@ -449,7 +449,7 @@ impl Client {
         if let Some(session) = self.session() {
             let (lease, until) = (session.lease(), session.valid_until_ms().saturating_mul(MILLISECOND));
             if let Some(left) = until.checked_sub(here.now).filter(|left| *left > 0) {
-                effects.revision.push(Fact::GaveUp { lease, left });
+                effects.revision.push(Fact::SessionFailed { lease, left });
             }
         }
         self.lose_session(here, effects);
@@ -467,24 +467,24 @@ impl Client {
             asked: false,
         };
         if let Some(before) = machine.watch.replace(watch) {
-            send(door(self.proxy, before.to), before.stream, Body::End, effects);
+            send(destination(self.proxy, before.to), before.stream, Body::End, effects);
         }
         let hasleader = self.settings.hasleader;
         send(
-            door(self.proxy, to),
+            destination(self.proxy, to),
             stream,
             Body::Watch { request, hasleader },
             effects,
         );
     }
 
-    fn tell(&mut self, revision: i64, events: Vec<Event>, relisted: bool, effects: &mut Effects) {
-        if self.told.len() == REMEMBERED {
-            self.told.remove(0);
+    fn on_changed(&mut self, revision: i64, events: Vec<Event>, relisted: bool, effects: &mut Effects) {
+        if self.recent_revisions.len() == MAX_RECENT_REVISIONS {
+            self.recent_revisions.remove(0);
         }
-        self.told.push(revision);
-        self.learn("watched", || revision.to_string(), effects);
-        let told = Fact::Told {
+        self.recent_revisions.push(revision);
+        self.emit("watched", || revision.to_string(), effects);
+        let fact = Fact::Notified {
             revision,
             events,
             relisted,
@@ -493,21 +493,21 @@ impl Client {
         {
             let broken = |rule| self.settings.broken.contains(&rule);
             if broken(Broken::TellTwice) {
-                effects.revision.push(told.clone());
+                effects.revision.push(fact.clone());
             }
-            if broken(Broken::TellBackwards) && self.told.len().is_multiple_of(8) {
-                self.held_back = Some(told);
+            if broken(Broken::TellBackwards) && self.recent_revisions.len().is_multiple_of(8) {
+                self.held_back = Some(fact);
                 return;
             }
         }
-        effects.revision.push(told);
+        effects.revision.push(fact);
         #[cfg(feature = "broken-rules")]
         effects.revision.extend(self.held_back.take());
     }
 }
 
 /// Returns the destination of a message for `member`: the proxy, if there is one.
-fn door(proxy: Option<u64>, member: u64) -> Address {
+fn destination(proxy: Option<u64>, member: u64) -> Address {
     proxy.map_or(Address::Node(member), Address::Client)
 }
 
@@ -516,9 +516,9 @@ impl Machine {
         self.watch.is_some_and(|watch| watch.stream == stream)
     }
 
-    fn tell(&mut self, tell: impl FnOnce(&mut client::Client)) {
+    fn feed(&mut self, input: impl FnOnce(&mut client::Client)) {
         if !self.is_deaf {
-            tell(&mut self.inner);
+            input(&mut self.inner);
         }
     }
 }

@@ -20,7 +20,7 @@ use quorate::revision::{
     CompactionRequest, Compare, LeaseRevokeRequest, PutRequest, RangeRequest, Request, RequestOp, TxnRequest,
 };
 
-use driver::{Asker, Call, DEAD, Machine, Part};
+use driver::{Call, Caller, Machine, Part, WATCH_TIMEOUT};
 
 use super::action::Change;
 use super::config::RevisionExtras;
@@ -39,12 +39,12 @@ use crate::time::{MILLISECOND, SECOND, Time};
 use crate::view::ClientView;
 
 /// The number of recently received revisions that a client keeps for questions.
-const REMEMBERED: usize = 64;
+const MAX_RECENT_REVISIONS: usize = 64;
 
 /// The operation in progress.
 #[derive(Clone, Debug)]
 struct Pending {
-    place: usize,
+    history_index: usize,
     op: Op,
     attempts: u64,
     /// For an append, the resulting value.
@@ -52,10 +52,10 @@ struct Pending {
 }
 
 impl Pending {
-    fn new(place: usize, op: Op) -> Self {
+    fn new(history_index: usize, op: Op) -> Self {
         let written = String::new();
         Self {
-            place,
+            history_index,
             op,
             attempts: 1,
             written,
@@ -65,14 +65,14 @@ impl Pending {
 
 /// The lock or leadership that a client is trying to acquire.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Wants {
+enum Goal {
     Nothing,
     Lock,
     Lead(String),
 }
 
 /// The source of the lease for a client's key in a queue.
-pub(super) enum By {
+pub(super) enum LeaseSource {
     Lease(i64),
     /// A session owned by the mutex or election.
     Session(Box<Session>),
@@ -104,9 +104,9 @@ pub(super) struct Client {
     pending: Option<Pending>,
     /// The time of the next generated operation.
     next_op: Option<Time>,
-    wants: Wants,
+    goal: Goal,
     /// Whether it campaigns without being scripted to.
-    stands: bool,
+    campaigns: bool,
     /// Whether it stops queuing once it has been served.
     is_last_turn: bool,
     sessions: u64,
@@ -116,17 +116,17 @@ pub(super) struct Client {
     token: Option<i64>,
     /// The time of the holder's next write, and the time at which it releases the lock.
     next_work: Option<Time>,
-    leaves: Option<Time>,
+    release_at: Option<Time>,
     /// The result of the last scripted request or holder's write.
-    order: String,
+    last_result: String,
     /// The revisions that its watch delivered last, and the number of relists.
-    told: Vec<i64>,
+    recent_revisions: Vec<i64>,
     relists: u64,
     /// A notification that `tell-backwards` delays.
     #[cfg(feature = "broken-rules")]
     held_back: Option<Fact>,
-    token_of_wake: u64,
-    wakes: Option<Time>,
+    wake_token: u64,
+    wake_at: Option<Time>,
     /// Timers are suppressed until this time, after the client resumes.
     drowsy_until: Time,
     /// Whether it is an ID worker, the time of its next ID, and the number of IDs generated.
@@ -143,7 +143,7 @@ impl Client {
         let watchers = config.clients + settings.consumers;
         let candidates = watchers + settings.watchers;
         let queues = id > config.clients && id <= watchers;
-        let stands = id > candidates && id <= candidates + settings.candidates;
+        let campaigns = id > candidates && id <= candidates + settings.candidates;
         Self {
             id,
             settings: settings.clone(),
@@ -159,25 +159,25 @@ impl Client {
             serial: 0,
             pending: None,
             next_op: None,
-            wants: match (queues, stands) {
-                (true, _) => Wants::Lock,
-                (_, true) => Wants::Lead(format!("c{id}")),
-                _ => Wants::Nothing,
+            goal: match (queues, campaigns) {
+                (true, _) => Goal::Lock,
+                (_, true) => Goal::Lead(format!("c{id}")),
+                _ => Goal::Nothing,
             },
-            stands,
+            campaigns,
             is_last_turn: false,
             sessions: 0,
             next_session: None,
             token: None,
             next_work: None,
-            leaves: None,
-            order: "none".to_string(),
-            told: Vec::new(),
+            release_at: None,
+            last_result: "none".to_string(),
+            recent_revisions: Vec::new(),
             relists: 0,
             #[cfg(feature = "broken-rules")]
             held_back: None,
-            token_of_wake: 0,
-            wakes: None,
+            wake_token: 0,
+            wake_at: None,
             drowsy_until: 0,
             makes_ids: (1..=settings.workers).contains(&id.saturating_sub(candidates + settings.candidates)),
             next_id: None,
@@ -203,12 +203,12 @@ impl Client {
 
     /// Returns whether it holds or wants the lock.
     pub(super) fn wants_lock(&self) -> bool {
-        self.wants == Wants::Lock
+        self.goal == Goal::Lock
     }
 
     /// Returns whether it holds or wants the lock or the leadership.
     pub(super) fn queues(&self) -> bool {
-        self.wants != Wants::Nothing
+        self.goal != Goal::Nothing
     }
 
     /// Returns its fencing token, if it believes that it holds the lock or is the leader.
@@ -237,12 +237,12 @@ impl Client {
         })
     }
 
-    pub(super) fn order(&self) -> &str {
-        &self.order
+    pub(super) fn last_result(&self) -> &str {
+        &self.last_result
     }
 
-    pub(super) fn told(&self) -> &[i64] {
-        &self.told
+    pub(super) fn recent_revisions(&self) -> &[i64] {
+        &self.recent_revisions
     }
 
     pub(super) fn relists(&self) -> u64 {
@@ -287,14 +287,14 @@ impl Client {
             (State::Awake, ..) if self.makes_ids => return "claims a number".to_string(),
             _ => {}
         }
-        match (&self.state, self.token, &self.wants) {
+        match (&self.state, self.token, &self.goal) {
             (State::Dead, ..) => "dead".to_string(),
             (State::Asleep(_), Some(token), _) => format!("asleep, holds {token}"),
             (State::Asleep(_), ..) => "asleep".to_string(),
             (_, Some(token), _) => format!("holds {token}"),
-            (_, _, Wants::Lock) => "waits for the lock".to_string(),
-            (_, _, Wants::Lead(_)) => "stands for election".to_string(),
-            _ => match self.told.last() {
+            (_, _, Goal::Lock) => "waits for the lock".to_string(),
+            (_, _, Goal::Lead(_)) => "stands for election".to_string(),
+            _ => match self.recent_revisions.last() {
                 Some(revision) => format!("told up to {revision}"),
                 None if self.watches => "watches".to_string(),
                 None => String::new(),
@@ -317,27 +317,27 @@ impl Client {
                 key: Vec::from([0]),
                 range_end: Vec::from([0]),
                 progress_ms: Some(self.settings.progress_every / MILLISECOND),
-                patience_ms: DEAD / MILLISECOND,
+                patience_ms: WATCH_TIMEOUT / MILLISECOND,
                 ..TrackerConfig::default()
             });
             self.set(Part::Tracker, tracker);
-            effects.revision.push(Fact::Began);
+            effects.revision.push(Fact::WatchStarted);
         }
-        if self.wants != Wants::Nothing {
+        if self.goal != Goal::Nothing {
             self.begin_session(here, effects);
         }
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
     }
 
     pub(super) fn stop(&mut self) {
         (self.busy, self.next_op) = (false, None);
-        (self.next_work, self.leaves) = (None, None);
+        (self.next_work, self.release_at) = (None, None);
         self.settings.config.work_every = 0;
         self.settings.config.hold = 0;
         if self.settings.served_within > 0 {
             self.is_last_turn = true;
             // Release at the next timer.
-            self.leaves = self.token.map(|_| 0);
+            self.release_at = self.token.map(|_| 0);
         }
     }
 
@@ -368,13 +368,13 @@ impl Client {
         }
         let mut found = None;
         for payload in backlog {
-            found = found.or(self.take(payload, here, history, effects));
+            found = found.or(self.receive(payload, here, history, effects));
         }
         found.or(match self.settings.drowsy {
-            0 => self.look_at_clock(here, history, effects),
+            0 => self.run_timers(here, history, effects),
             drowsy => {
                 self.drowsy_until = here.now + 1 + self.random.below(drowsy);
-                self.go_on(here, history, effects)
+                self.drive(here, history, effects)
             }
         })
     }
@@ -385,10 +385,10 @@ impl Client {
         self.parts.clear();
         self.calls.clear();
         (self.relay, self.next_id) = (None, None);
-        (self.token, self.wakes, self.next_op, self.next_session) = (None, None, None, None);
-        (self.next_work, self.leaves) = (None, None);
+        (self.token, self.wake_at, self.next_op, self.next_session) = (None, None, None, None);
+        (self.next_work, self.release_at) = (None, None);
         let pending = self.pending.take()?;
-        history.end(pending.place, Fate::Unknown, here.now)
+        history.end(pending.history_index, Fate::Unknown, here.now)
     }
 
     /// Restarts the process, if it is dead.
@@ -400,35 +400,35 @@ impl Client {
     }
 
     pub(super) fn lock(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.want(Wants::Lock, here, history, effects);
+        self.set_goal(Goal::Lock, here, history, effects);
     }
 
     pub(super) fn campaign(&mut self, value: &str, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.want(Wants::Lead(value.to_string()), here, history, effects);
+        self.set_goal(Goal::Lead(value.to_string()), here, history, effects);
     }
 
-    fn want(&mut self, wants: Wants, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.wants = wants;
+    fn set_goal(&mut self, goal: Goal, here: Here<'_>, history: &mut History, effects: &mut Effects) {
+        self.goal = goal;
         match self.lease(here) {
-            Some(lease) if !self.settings.own_session => self.queue(By::Lease(lease), effects),
+            Some(lease) if !self.settings.own_session => self.queue(LeaseSource::Lease(lease), effects),
             None if self.parts.contains_key(&Part::Session) => {}
             _ => self.begin_session(here, effects),
         }
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
     }
 
     /// Releases the lock, or resigns.
     pub(super) fn unlock(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.wants = Wants::Nothing;
-        self.leave(effects);
-        self.go_on(here, history, effects);
+        self.goal = Goal::Nothing;
+        self.release(effects);
+        self.drive(here, history, effects);
     }
 
-    fn leave(&mut self, effects: &mut Effects) {
+    fn release(&mut self, effects: &mut Effects) {
         if let Some(token) = self.token {
-            self.learn("releases", || token.to_string(), effects);
+            self.emit("releases", || token.to_string(), effects);
         }
-        (self.token, self.next_work, self.leaves) = (None, None, None);
+        (self.token, self.next_work, self.release_at) = (None, None, None);
         match self.parts.get_mut(&Part::Queue).map(|part| &mut part.inner) {
             Some(client::Client::Mutex(mutex)) => mutex.unlock(),
             Some(client::Client::Election(election)) => election.resign(),
@@ -457,24 +457,24 @@ impl Client {
             success: changes.iter().map(Change::request).collect(),
             failure: Vec::new(),
         };
-        self.give(Request::Txn(txn), here, history, effects);
+        self.call_direct(Request::Txn(txn), here, history, effects);
     }
 
     pub(super) fn compact(&mut self, revision: i64, here: Here<'_>, history: &mut History, effects: &mut Effects) {
         let physical = false;
         let request = Request::Compact(CompactionRequest { revision, physical });
-        self.give(request, here, history, effects);
+        self.call_direct(request, here, history, effects);
     }
 
     /// Revokes a lease, which may belong to another client.
     pub(super) fn revoke(&mut self, id: i64, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.give(Request::LeaseRevoke(LeaseRevokeRequest { id }), here, history, effects);
+        self.call_direct(Request::LeaseRevoke(LeaseRevokeRequest { id }), here, history, effects);
     }
 
-    fn give(&mut self, request: Request, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.order = "pending".to_string();
-        self.call(Asker::Order, request, here, effects);
-        self.go_on(here, history, effects);
+    fn call_direct(&mut self, request: Request, here: Here<'_>, history: &mut History, effects: &mut Effects) {
+        self.last_result = "pending".to_string();
+        self.call(Caller::Direct, request, here, effects);
+        self.drive(here, history, effects);
     }
 
     // ---- operations
@@ -496,7 +496,7 @@ impl Client {
     ) {
         self.target = node.unwrap_or(self.target);
         self.begin_op(op.clone(), here, history, effects);
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
     }
 
     fn begin_op(&mut self, op: Op, here: Here<'_>, history: &mut History, effects: &mut Effects) {
@@ -508,7 +508,7 @@ impl Client {
             serial,
             text: op.to_string(),
         });
-        let place = history.ask(client, serial, op.clone(), here.now);
+        let history_index = history.ask(client, serial, op.clone(), here.now);
         let request = match &op {
             Op::Put { key, value } => Request::Put(PutRequest {
                 key: key.as_bytes().into(),
@@ -521,14 +521,14 @@ impl Client {
             }),
             // An append is an STM transaction: it reads, then writes if the key is unchanged.
             Op::Append { .. } => {
-                self.pending = Some(Pending::new(place, op));
+                self.pending = Some(Pending::new(history_index, op));
                 self.set(Part::Stm, Stm::new(Isolation::default()));
                 self.append();
                 return;
             }
         };
-        self.pending = Some(Pending::new(place, op));
-        self.call(Asker::Op, request, here, effects);
+        self.pending = Some(Pending::new(history_index, op));
+        self.call(Caller::Op, request, here, effects);
     }
 
     /// Runs the STM transaction of an append as far as possible. Called again after each read or conflict.
@@ -559,7 +559,7 @@ impl Client {
     ) -> Option<Violation> {
         let pending = self.pending.take()?;
         self.parts.remove(&Part::Stm);
-        let found = history.end(pending.place, fate, here.now);
+        let found = history.end(pending.history_index, fate, here.now);
         if let Some(operation) = history.last_of(self.id) {
             effects.see(|| operation.answered());
         }
@@ -578,7 +578,7 @@ impl Client {
             margin_ms: self.settings.margin / MILLISECOND,
         });
         if self.settings.own_session {
-            return self.queue(By::Session(Box::new(session)), effects);
+            return self.queue(LeaseSource::Session(Box::new(session)), effects);
         }
         session.start(here.now / MILLISECOND);
         self.set(Part::Session, session);
@@ -592,7 +592,7 @@ impl Client {
     }
 
     /// Emits a client event.
-    fn learn(&self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
+    fn emit(&self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
         let client = self.id;
         effects.see(|| What::Learned {
             client,
@@ -602,21 +602,21 @@ impl Client {
     }
 
     /// Joins the queue of the lock or the election.
-    fn queue(&mut self, by: By, effects: &mut Effects) {
-        let mut machine: client::Client = match self.wants.clone() {
-            Wants::Nothing => return,
-            Wants::Lock => {
-                let mut mutex = match by {
-                    By::Lease(lease) => Mutex::new(LOCK, lease),
-                    By::Session(session) => Mutex::with_session(LOCK, *session),
+    fn queue(&mut self, source: LeaseSource, effects: &mut Effects) {
+        let mut machine: client::Client = match self.goal.clone() {
+            Goal::Nothing => return,
+            Goal::Lock => {
+                let mut mutex = match source {
+                    LeaseSource::Lease(lease) => Mutex::new(LOCK, lease),
+                    LeaseSource::Session(session) => Mutex::with_session(LOCK, *session),
                 };
                 mutex.lock();
                 mutex.into()
             }
-            Wants::Lead(value) => {
-                let mut election = match by {
-                    By::Lease(lease) => Election::new(ELECTION, lease),
-                    By::Session(session) => Election::with_session(ELECTION, *session),
+            Goal::Lead(value) => {
+                let mut election = match source {
+                    LeaseSource::Lease(lease) => Election::new(ELECTION, lease),
+                    LeaseSource::Session(session) => Election::with_session(ELECTION, *session),
                 };
                 election.campaign(value.as_bytes());
                 election.into()
@@ -624,9 +624,9 @@ impl Client {
         };
         if !self.settings.probing {
             // The driver does not probe the watch, so the machine must.
-            machine.set_patience_ms(DEAD / MILLISECOND);
+            machine.set_patience_ms(WATCH_TIMEOUT / MILLISECOND);
         }
-        self.learn("queues", String::new, effects);
+        self.emit("queues", String::new, effects);
         self.set(Part::Queue, machine);
     }
 
@@ -659,53 +659,53 @@ impl Client {
             success: Vec::from([RequestOp::Put(put)]),
             failure: Vec::new(),
         };
-        self.call(Asker::Order, Request::Txn(txn), here, effects);
+        self.call(Caller::Direct, Request::Txn(txn), here, effects);
         self.next_work = Some(here.now + self.settings.work_every.max(1));
     }
 
-    fn got(&mut self, token: i64, here: Here<'_>, effects: &mut Effects) {
-        let channel = if self.wants == Wants::Lock { "holds" } else { "leads" };
-        self.learn(channel, || token.to_string(), effects);
+    fn on_acquired(&mut self, token: i64, here: Here<'_>, effects: &mut Effects) {
+        let channel = if self.goal == Goal::Lock { "holds" } else { "leads" };
+        self.emit(channel, || token.to_string(), effects);
         self.token = Some(token);
         effects.revision.push(Fact::Held { token });
-        if self.wants == Wants::Lock {
+        if self.goal == Goal::Lock {
             let (work, hold) = (self.settings.work_every, self.settings.hold);
             self.next_work = (work > 0).then(|| here.now + 1 + self.random.below(work));
-            self.leaves = (hold > 0).then(|| here.now + 1 + self.random.below(2 * hold));
-        } else if self.stands && self.settings.hold > 0 {
-            self.leaves = Some(here.now + 1 + self.random.below(2 * self.settings.hold));
+            self.release_at = (hold > 0).then(|| here.now + 1 + self.random.below(2 * hold));
+        } else if self.campaigns && self.settings.hold > 0 {
+            self.release_at = Some(here.now + 1 + self.random.below(2 * self.settings.hold));
         }
         if self.is_last_turn {
-            self.leaves = Some(here.now + 1);
+            self.release_at = Some(here.now + 1);
         }
     }
 
     /// Handles a completed unlock or resignation.
-    fn left(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn on_released(&mut self, here: Here<'_>, effects: &mut Effects) {
         if self.is_last_turn {
             // Close the session, so that no request still in flight can recreate the key.
-            self.wants = Wants::Nothing;
+            self.goal = Goal::Nothing;
             let session = self.parts.get_mut(&Part::Session);
             if let Some(session) = session.and_then(|part| part.inner.session_mut()) {
                 session.close(here.now / MILLISECOND);
             }
-        } else if self.wants != Wants::Nothing {
+        } else if self.goal != Goal::Nothing {
             // Rejoin at the end of the queue.
             match self.lease(here) {
                 _ if self.settings.own_session => self.begin_session(here, effects),
-                Some(lease) => self.queue(By::Lease(lease), effects),
+                Some(lease) => self.queue(LeaseSource::Lease(lease), effects),
                 None => {}
             }
         }
     }
 
     /// Handles the failure of a mutex or election.
-    fn failed(&mut self, failure: &Failure, here: Here<'_>, effects: &mut Effects) {
-        (self.token, self.next_work, self.leaves) = (None, None, None);
+    fn on_queue_failure(&mut self, failure: &Failure, here: Here<'_>, effects: &mut Effects) {
+        (self.token, self.next_work, self.release_at) = (None, None, None);
         self.parts.remove(&Part::Queue);
         if *failure != Failure::SessionExpired && self.settings.served_within > 0 {
             // The machine claims to hold and await nothing, so keep the session and stop queuing.
-            self.wants = Wants::Nothing;
+            self.goal = Goal::Nothing;
         } else if self.settings.own_session || self.lease(here).is_some() {
             // The lease expired on the server's clock before it did on the client's.
             self.lose_session(here, effects);
@@ -716,14 +716,14 @@ impl Client {
     fn lose_session(&mut self, here: Here<'_>, effects: &mut Effects) {
         if self.parts.contains_key(&Part::Session) || self.settings.own_session {
             let token = self.token.map_or_else(String::new, |token| token.to_string());
-            self.learn("loses", || token, effects);
+            self.emit("loses", || token, effects);
         }
-        (self.token, self.next_work, self.leaves) = (None, None, None);
+        (self.token, self.next_work, self.release_at) = (None, None, None);
         self.parts.remove(&Part::Session);
         if let Some(queue) = self.parts.get_mut(&Part::Queue) {
             queue.inner.session_ended();
         }
-        if self.wants != Wants::Nothing {
+        if self.goal != Goal::Nothing {
             self.next_session = Some(here.now + 1 + self.random.below(500 * MILLISECOND));
         }
     }

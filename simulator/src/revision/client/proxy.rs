@@ -37,7 +37,7 @@ impl Relay {
         }
     }
 
-    pub(super) fn take(&mut self, Payload { stream, body }: Payload, now: u64, effects: &mut Effects) {
+    pub(super) fn receive(&mut self, Payload { stream, body }: Payload, now: u64, effects: &mut Effects) {
         if Numbers::owner(stream) == Numbers::owner(self.first) {
             return self
                 .proxy
@@ -59,7 +59,7 @@ impl Relay {
         self.proxy.ask(stream, "", ask, now);
     }
 
-    pub(super) fn go_on(&mut self, effects: &mut Effects) {
+    pub(super) fn drive(&mut self, effects: &mut Effects) {
         while let Some(output) = self.proxy.poll() {
             match output {
                 Output::Ask {
@@ -75,7 +75,7 @@ impl Relay {
                 Output::Reply { stream, reply } => {
                     let body = match reply {
                         Reply::Answer(answer) => Body::Answer(answer),
-                        Reply::News(news) => Body::News(news),
+                        Reply::News(response) => Body::News(response),
                         _ => {
                             self.watches.remove(&stream);
                             Body::End

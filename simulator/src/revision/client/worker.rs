@@ -60,9 +60,9 @@ impl Client {
         }
     }
 
-    pub(super) fn worker_says(&mut self, output: &Output, effects: &mut Effects) {
+    pub(super) fn on_worker_output(&mut self, output: &Output, effects: &mut Effects) {
         match (output, self.number()) {
-            (Output::Held { .. }, Some(number)) => self.learn("numbered", || number.to_string(), effects),
+            (Output::Held { .. }, Some(number)) => self.emit("numbered", || number.to_string(), effects),
             _ => _ = self.parts.remove(&Part::Worker),
         }
     }

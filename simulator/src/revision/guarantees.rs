@@ -11,7 +11,7 @@ use quorate::revision::{Event, EventType};
 
 use super::client::Client;
 use super::config::RevisionExtras;
-use super::watching::{Found, Truth};
+use super::watch_guarantees::{Finding, ReferenceStore};
 use super::{ELECTION, LOCK, owner};
 use crate::config::Config;
 use crate::invariant::Invariant;
@@ -19,42 +19,42 @@ use crate::time::{MILLISECOND, Time, print_time};
 
 /// A key in a queue.
 #[derive(Clone, Copy, Debug)]
-struct Place {
+struct QueueKey {
     token: i64,
     client: u64,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Promises {
+pub(super) struct ClientGuarantees {
     /// The time allowed for completion after clients stop; 0 disables these checks.
     within: Time,
     /// The largest age of a reply: the client times out after that.
     timeout: Time,
     /// The longest time for which a client may be unaware that its lease was revoked: until its session expires
     /// locally.
-    unaware: Time,
-    places: BTreeMap<Arc<[u8]>, Place>,
+    max_unaware: Time,
+    queue_keys: BTreeMap<Arc<[u8]>, QueueKey>,
     /// The deletion times of removed keys, by token.
-    gone: BTreeMap<i64, Time>,
+    deleted_at: BTreeMap<i64, Time>,
     stopped: Option<Time>,
-    is_judged: bool,
+    is_checked: bool,
 }
 
-impl Promises {
+impl ClientGuarantees {
     pub(super) fn new(config: &Config, settings: &RevisionExtras) -> Self {
         Self {
             within: settings.served_within,
             timeout: config.timeout,
-            unaware: settings.ttl - settings.margin.min(settings.ttl / 2),
-            places: BTreeMap::new(),
-            gone: BTreeMap::new(),
+            max_unaware: settings.ttl - settings.margin.min(settings.ttl / 2),
+            queue_keys: BTreeMap::new(),
+            deleted_at: BTreeMap::new(),
             stopped: None,
-            is_judged: false,
+            is_checked: false,
         }
     }
 
     /// Returns whether these checks are enabled.
-    pub(super) fn are_asked(&self) -> bool {
+    pub(super) fn is_enabled(&self) -> bool {
         self.within > 0
     }
 
@@ -66,91 +66,91 @@ impl Promises {
     /// Records a change when the first member applies it.
     pub(super) fn changed(&mut self, event: &Event, now: Time) {
         let key = &event.kv.key;
-        let is_place = [LOCK, ELECTION]
+        let is_queue_key = [LOCK, ELECTION]
             .iter()
             .any(|queue| key.strip_prefix(*queue).is_some_and(|rest| rest.starts_with(b"/")));
-        if !is_place {
+        if !is_queue_key {
             return;
         }
         let before = match event.kind {
             EventType::Put => {
-                let place = Place {
+                let entry = QueueKey {
                     token: event.kv.create_revision,
                     client: owner(event.kv.lease),
                 };
-                self.places.insert(key.clone(), place)
+                self.queue_keys.insert(key.clone(), entry)
             }
-            EventType::Delete => self.places.remove(key),
+            EventType::Delete => self.queue_keys.remove(key),
         };
         // A key whose value was updated keeps its token.
-        let is_there = |place: &Place| self.places.get(key).is_some_and(|now| now.token == place.token);
-        if let Some(place) = before.filter(|place| !is_there(place)) {
-            self.gone.insert(place.token, now);
+        let still_exists = |entry: &QueueKey| self.queue_keys.get(key).is_some_and(|now| now.token == entry.token);
+        if let Some(entry) = before.filter(|entry| !still_exists(entry)) {
+            self.deleted_at.insert(entry.token, now);
         }
     }
 
     /// Checks that a client is not granted the lock or leadership long after its key was deleted.
-    pub(super) fn check_told(&self, client: u64, token: i64, now: Time) -> Option<Found> {
-        let since = now - *self.gone.get(&token)?;
+    pub(super) fn check_grant(&self, client: u64, token: i64, now: Time) -> Option<Finding> {
+        let since = now - *self.deleted_at.get(&token)?;
         (since > self.timeout).then(|| {
             let text = format!(
                 "c{client} was granted token {token}, but its key was deleted {} earlier",
-                about(since)
+                format_ms(since)
             );
             (Invariant::HoldsByKey, text)
         })
     }
 
     /// Checks, after an input to a client, that it does not act on a token whose key was deleted too long ago.
-    pub(super) fn check_belief(&self, client: &Client, now: Time) -> Option<Found> {
+    pub(super) fn check_stale_token(&self, client: &Client, now: Time) -> Option<Finding> {
         let token = client.holds().filter(|_| client.may_act(now / MILLISECOND))?;
-        let since = now - *self.gone.get(&token)?;
-        (since > self.unaware + MILLISECOND).then(|| {
+        let since = now - *self.deleted_at.get(&token)?;
+        (since > self.max_unaware + MILLISECOND).then(|| {
             let text = format!(
                 "c{} still uses token {token}, but its key was deleted {} earlier",
                 client.id,
-                about(since)
+                format_ms(since)
             );
             (Invariant::HoldsByKey, text)
         })
     }
 
     /// Checks that a session that failed early has really lost its lease.
-    pub(super) fn check_session(client: u64, lease: i64, left: Time, truth: &Truth) -> Option<Found> {
-        truth.has_lease(lease).then(|| {
+    pub(super) fn check_session(client: u64, lease: i64, left: Time, reference: &ReferenceStore) -> Option<Finding> {
+        reference.has_lease(lease).then(|| {
             let text = format!(
                 "c{client} abandoned its session with {} left on its lease",
-                about(left)
+                format_ms(left)
             );
             (Invariant::SessionLasts, text)
         })
     }
 
     /// Returns false if the checks are enabled, the clients have stopped, and a key or waiter remains.
-    pub(super) fn are_kept(&self, clients: &[Client]) -> bool {
-        let in_the_end = self.are_asked() && self.stopped.is_some();
-        !in_the_end || self.places.is_empty() && !clients.iter().any(waits)
+    pub(super) fn are_met(&self, clients: &[Client]) -> bool {
+        let applies = self.is_enabled() && self.stopped.is_some();
+        !applies || self.queue_keys.is_empty() && !clients.iter().any(waits)
     }
 
     /// Returns the remaining violations, once, after the deadline has passed.
-    pub(super) fn judge(&mut self, clients: &[Client], truth: &Truth, now: Time) -> Vec<Found> {
-        let is_over = self.stopped.is_some_and(|at| now > at + self.within);
-        if !self.are_asked() || !is_over || core::mem::replace(&mut self.is_judged, true) {
+    pub(super) fn check_deadline(&mut self, clients: &[Client], reference: &ReferenceStore, now: Time) -> Vec<Finding> {
+        let is_due = self.stopped.is_some_and(|at| now > at + self.within);
+        if !self.is_enabled() || !is_due || core::mem::replace(&mut self.is_checked, true) {
             return Vec::new();
         }
-        let (within, mut found) = (about(self.within), Vec::new());
+        let (within, mut found) = (format_ms(self.within), Vec::new());
         for client in clients.iter().filter(|client| client.is_awake()) {
             let id = client.id;
             if waits(client) {
                 let text = format!("c{id} waits in a queue, and was not served within {within}");
                 found.push((Invariant::Served, text));
             }
-            if let Some(missing) = truth.untold(id) {
+            if let Some(missing) = reference.first_missing(id) {
                 let text = format!("c{id} did not receive revision {missing} within {within}");
                 found.push((Invariant::Reliable, text));
             }
         }
-        for Place { token, client } in self.places.values() {
+        for QueueKey { token, client } in self.queue_keys.values() {
             let text = format!("the key of c{client} with token {token} is still in a queue after {within}");
             found.push((Invariant::CleanedUp, text));
         }
@@ -164,6 +164,6 @@ fn waits(client: &Client) -> bool {
 }
 
 /// Formats a time, rounded down to milliseconds.
-fn about(time: Time) -> String {
+fn format_ms(time: Time) -> String {
     print_time(time / MILLISECOND * MILLISECOND)
 }

@@ -17,7 +17,7 @@ use crate::invariant::Invariant;
 
 /// The notifications that a watcher has received.
 #[derive(Clone, Debug, Default)]
-struct Told {
+struct Received {
     /// The last revision whose changes it received.
     last: i64,
     /// The highest revision of a progress notification.
@@ -29,21 +29,21 @@ struct Told {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Truth {
+pub(super) struct ReferenceStore {
     store: Store,
     /// The index of the last request that was applied.
     index: u64,
     /// The changes of each revision, starting at revision 2.
     changes: Vec<Vec<Event>>,
-    told: BTreeMap<u64, Told>,
+    received: BTreeMap<u64, Received>,
     /// The highest token that a lock holder has written.
     token: i64,
 }
 
 /// A violated invariant and its description.
-pub(super) type Found = (Invariant, String);
+pub(super) type Finding = (Invariant, String);
 
-impl Truth {
+impl ReferenceStore {
     pub(super) fn new() -> Self {
         let mut store = Store::new(Config::default());
         store.watch(
@@ -58,33 +58,33 @@ impl Truth {
             store,
             index: 0,
             changes: Vec::new(),
-            told: BTreeMap::new(),
+            received: BTreeMap::new(),
             token: 0,
         }
     }
 
     /// Returns the changes of a revision.
     fn at(&self, revision: i64) -> &[Event] {
-        let place = usize::try_from(revision - 2).ok();
-        place
-            .and_then(|place| self.changes.get(place))
+        let index = usize::try_from(revision - 2).ok();
+        index
+            .and_then(|index| self.changes.get(index))
             .map_or(&[], Vec::as_slice)
     }
 
     /// Returns the first revision with changes that is greater than `after` and at most `to`.
-    fn changed(&self, behind: i64, to: i64) -> Option<i64> {
-        (behind.max(1) + 1..=to).find(|revision| !self.at(*revision).is_empty())
+    fn changed(&self, after: i64, to: i64) -> Option<i64> {
+        (after.max(1) + 1..=to).find(|revision| !self.at(*revision).is_empty())
     }
 
     /// Returns whether a watcher has received all changes.
-    pub(super) fn is_told_all(&self, client: u64) -> bool {
-        self.untold(client).is_none()
+    pub(super) fn has_received_all(&self, client: u64) -> bool {
+        self.first_missing(client).is_none()
     }
 
     /// Returns the first revision that a watcher has not received.
-    pub(super) fn untold(&self, client: u64) -> Option<i64> {
-        let told = self.told.get(&client)?;
-        self.changed(told.last, self.store.revision())
+    pub(super) fn first_missing(&self, client: u64) -> Option<i64> {
+        let received = self.received.get(&client)?;
+        self.changed(received.last, self.store.revision())
     }
 
     /// Returns the changes after a revision, in order.
@@ -101,7 +101,7 @@ impl Truth {
     }
 
     /// Applies a request when the first member applies it, and ignores repeats.
-    pub(super) fn apply(&mut self, index: u64, request: &Request) -> Option<Found> {
+    pub(super) fn apply(&mut self, index: u64, request: &Request) -> Option<Finding> {
         // The reference store never compacts.
         if index <= self.index || matches!(request, Request::Compact(_)) {
             return None;
@@ -128,7 +128,7 @@ impl Truth {
     }
 
     /// Checks that the tokens that lock holders write never decrease.
-    fn check_work(&mut self, event: &Event) -> Option<Found> {
+    fn check_work(&mut self, event: &Event) -> Option<Finding> {
         if *event.kv.key != *WORK || event.kind == EventType::Delete {
             return None;
         }
@@ -144,12 +144,15 @@ impl Truth {
         })
     }
 
-    fn check_bookmarks(&self, event: &Event) -> Option<Found> {
+    fn check_bookmarks(&self, event: &Event) -> Option<Finding> {
         let revision = event.kv.mod_revision;
-        let (client, told) = self.told.iter().find(|(_, told)| told.bookmark >= revision)?;
+        let (client, received) = self
+            .received
+            .iter()
+            .find(|(_, received)| received.bookmark >= revision)?;
         let text = format!(
             "c{client} received progress up to {} before revision {revision} existed",
-            told.bookmark
+            received.bookmark
         );
         Some((Invariant::Bookmarkable, text))
     }
@@ -157,18 +160,18 @@ impl Truth {
     // ---- notifications of watchers
 
     pub(super) fn began(&mut self, client: u64) {
-        self.told.insert(client, Told::default());
+        self.received.insert(client, Received::default());
     }
 
     pub(super) fn lost(&mut self, client: u64) {
-        self.told.entry(client).or_default().lost = true;
+        self.received.entry(client).or_default().lost = true;
     }
 
-    pub(super) fn bookmark(&mut self, client: u64, revision: i64) -> Option<Found> {
-        let last = self.told.entry(client).or_default().last;
+    pub(super) fn bookmark(&mut self, client: u64, revision: i64) -> Option<Finding> {
+        let last = self.received.entry(client).or_default().last;
         let missing = self.changed(last, revision);
-        if let Some(told) = self.told.get_mut(&client) {
-            told.bookmark = told.bookmark.max(revision);
+        if let Some(received) = self.received.get_mut(&client) {
+            received.bookmark = received.bookmark.max(revision);
         }
         missing.map(|missing| {
             let text = format!("c{client} received progress up to {revision} without revision {missing}");
@@ -176,36 +179,37 @@ impl Truth {
         })
     }
 
-    pub(super) fn told(&mut self, client: u64, revision: i64, events: &[Event], relisted: bool) -> Option<Found> {
-        let mut told = self.told.remove(&client).unwrap_or_default();
-        let wrong = match relisted {
+    pub(super) fn received(&mut self, client: u64, revision: i64, events: &[Event], relisted: bool) -> Option<Finding> {
+        let mut received = self.received.remove(&client).unwrap_or_default();
+        let violation = match relisted {
             true => None,
-            false => self.check_told(client, &told, revision, events),
+            false => self.check_notification(client, &received, revision, events),
         };
         for event in events {
             match event.kind {
-                EventType::Put => _ = told.keys.insert(event.kv.key.clone(), event.kv.mod_revision),
-                EventType::Delete => _ = told.keys.remove(&event.kv.key),
+                EventType::Put => _ = received.keys.insert(event.kv.key.clone(), event.kv.mod_revision),
+                EventType::Delete => _ = received.keys.remove(&event.kv.key),
             }
         }
-        let wrong = wrong.or_else(|| match relisted {
-            true => self.check_difference(client, &told, revision),
+        let violation = violation.or_else(|| match relisted {
+            true => self.check_relist(client, &received, revision),
             false => None,
         });
         // After a relist, the watch must also resume without a gap.
-        (told.last, told.lost) = (told.last.max(revision), relisted);
-        self.told.insert(client, told);
-        wrong
+        (received.last, received.lost) = (received.last.max(revision), relisted);
+        self.received.insert(client, received);
+        violation
     }
 
-    fn check_told(&self, client: u64, told: &Told, revision: i64, events: &[Event]) -> Option<Found> {
-        let last = told.last;
-        let what = || changes(events);
+    fn check_notification(&self, client: u64, received: &Received, revision: i64, events: &[Event]) -> Option<Finding> {
+        let last = received.last;
+        let describe = || changes(events);
         if revision <= last {
-            let text = format!("c{client} received {} after revision {last}", what());
+            let text = format!("c{client} received {} after revision {last}", describe());
             // Either a duplicate, or an event that should have arrived earlier.
             let again = events.iter().all(|event| {
-                told.keys
+                received
+                    .keys
                     .get(&event.kv.key)
                     .is_none_or(|known| *known >= event.kv.mod_revision)
             });
@@ -213,26 +217,28 @@ impl Truth {
             return Some((invariant, text));
         }
         if let Some(missing) = self.changed(last, revision - 1) {
-            let text = format!("c{client} received {} but missed revision {missing}", what());
-            let invariant = if told.lost {
+            let text = format!("c{client} received {} but missed revision {missing}", describe());
+            let invariant = if received.lost {
                 Invariant::Resumable
             } else {
                 Invariant::Reliable
             };
             return Some((invariant, text));
         }
-        let truth = self.at(revision);
+        let reference = self.at(revision);
         let same = |a: &Event, b: &Event| (a.kind, &a.kv) == (b.kind, &b.kv);
-        if events.len() == truth.len() && events.iter().zip(truth).all(|(a, b)| same(a, b)) {
+        if events.len() == reference.len() && events.iter().zip(reference).all(|(a, b)| same(a, b)) {
             return None;
         }
-        let text = format!("c{client} received {} instead of {}", what(), changes(truth));
-        let part = events.iter().all(|event| truth.iter().any(|truth| same(event, truth)));
+        let text = format!("c{client} received {} instead of {}", describe(), changes(reference));
+        let part = events
+            .iter()
+            .all(|event| reference.iter().any(|reference| same(event, reference)));
         Some((if part { Invariant::Atomic } else { Invariant::Reliable }, text))
     }
 
     /// Checks that after a relist the watcher has exactly the keys of that revision.
-    fn check_difference(&self, client: u64, told: &Told, revision: i64) -> Option<Found> {
+    fn check_relist(&self, client: u64, received: &Received, revision: i64) -> Option<Finding> {
         let all = RangeRequest {
             key: Vec::from([0]),
             range_end: Vec::from([0]),
@@ -240,14 +246,14 @@ impl Truth {
             ..RangeRequest::default()
         };
         let kvs = self.store.range(&all).map(|found| found.kvs).unwrap_or_default();
-        let right = kvs.len() == told.keys.len()
+        let right = kvs.len() == received.keys.len()
             && kvs
                 .iter()
-                .all(|kv: &KeyValue| told.keys.get(&kv.key) == Some(&kv.mod_revision));
+                .all(|kv: &KeyValue| received.keys.get(&kv.key) == Some(&kv.mod_revision));
         (!right).then(|| {
             let text = format!(
                 "c{client} knows {} keys as of revision {revision}, but the store had {}",
-                told.keys.len(),
+                received.keys.len(),
                 kvs.len()
             );
             (Invariant::Reliable, text)
@@ -262,8 +268,8 @@ mod tests {
     use super::*;
 
     /// Returns a store with three revisions: 2 and 4 change one key, and 3 changes two.
-    fn truth() -> (Truth, Vec<Vec<Event>>) {
-        let mut truth = Truth::new();
+    fn reference() -> (ReferenceStore, Vec<Vec<Event>>) {
+        let mut reference = ReferenceStore::new();
         let put = |key: &str| PutRequest {
             key: key.into(),
             value: b"1".to_vec(),
@@ -274,31 +280,31 @@ mod tests {
             ..Default::default()
         };
         for (index, request) in (1..).zip([Request::Put(put("a")), Request::Txn(both), Request::Put(put("c"))]) {
-            assert_eq!(truth.apply(index, &request), None);
+            assert_eq!(reference.apply(index, &request), None);
             // Another member applies it too.
-            assert_eq!(truth.apply(index, &request), None);
+            assert_eq!(reference.apply(index, &request), None);
         }
-        let changes = truth.changes.clone();
-        (truth, changes)
+        let changes = reference.changes.clone();
+        (reference, changes)
     }
 
     /// Returns the invariants that a sequence of notifications violates. `2`, `3` and `4` are whole revisions, `h` is
     /// half of 3, `l` a lost watch, and `b` a bookmark at 3.
-    fn failures(told: &str) -> Vec<Invariant> {
-        let (mut truth, changes) = truth();
+    fn failures(received: &str) -> Vec<Invariant> {
+        let (mut reference, changes) = reference();
         let mut failures = Vec::new();
-        for letter in told.chars() {
+        for letter in received.chars() {
             let whole = |revision: i64| changes[revision as usize - 2].clone();
             let found = match letter {
                 'l' => {
-                    truth.lost(1);
+                    reference.lost(1);
                     None
                 }
-                'b' => truth.bookmark(1, 3),
-                'h' => truth.told(1, 3, &whole(3)[..1], false),
+                'b' => reference.bookmark(1, 3),
+                'h' => reference.received(1, 3, &whole(3)[..1], false),
                 digit => {
                     let revision = i64::from(digit.to_digit(10).expect("a digit"));
-                    truth.told(1, revision, &whole(revision), false)
+                    reference.received(1, revision, &whole(revision), false)
                 }
             };
             failures.extend(found.map(|(invariant, _)| invariant));
@@ -307,18 +313,18 @@ mod tests {
     }
 
     #[test]
-    fn each_promise_is_told_from_the_others() {
+    fn each_guarantee_is_distinguished() {
         for right in ["234", "23b4", "23l4", "2l3b4"] {
             assert_eq!(failures(right), [], "{right}");
         }
-        for (wrong, invariant) in [
+        for (violation, invariant) in [
             ("2334", Invariant::Unique),
             ("24", Invariant::Reliable),
             ("2l4", Invariant::Resumable),
             ("2h", Invariant::Atomic),
             ("2b34", Invariant::Bookmarkable),
         ] {
-            assert_eq!(failures(wrong)[0], invariant, "{wrong}");
+            assert_eq!(failures(violation)[0], invariant, "{violation}");
         }
         assert_eq!(failures("243"), [Invariant::Reliable, Invariant::Ordered]);
     }

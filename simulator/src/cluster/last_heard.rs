@@ -10,15 +10,15 @@ use crate::time::Time;
 
 /// The time of the latest information from each machine, in machine order.
 #[derive(Clone, Debug)]
-pub(crate) struct News(Arc<Vec<Time>>);
+pub(crate) struct LastHeard(Arc<Vec<Time>>);
 
-impl News {
+impl LastHeard {
     pub(super) fn new(machines: u64) -> Self {
         Self(Arc::new(alloc::vec![0; machines as usize]))
     }
 
     /// Records a message from a machine, and merges the sender's times.
-    pub(super) fn hear(&mut self, from: u64, theirs: &Self, now: Time) {
+    pub(super) fn merge(&mut self, from: u64, theirs: &Self, now: Time) {
         let ours = Arc::make_mut(&mut self.0);
         for (our, their) in ours.iter_mut().zip(theirs.0.iter()) {
             *our = (*our).max(*their);

@@ -12,8 +12,8 @@ use quorate::sentinel::{
 };
 use quorate::text::quoted;
 
-use super::calm::Calm;
 use super::config::SentinelConfig;
+use super::fault_free::FaultFree;
 use super::{Fact, SENTINEL_PORT, group_name, group_named, node_of};
 use crate::config::Config;
 use crate::error::Error;
@@ -30,9 +30,9 @@ use crate::time::Time;
 
 /// An outbound connection.
 #[derive(Clone, Debug)]
-struct Opened {
+struct Outbound {
     to: Address,
-    stands: bool,
+    is_connected: bool,
     waiting: Vec<Vec<Bytes>>,
 }
 
@@ -41,70 +41,70 @@ struct Opened {
 struct Peer {
     address: Address,
     /// The unanswered commands: the kind of each, and the group if it is `is-master-down-by-addr`.
-    asked: VecDeque<(MessageKind, Option<u64>)>,
+    pending: VecDeque<(MessageKind, Option<u64>)>,
 }
 
 /// The state of a running sentinel, which a crash discards.
 #[derive(Clone, Debug)]
-struct Life {
+struct Process {
     sentinel: Sentinel,
     /// The outbound connections, by link ID.
-    opened: Numbered<Opened>,
+    outbound: Numbered<Outbound>,
     /// Added to a link ID to get a connection number that no earlier start has used.
-    first: u64,
+    connection_base: u64,
     peers: BTreeMap<u64, Peer>,
     /// The reply to the operator's command.
-    answer: Option<Value>,
+    operator_reply: Option<Value>,
     /// The names that are resolved at the next tick.
     lookups: Vec<String>,
 }
 
 /// A sentinel with its disk.
 #[derive(Clone, Debug)]
-pub(crate) struct Watcher {
+pub(crate) struct SentinelMachine {
     pub(super) id: u64,
     seed: u64,
     config: SentinelConfig,
-    life: Option<Life>,
+    process: Option<Process>,
     lines: Vec<String>,
     writing: VecDeque<(Ticket, Vec<String>)>,
     worst_disk: Option<WorstDisk>,
-    calm: Option<Calm>,
+    fault_free: Option<FaultFree>,
     /// The last epoch in which it announced a vote, by group.
     voted: BTreeMap<u64, u64>,
-    lives: u64,
+    starts: u64,
     /// The offset of its clock from the world's, in milliseconds.
     pub(super) ahead_ms: i64,
     numbers: Numbers,
     /// The number of published events of each kind.
-    told: BTreeMap<EventKind, u64>,
+    event_count: BTreeMap<EventKind, u64>,
 }
 
 /// The client ID of the local operator.
 const OPERATOR: u64 = u64::MAX;
 
-impl Watcher {
+impl SentinelMachine {
     /// Creates a stopped sentinel that is configured with the initial masters.
     pub(super) fn new(id: u64, config: &Config, settings: &SentinelConfig) -> Self {
         Self {
             id,
             seed: config.seed,
             config: settings.clone(),
-            life: None,
+            process: None,
             lines: Vec::new(),
             writing: VecDeque::new(),
             worst_disk: config.setup.has_worst_driver().then(|| WorstDisk::new(config.seed, id)),
-            calm: None,
+            fault_free: None,
             voted: BTreeMap::new(),
-            lives: 0,
+            starts: 0,
             ahead_ms: 0,
             numbers: Numbers::of(Address::Node(id)),
-            told: BTreeMap::new(),
+            event_count: BTreeMap::new(),
         }
     }
 
     pub(super) fn sentinel(&self) -> Option<&Sentinel> {
-        self.life.as_ref().map(|life| &life.sentinel)
+        self.process.as_ref().map(|process| &process.sentinel)
     }
 
     pub(super) fn status(&self) -> Option<Status> {
@@ -121,8 +121,8 @@ impl Watcher {
     }
 
     /// Returns the number of published events of a kind.
-    pub(super) fn told(&self, kind: EventKind) -> u64 {
-        self.told.get(&kind).copied().unwrap_or(0)
+    pub(super) fn event_count(&self, kind: EventKind) -> u64 {
+        self.event_count.get(&kind).copied().unwrap_or(0)
     }
 
     pub(super) fn lines(&self) -> &[String] {
@@ -144,7 +144,7 @@ impl Watcher {
                 narrow(settings.quorum),
             )
         });
-        let seed = self.seed ^ (self.id << 16 | self.lives).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+        let seed = self.seed ^ (self.id << 16 | self.starts).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         CoreConfig {
             ip: host(self.id),
             port: SENTINEL_PORT,
@@ -166,7 +166,7 @@ impl Watcher {
     // ---- inputs
 
     pub(super) fn start(&mut self, now: Time, effects: &mut Effects) -> Result<(), Error> {
-        self.lives += 1;
+        self.starts += 1;
         #[cfg(feature = "broken-rules")]
         if self.config.broken.contains(&super::config::BrokenSentinel::ForgetVote) {
             self.lines
@@ -190,7 +190,7 @@ impl Watcher {
             lines.sort_unstable();
             lines
         };
-        if self.has_whole_lines() && sorted(sentinel.lines()) != sorted(self.lines.clone()) {
+        if self.has_saved_config() && sorted(sentinel.lines()) != sorted(self.lines.clone()) {
             let text = alloc::format!("wrote {:?}, read {:?}", self.lines, sentinel.lines());
             effects.sentinel.push(Fact::Broken(text));
         }
@@ -198,16 +198,16 @@ impl Watcher {
             effects.sentinel.extend(self.lost_vote(&sentinel).map(Fact::Broken));
         }
         effects.see(|| What::Started { node: self.id });
-        self.life = Some(Life {
+        self.process = Some(Process {
             sentinel,
-            opened: Numbered::new(),
-            first: self.numbers.last,
+            outbound: Numbered::new(),
+            connection_base: self.numbers.last,
             peers: BTreeMap::new(),
-            answer: None,
+            operator_reply: None,
             lookups: Vec::new(),
         });
-        self.calm = Calm::new(self.config.down_after, now).filter(|_| self.lives == 1);
-        self.settle(now, effects);
+        self.fault_free = FaultFree::new(self.config.down_after, now).filter(|_| self.starts == 1);
+        self.process_outputs(now, effects);
         Ok(())
     }
 
@@ -224,7 +224,7 @@ impl Watcher {
     }
 
     /// Returns whether `lines` holds a complete saved configuration.
-    fn has_whole_lines(&self) -> bool {
+    fn has_saved_config(&self) -> bool {
         #[cfg(feature = "broken-rules")]
         if self.config.broken.contains(&super::config::BrokenSentinel::ForgetVote) {
             return false;
@@ -250,13 +250,13 @@ impl Watcher {
             // A sentinel has no unsynced writes.
             disk.crash(false);
         }
-        let Some(life) = self.life.take() else {
+        let Some(process) = self.process.take() else {
             return;
         };
-        for (link, opened) in life.opened.iter() {
-            send(opened.to, life.first + link, Body::Close, effects);
+        for (link, outbound) in process.outbound.iter() {
+            send(outbound.to, process.connection_base + link, Body::Close, effects);
         }
-        for (connection, peer) in &life.peers {
+        for (connection, peer) in &process.peers {
             send(peer.address, *connection, Body::Close, effects);
         }
         effects.see(|| What::Crashed { node: self.id });
@@ -274,13 +274,15 @@ impl Watcher {
 
     pub(super) fn tick(&mut self, now: Time, effects: &mut Effects) {
         let clock = self.clock_ms(now);
-        self.calm.take_if(|calm| !calm.ticked(now) || self.ahead_ms != 0);
-        if let Some(life) = &mut self.life {
-            for name in core::mem::take(&mut life.lookups) {
-                life.sentinel
+        self.fault_free
+            .take_if(|fault_free| !fault_free.ticked(now) || self.ahead_ms != 0);
+        if let Some(process) = &mut self.process {
+            for name in core::mem::take(&mut process.lookups) {
+                process
+                    .sentinel
                     .resolved(&name, node_at(&name).map(host).as_deref(), clock);
             }
-            life.sentinel.tick(clock);
+            process.sentinel.tick(clock);
         }
         for ticket in self
             .worst_disk
@@ -290,7 +292,7 @@ impl Watcher {
         {
             self.persisted(ticket, effects);
         }
-        self.settle(now, effects);
+        self.process_outputs(now, effects);
     }
 
     pub(super) fn durable(&mut self, now: Time, effects: &mut Effects) {
@@ -303,7 +305,7 @@ impl Watcher {
         for &ticket in tickets.as_deref().unwrap_or(&[ticket]) {
             self.persisted(ticket, effects);
         }
-        self.settle(now, effects);
+        self.process_outputs(now, effects);
     }
 
     fn persisted(&mut self, ticket: Ticket, effects: &mut Effects) {
@@ -315,8 +317,8 @@ impl Watcher {
         {
             return;
         }
-        if let Some(life) = &mut self.life
-            && let Err(error) = life.sentinel.persisted(ticket)
+        if let Some(process) = &mut self.process
+            && let Err(error) = process.sentinel.persisted(ticket)
         {
             effects.sentinel.push(Fact::Broken(error.to_string()));
         }
@@ -325,14 +327,14 @@ impl Watcher {
     pub(super) fn deliver(&mut self, from: Address, payload: payload::Payload, now: Time, effects: &mut Effects) {
         let (connection, kind) = (payload.connection, payload.kind());
         let clock = self.clock_ms(now);
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
-        let link: LinkId = connection.saturating_sub(life.first);
-        self.calm.take_if(|calm| match &payload.body {
+        let link: LinkId = connection.saturating_sub(process.connection_base);
+        self.fault_free.take_if(|fault_free| match &payload.body {
             Body::Reply(_, value) if value.is_error() => true,
-            Body::Accept | Body::Reply(..) => !calm.answered(link, now),
-            Body::Close => life.opened.get(link).is_some(),
+            Body::Accept | Body::Reply(..) => !fault_free.answered(link, now),
+            Body::Close => process.outbound.get(link).is_some(),
             _ => false,
         });
         let mut result = Ok(());
@@ -340,29 +342,29 @@ impl Watcher {
             Body::Connect => {
                 let peer = Peer {
                     address: from,
-                    asked: VecDeque::new(),
+                    pending: VecDeque::new(),
                 };
-                life.peers.insert(connection, peer);
+                process.peers.insert(connection, peer);
                 send(from, connection, Body::Accept, effects);
             }
-            Body::Accept => match life.opened.get_mut(link) {
-                Some(opened) => {
-                    opened.stands = true;
-                    for argv in core::mem::take(&mut opened.waiting) {
+            Body::Accept => match process.outbound.get_mut(link) {
+                Some(outbound) => {
+                    outbound.is_connected = true;
+                    for argv in core::mem::take(&mut outbound.waiting) {
                         send(from, connection, Body::Command(argv), effects);
                     }
-                    result = life.sentinel.connected(link);
+                    result = process.sentinel.connected(link);
                 }
                 None => send(from, connection, Body::Close, effects),
             },
             Body::Close => {
-                if life.opened.take(link).is_some() {
-                    result = life.sentinel.disconnected(link);
-                } else if life.peers.remove(&connection).is_some() {
-                    life.sentinel.client_closed(connection);
+                if process.outbound.take(link).is_some() {
+                    result = process.sentinel.disconnected(link);
+                } else if process.peers.remove(&connection).is_some() {
+                    process.sentinel.client_closed(connection);
                 }
             }
-            Body::Command(argv) => match life.peers.get_mut(&connection) {
+            Body::Command(argv) => match process.peers.get_mut(&connection) {
                 Some(peer) => {
                     let group = argv
                         .get(2)
@@ -371,17 +373,17 @@ impl Watcher {
                     let group = group
                         .and_then(|node| node.checked_sub(1))
                         .map(|node| node / self.config.servers);
-                    peer.asked.push_back((kind, group));
+                    peer.pending.push_back((kind, group));
                     let argv: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
-                    life.sentinel.command(connection, &argv, clock);
+                    process.sentinel.command(connection, &argv, clock);
                 }
                 None => send(from, connection, Body::Close, effects),
             },
-            Body::Reply(_, value) if life.opened.get(link).is_some() => {
-                result = life.sentinel.reply(link, &value, clock);
+            Body::Reply(_, value) if process.outbound.get(link).is_some() => {
+                result = process.sentinel.reply(link, &value, clock);
             }
-            Body::Message(value) if life.opened.get(link).is_some() => {
-                result = life.sentinel.reply(link, &value, clock);
+            Body::Message(value) if process.outbound.get(link).is_some() => {
+                result = process.sentinel.reply(link, &value, clock);
             }
             Body::Reply(..) | Body::Message(_) => {}
             Body::Stream(_) | Body::ConnectBus | Body::Bus(..) => send(from, connection, Body::Close, effects),
@@ -391,67 +393,74 @@ impl Watcher {
             Ok(()) | Err(SentinelError::UnknownLink(_)) => {}
             Err(error) => effects.sentinel.push(Fact::Broken(error.to_string())),
         }
-        self.settle(now, effects);
+        self.process_outputs(now, effects);
     }
 
     /// Executes a command as the local operator. Returns the reply if it is immediate.
     pub(super) fn command(&mut self, argv: &[Bytes], now: Time, effects: &mut Effects) -> Option<Value> {
         let clock = self.clock_ms(now);
         let argv: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
-        let life = self.life.as_mut()?;
-        life.answer = None;
-        life.sentinel.command(OPERATOR, &argv, clock);
-        self.settle(now, effects);
-        self.life.as_mut()?.answer.take()
+        let process = self.process.as_mut()?;
+        process.operator_reply = None;
+        process.sentinel.command(OPERATOR, &argv, clock);
+        self.process_outputs(now, effects);
+        self.process.as_mut()?.operator_reply.take()
     }
 
     // ---- outputs
 
-    fn settle(&mut self, now: Time, effects: &mut Effects) {
-        while let Some(output) = self.life.as_mut().and_then(|life| life.sentinel.poll()) {
-            self.carry_out(output, now, effects);
+    fn process_outputs(&mut self, now: Time, effects: &mut Effects) {
+        while let Some(output) = self.process.as_mut().and_then(|process| process.sentinel.poll()) {
+            self.handle_output(output, now, effects);
         }
     }
 
-    fn carry_out(&mut self, output: Output, now: Time, effects: &mut Effects) {
-        let Some(life) = &mut self.life else {
+    fn handle_output(&mut self, output: Output, now: Time, effects: &mut Effects) {
+        let Some(process) = &mut self.process else {
             return;
         };
-        if let (Some(calm), Output::Connect { link, .. } | Output::Send { link, .. }) = (&mut self.calm, &output) {
-            calm.sent(*link, now);
+        if let (Some(fault_free), Output::Connect { link, .. } | Output::Send { link, .. }) =
+            (&mut self.fault_free, &output)
+        {
+            fault_free.sent(*link, now);
         }
         match output {
             Output::Connect { link, address, .. } => match node_at(address.target()) {
                 Some(node) => {
                     let to = Address::Node(node);
-                    let opened = Opened {
+                    let outbound = Outbound {
                         to,
-                        stands: false,
+                        is_connected: false,
                         waiting: Vec::new(),
                     };
-                    life.opened.push(link, opened);
-                    self.numbers.last = life.first + link;
-                    send(to, life.first + link, Body::Connect, effects);
+                    process.outbound.push(link, outbound);
+                    self.numbers.last = process.connection_base + link;
+                    send(to, process.connection_base + link, Body::Connect, effects);
                 }
-                None => drop(life.sentinel.disconnected(link)),
+                None => drop(process.sentinel.disconnected(link)),
             },
             Output::Close { link } => {
-                if let Some(opened) = life.opened.take(link) {
-                    send(opened.to, life.first + link, Body::Close, effects);
+                if let Some(outbound) = process.outbound.take(link) {
+                    send(outbound.to, process.connection_base + link, Body::Close, effects);
                 }
             }
             Output::Send { link, argv } => {
-                if let Some(opened) = life.opened.get_mut(link) {
+                if let Some(outbound) = process.outbound.get_mut(link) {
                     if let [name, master, _] = &argv[..]
                         && name.eq_ignore_ascii_case(b"SLAVEOF")
-                        && node_at(&text(master)).map(Address::Node) == Some(opened.to)
+                        && node_at(&text(master)).map(Address::Node) == Some(outbound.to)
                     {
                         let text = alloc::format!("sentinel {} told {} to replicate itself", self.id, text(master));
                         effects.sentinel.push(Fact::Broken(text));
                     }
-                    match opened.stands {
-                        true => send(opened.to, life.first + link, Body::Command(argv), effects),
-                        false => opened.waiting.push(argv),
+                    match outbound.is_connected {
+                        true => send(
+                            outbound.to,
+                            process.connection_base + link,
+                            Body::Command(argv),
+                            effects,
+                        ),
+                        false => outbound.waiting.push(argv),
                     }
                 }
             }
@@ -464,27 +473,27 @@ impl Watcher {
                     .broken
                     .contains(&super::config::BrokenSentinel::VoteBeforeDurable)
                 {
-                    let _ = life.sentinel.persisted(ticket);
+                    let _ = process.sentinel.persisted(ticket);
                 }
             }
             Output::Reply { client, value } => self.reply(client, value, effects),
-            Output::Event(event) => self.tell(event, effects),
+            Output::Event(event) => self.on_event(event, effects),
             Output::Exit { .. } => self.stop(effects),
-            Output::Resolve { host } if node_at(&host).is_some() => life.lookups.push(host),
-            Output::Resolve { host } => life.sentinel.resolved(&host, None, clock_ms(now, self.ahead_ms)),
+            Output::Resolve { host } if node_at(&host).is_some() => process.lookups.push(host),
+            Output::Resolve { host } => process.sentinel.resolved(&host, None, clock_ms(now, self.ahead_ms)),
             _ => {}
         }
     }
 
     fn reply(&mut self, client: u64, value: Value, effects: &mut Effects) {
-        let Some(life) = &mut self.life else {
+        let Some(process) = &mut self.process else {
             return;
         };
         if client == OPERATOR {
-            life.answer = Some(value);
+            process.operator_reply = Some(value);
             return;
         }
-        let Some(peer) = life.peers.get_mut(&client) else {
+        let Some(peer) = process.peers.get_mut(&client) else {
             return;
         };
         let is_message = match &value {
@@ -495,7 +504,7 @@ impl Watcher {
         };
         let (kind, group) = match is_message {
             true => (MESSAGE, None),
-            false => peer.asked.pop_front().unwrap_or((payload::COMMAND, None)),
+            false => peer.pending.pop_front().unwrap_or((payload::COMMAND, None)),
         };
         if let (Some(group), Value::Array(items)) = (group, &value)
             && let [_, Value::BulkString(leader), Value::Integer(epoch)] = &items[..]
@@ -507,14 +516,14 @@ impl Watcher {
         send(peer.address, client, Body::Reply(kind, value), effects);
     }
 
-    fn tell(&mut self, event: Event, effects: &mut Effects) {
+    fn on_event(&mut self, event: Event, effects: &mut Effects) {
         let Event {
             kind, message, master, ..
         } = event;
-        *self.told.entry(kind).or_insert(0) += 1;
+        *self.event_count.entry(kind).or_insert(0) += 1;
         // Another sentinel may have to wait for its own disk, and a replica's name may not resolve.
         let is_false_alarm = kind == EventKind::Sdown && message.starts_with("master ");
-        if self.calm.take_if(|_| !Calm::expects(kind)).is_some() && is_false_alarm {
+        if self.fault_free.take_if(|_| !FaultFree::expects(kind)).is_some() && is_false_alarm {
             let text = alloc::format!(
                 "sentinel {} flags {message} as down although it answered every request",
                 self.id
@@ -543,7 +552,7 @@ impl Watcher {
             channel: kind.name(),
             text: message,
         });
-        effects.sentinel.push(Fact::Told { kind, group: master });
+        effects.sentinel.push(Fact::Event { kind, group: master });
     }
 
     /// Appends the sentinel's state as text, for the state hash.

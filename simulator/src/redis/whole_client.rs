@@ -19,7 +19,7 @@ use crate::time::{MILLISECOND, Time};
 use crate::view::ClientView;
 
 /// A simulated Redis client, whichever machines it is built from.
-pub(crate) trait Asker {
+pub(crate) trait RedisClient {
     /// Returns whether an operation is pending.
     fn is_waiting(&self) -> bool;
     /// Stops generating operations.
@@ -37,12 +37,12 @@ pub(crate) trait Asker {
 
 /// A client built on a router or a discovery (`client parts`), or the real client (`client whole`).
 #[derive(Clone, Debug)]
-pub(crate) enum Either<P> {
+pub(crate) enum AnyClient<P> {
     Parts(P),
-    Whole(Box<Whole>),
+    Whole(Box<WholeClient>),
 }
 
-macro_rules! either {
+macro_rules! delegate {
     ($client:expr, $one:ident => $does:expr) => {
         match $client {
             Self::Parts($one) => $does,
@@ -51,33 +51,33 @@ macro_rules! either {
     };
 }
 
-impl<P: Asker> Asker for Either<P> {
+impl<P: RedisClient> RedisClient for AnyClient<P> {
     fn is_waiting(&self) -> bool {
-        either!(self, one => one.is_waiting())
+        delegate!(self, one => one.is_waiting())
     }
 
     fn stop(&mut self) {
-        either!(self, one => one.stop());
+        delegate!(self, one => one.stop());
     }
 
     fn view(&self, history: &[Operation]) -> Option<ClientView> {
-        either!(self, one => one.view(history))
+        delegate!(self, one => one.view(history))
     }
 
     fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
-        either!(self, one => one.begin(here, effects));
+        delegate!(self, one => one.begin(here, effects));
     }
 
     fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) {
-        either!(self, one => one.ask(op, node, here, history, effects));
+        delegate!(self, one => one.ask(op, node, here, history, effects));
     }
 
     fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
-        either!(self, one => one.wake(token, here, history, effects))
+        delegate!(self, one => one.wake(token, here, history, effects))
     }
 
     fn answer(&mut self, payload: Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
-        either!(self, one => one.answer(payload, here, history, effects));
+        delegate!(self, one => one.answer(payload, here, history, effects));
     }
 }
 
@@ -85,46 +85,46 @@ impl<P: Asker> Asker for Either<P> {
 type End = (Option<u64>, u64);
 
 #[derive(Clone, Debug)]
-struct Opened {
+struct Outbound {
     end: End,
     to: u64,
 }
 
 #[derive(Clone, Debug)]
-pub(crate) struct Whole {
+pub(crate) struct WholeClient {
     workload: Workload,
     config: client::Config,
     /// The main client under `None`, and one client for each node that a script addressed directly.
     clients: BTreeMap<Option<u64>, client::Client>,
-    opened: BTreeMap<u64, Opened>,
+    outbound: BTreeMap<u64, Outbound>,
     numbers: Numbers,
     target: u64,
     /// The number of sends since the last operation started.
     attempts: u64,
     token: u64,
     /// The time of the scheduled wake-up.
-    wakes: Option<Time>,
+    wake_at: Option<Time>,
 }
 
-impl Whole {
+impl WholeClient {
     pub(crate) fn new(id: u64, world: &Config, servers: Servers) -> Self {
-        let patience = (world.timeout / MILLISECOND).max(1);
+        let timeout_ms = (world.timeout / MILLISECOND).max(1);
         let mut config = client::Config::default();
         config.servers = servers;
         config.seed = world.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15);
         // A command may outlast a server that does not answer.
-        (config.connect_timeout_ms, config.silence_ms, config.timeout_ms) = (patience, patience, 8 * patience);
+        (config.connect_timeout_ms, config.silence_ms, config.timeout_ms) = (timeout_ms, timeout_ms, 8 * timeout_ms);
         config.has_legacy_rules = true;
         Self {
             workload: Workload::new(id, world),
             clients: BTreeMap::from([(None, client::Client::new(config.clone()))]),
             config,
-            opened: BTreeMap::new(),
+            outbound: BTreeMap::new(),
             numbers: Numbers::of(Address::Client(id)),
             target: 0,
             attempts: 0,
             token: 0,
-            wakes: None,
+            wake_at: None,
         }
     }
 
@@ -167,10 +167,10 @@ impl Whole {
     }
 
     /// Processes the outputs of the clients and schedules the next wake-up.
-    fn go_on(&mut self, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
+    fn drive(&mut self, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         let now = here.now / MILLISECOND;
-        let mut over = Vec::new();
-        for (&which, client) in &mut self.clients {
+        let mut outcomes = Vec::new();
+        for (&client_key, client) in &mut self.clients {
             loop {
                 let mut unreachable = None;
                 match client.poll() {
@@ -178,15 +178,16 @@ impl Whole {
                     Some(Output::Connect { link, address, .. }) => match node_at(&address.host) {
                         Some(to) => {
                             let connection = self.numbers.next();
-                            let end = (which, link);
-                            self.opened.insert(connection, Opened { end, to });
+                            let end = (client_key, link);
+                            self.outbound.insert(connection, Outbound { end, to });
                             send(Address::Node(to), connection, Body::Connect, effects);
                         }
                         None => unreachable = Some(link),
                     },
                     Some(Output::Send { link, bytes }) => {
-                        let end = (which, link);
-                        let Some((connection, opened)) = self.opened.iter().find(|(_, opened)| opened.end == end)
+                        let end = (client_key, link);
+                        let Some((connection, outbound)) =
+                            self.outbound.iter().find(|(_, outbound)| outbound.end == end)
                         else {
                             continue;
                         };
@@ -194,21 +195,21 @@ impl Whole {
                         requests.feed(bytes);
                         while let Ok(Some(request)) = requests.poll() {
                             let argv = request.args().map(Bytes::from).collect();
-                            send(Address::Node(opened.to), *connection, Body::Command(argv), effects);
+                            send(Address::Node(outbound.to), *connection, Body::Command(argv), effects);
                         }
-                        (self.target, self.attempts) = (opened.to, self.attempts + 1);
+                        (self.target, self.attempts) = (outbound.to, self.attempts + 1);
                     }
                     Some(Output::Close { link }) => {
-                        let end = (which, link);
-                        let found = self.opened.iter().find(|(_, opened)| opened.end == end);
+                        let end = (client_key, link);
+                        let found = self.outbound.iter().find(|(_, outbound)| outbound.end == end);
                         if let Some(connection) = found.map(|(connection, _)| *connection)
-                            && let Some(opened) = self.opened.remove(&connection)
+                            && let Some(outbound) = self.outbound.remove(&connection)
                         {
-                            send(Address::Node(opened.to), connection, Body::Close, effects);
+                            send(Address::Node(outbound.to), connection, Body::Close, effects);
                         }
                     }
-                    Some(Output::Done { reply, .. }) => over.push(self.workload.fate(&reply.to_value())),
-                    Some(Output::Failed { error, .. }) => over.push(match error.may_be_done() {
+                    Some(Output::Done { reply, .. }) => outcomes.push(self.workload.fate(&reply.to_value())),
+                    Some(Output::Failed { error, .. }) => outcomes.push(match error.may_be_done() {
                         true => Fate::Unknown,
                         false => Fate::Refused,
                     }),
@@ -219,22 +220,22 @@ impl Whole {
                 }
             }
         }
-        for fate in over {
+        for fate in outcomes {
             self.workload.end(fate, here, history, effects);
         }
         let clients = self.clients.values().filter_map(client::Client::next_tick_ms).min();
         let clients = clients.map(|at| at.saturating_mul(MILLISECOND));
         let due = [self.workload.next(), clients].into_iter().flatten().min();
         let due = due.map(|due| due.max(here.now + 1));
-        if due.is_some() && due != self.wakes {
-            self.wakes = due;
+        if due.is_some() && due != self.wake_at {
+            self.wake_at = due;
             self.token += 1;
             effects.wake = due.map(|due| (self.token, due - here.now));
         }
     }
 }
 
-impl Asker for Whole {
+impl RedisClient for WholeClient {
     fn is_waiting(&self) -> bool {
         self.workload.is_waiting()
     }
@@ -250,53 +251,57 @@ impl Asker for Whole {
 
     fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
         self.workload.think(here);
-        self.go_on(here, &mut [], effects);
+        self.drive(here, &mut [], effects);
     }
 
     fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) {
         self.begin_op(op.clone(), node, here, history, effects);
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
     }
 
     fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
         if token != self.token {
             return false;
         }
-        self.wakes = None;
+        self.wake_at = None;
         for client in self.clients.values_mut() {
             client.tick(here.now / MILLISECOND);
         }
         if let Some(op) = self.workload.due(here) {
             self.begin_op(op, None, here, history, effects);
         }
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
         true
     }
 
     fn answer(&mut self, payload: Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
         let (connection, now) = (payload.connection, here.now / MILLISECOND);
-        let Some(&Opened { end: (which, link), .. }) = self.opened.get(&connection) else {
+        let Some(&Outbound {
+            end: (client_key, link),
+            ..
+        }) = self.outbound.get(&connection)
+        else {
             return;
         };
-        let Some(client) = self.clients.get_mut(&which) else {
+        let Some(client) = self.clients.get_mut(&client_key) else {
             return;
         };
         // The client rejects input for a link that it has abandoned meanwhile.
         let _ = match payload.body {
             Body::Accept => client.connected(link, now),
             Body::Close => {
-                self.opened.remove(&connection);
+                self.outbound.remove(&connection);
                 client.closed(link, now)
             }
-            Body::Reply(_, value) => client.received(link, &written(&value), now),
-            Body::Message(value) => client.received(link, &written(&value), now),
+            Body::Reply(_, value) => client.received(link, &encode(&value), now),
+            Body::Message(value) => client.received(link, &encode(&value), now),
             _ => Ok(()),
         };
-        self.go_on(here, history, effects);
+        self.drive(here, history, effects);
     }
 }
 
-fn written(value: &Value) -> Vec<u8> {
+fn encode(value: &Value) -> Vec<u8> {
     let mut encoder = Encoder::new(Protocol::Resp3);
     // Replies of simulated servers can always be encoded.
     let _ = encoder.value(value);

@@ -15,7 +15,7 @@ const MIN_DOWN_AFTER: Time = 400 * MILLISECOND;
 /// Exists from a sentinel's first start until its first fault: a slow or failed request, a pause, or a change of its
 /// clock or settings. A slow disk of its own does not count as a fault.
 #[derive(Clone, Debug)]
-pub(super) struct Calm {
+pub(super) struct FaultFree {
     /// The longest wait for a reply that cannot lead to `+sdown`.
     max_wait: Time,
     /// When the unanswered requests of each link were sent. Connecting counts as one.
@@ -23,7 +23,7 @@ pub(super) struct Calm {
     ticked: Time,
 }
 
-impl Calm {
+impl FaultFree {
     pub(super) fn new(down_after: Time, now: Time) -> Option<Self> {
         (down_after >= MIN_DOWN_AFTER).then(|| Self {
             max_wait: down_after / 4,

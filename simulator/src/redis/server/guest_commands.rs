@@ -7,14 +7,14 @@ use alloc::vec::Vec;
 use quorate::cluster::{BeginSearch, CommandFlag, CommandInfo, FindKeys, RequestPolicy, ResponsePolicy, keys_of};
 use quorate::resp::{Bytes, Value};
 
-use super::session::Turn;
-use crate::redis::keyspace::{Answer, absent, array, count, int, is};
+use super::session::CommandContext;
+use crate::redis::keyspace::{CommandResult, array, count, int, is, unsupported};
 use crate::redis::{bulk, ok, text};
 
 const DATABASES: u8 = 16;
 
-impl Turn<'_, '_> {
-    pub(super) fn execute(&mut self, argv: &[Bytes]) -> Answer {
+impl CommandContext<'_, '_> {
+    pub(super) fn execute(&mut self, argv: &[Bytes]) -> CommandResult {
         let name = CommandInfo::find(argv).map_or("", |info| info.name);
         let words: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
         let clock = self.redis.clock_ms(self.now);
@@ -31,7 +31,7 @@ impl Turn<'_, '_> {
             });
         }
         Ok(match (name, &words[1..]) {
-            ("ping", args) if self.only_listens() => array([bulk("pong"), Value::bulk(args.concat())]),
+            ("ping", args) if self.is_subscriber_only() => array([bulk("pong"), Value::bulk(args.concat())]),
             ("ping", []) => Value::SimpleString("PONG".into()),
             ("ping" | "echo", [word]) => Value::bulk(*word),
             ("hello", args) => self.hello(args)?,
@@ -62,7 +62,7 @@ impl Turn<'_, '_> {
             ("subscribe" | "psubscribe" | "unsubscribe" | "punsubscribe", channels) => self.subscribe(name, channels),
             (_, args) if self.set(name, args)? => ok(),
             (_, [word, ..]) if CommandInfo::find(&[name]).is_some_and(CommandInfo::has_subcommands) => {
-                return Err(absent(&format!("{name}|{:.64}", text(word))));
+                return Err(unsupported(&format!("{name}|{:.64}", text(word))));
             }
             (_, args) => self.on_keys(self.session.database, name, args)?,
         })
@@ -99,7 +99,7 @@ impl Turn<'_, '_> {
         if self.gate.is_some() { "cluster" } else { "standalone" }
     }
 
-    fn hello(&mut self, args: &[&[u8]]) -> Answer {
+    fn hello(&mut self, args: &[&[u8]]) -> CommandResult {
         match args {
             [] => {}
             [version @ (b"2" | b"3"), ..] => self.session.resp3 = *version == b"3",

@@ -13,13 +13,13 @@ use crate::payload::Effects;
 use crate::time::{MILLISECOND, Time};
 
 /// An error of the ledger: the nodes involved and a description.
-pub(crate) type Untruth = (Vec<u64>, String);
+pub(crate) type LedgerError = (Vec<u64>, String);
 
 /// The most writes in one status string.
-const STANDING: usize = 240;
+const MAX_STATUSES: usize = 240;
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Books {
+pub(crate) struct WriteTracker {
     ledger: Ledger,
     /// The server, replication ID and offset at which each write was executed.
     executed: BTreeMap<Write, (u64, ReplicationId, u64)>,
@@ -34,7 +34,7 @@ pub(crate) struct Books {
     lost: BTreeSet<Write>,
 }
 
-impl Books {
+impl WriteTracker {
     pub(crate) fn ledger(&self) -> &Ledger {
         &self.ledger
     }
@@ -42,19 +42,19 @@ impl Books {
     /// Returns the number of lost writes. A write that was still in flight when its last holder lost it, and arrived
     /// later, does not count.
     pub(crate) fn lost(&self, servers: &[Redis]) -> u64 {
-        let back = self
+        let recovered = self
             .lost
             .iter()
             .filter(|write| !self.moved.contains(write) && holders(**write, servers).next().is_some());
         let known = self.lost.iter().filter(|write| self.moved.contains(write)).count();
         let gone = |write: &&Write| self.acknowledged.contains_key(write) && holders(**write, servers).next().is_none();
         let moved = self.moved.iter().filter(gone).count();
-        (self.ledger.counts().lost + moved as u64).saturating_sub((known + back.count()) as u64)
+        (self.ledger.counts().lost + moved as u64).saturating_sub((known + recovered.count()) as u64)
     }
 
     /// Returns one character per acknowledged write, oldest first: `+` replicated, `1` on one server only, `?` in an
     /// abandoned history, `-` lost. Covers the latest writes, or starts at the first unreplicated one if that is older.
-    pub(crate) fn standing(&self, servers: &[Redis]) -> String {
+    pub(crate) fn status_string(&self, servers: &[Redis]) -> String {
         let mut latest: Vec<(Time, Write)> = self.acknowledged.iter().map(|(write, at)| (*at, *write)).collect();
         latest.sort_unstable();
         let letter = |write: Write| match self.ledger.status(write) {
@@ -69,26 +69,32 @@ impl Books {
         };
         let all: Vec<char> = latest.iter().map(|(_, write)| letter(*write)).collect();
         let risky = all.iter().position(|letter| *letter != '+').unwrap_or(all.len());
-        let first = risky.min(all.len().saturating_sub(STANDING));
-        all.into_iter().skip(first).take(STANDING).collect()
+        let first = risky.min(all.len().saturating_sub(MAX_STATUSES));
+        all.into_iter().skip(first).take(MAX_STATUSES).collect()
     }
 
     /// Returns the earliest acknowledged write after `offset` in history `id`, and the time of its acknowledgement.
-    pub(crate) fn oldest_behind(&self, id: ReplicationId, offset: u64) -> Option<(Write, Time)> {
-        let behind = self
+    pub(crate) fn oldest_after(&self, id: ReplicationId, offset: u64) -> Option<(Write, Time)> {
+        let later = self
             .executed
             .iter()
             .filter(|(write, (_, known, at))| *known == id && *at > offset && !self.moved.contains(write));
-        let acknowledged = behind.filter_map(|(write, _)| Some((*write, *self.acknowledged.get(write)?)));
+        let acknowledged = later.filter_map(|(write, _)| Some((*write, *self.acknowledged.get(write)?)));
         acknowledged.min_by_key(|(_, at)| *at)
     }
 
     /// Records the facts of one input to a machine or client; `node` is 0 for a client. Returns the ledger's first
     /// error.
-    pub(crate) fn look(&mut self, node: u64, effects: &mut Effects, servers: &[Redis], now: Time) -> Option<Untruth> {
+    pub(crate) fn record(
+        &mut self,
+        node: u64,
+        effects: &mut Effects,
+        servers: &[Redis],
+        now: Time,
+    ) -> Option<LedgerError> {
         let facts = &effects.redis;
         let ms = now / MILLISECOND;
-        let mut wrong = None;
+        let mut error = None;
         for fact in facts {
             match fact {
                 Fact::Executed { write, id, offset } => {
@@ -100,39 +106,39 @@ impl Books {
                     self.acknowledged.insert(*write, now);
                     if let Some((server, id, offset)) = self.executed.get(write).copied() {
                         let _ = self.ledger.acknowledged(*write, server, id, offset, ms);
-                        wrong = wrong.or_else(|| self.check_there(*write, servers));
+                        error = error.or_else(|| self.check_present(*write, servers));
                     }
                 }
-                Fact::At(history) => self.ledger.at(node, history, ms),
-                Fact::Changed(history, cause) => self.ledger.changed(node, history, *cause, ms),
-                Fact::Gone => self.ledger.gone(node, ms),
+                Fact::Position(history) => self.ledger.at(node, history, ms),
+                Fact::HistoryChanged(history, cause) => self.ledger.changed(node, history, *cause, ms),
+                Fact::DataLost => self.ledger.gone(node, ms),
                 Fact::Dropped(writes) => self.moved.extend(writes),
                 _ => {}
             }
         }
         // Check replaced data only after the ledger has seen all facts.
         for fact in facts {
-            if let Fact::Replaced(before) = fact {
+            if let Fact::DataReplaced(before) = fact {
                 let after = server(servers, node).map(Redis::data);
                 let gone = before
                     .writes
                     .keys()
                     .filter(|write| self.acknowledged.contains_key(write) && self.executed.contains_key(write))
                     .filter(|write| after.is_none_or(|after| !after.writes.contains_key(write)));
-                wrong = wrong.or_else(|| gone.copied().find_map(|write| self.check_there(write, servers)));
+                error = error.or_else(|| gone.copied().find_map(|write| self.check_present(write, servers)));
             }
         }
-        let untrue = self.check_losses(node, servers, effects);
-        wrong.or(untrue)
+        let false_loss = self.check_losses(node, servers, effects);
+        error.or(false_loss)
     }
 
     /// Checks that an acknowledged write is on some server, or that the ledger reports it as lost.
-    fn check_there(&self, write: Write, servers: &[Redis]) -> Option<Untruth> {
+    fn check_present(&self, write: Write, servers: &[Redis]) -> Option<LedgerError> {
         let lost = matches!(self.ledger.status(write), Some(WriteStatus::Lost { .. }));
         if lost || self.moved.contains(&write) || holders(write, servers).next().is_some() {
             return None;
         }
-        let place = self
+        let location = self
             .executed
             .get(&write)
             .map(|(node, id, offset)| format!("{id}:{offset} on node {node}"));
@@ -153,14 +159,14 @@ impl Books {
         let text = format!(
             "{} was acknowledged at {}, is on no server, and is not lost according to the ledger: {}",
             write_name(write),
-            place.unwrap_or_default(),
+            location.unwrap_or_default(),
             known.join(", ")
         );
         Some((Vec::new(), text))
     }
 
     /// Checks that each newly lost write was acknowledged and is on no server, and emits a `loses` event.
-    fn check_losses(&mut self, node: u64, servers: &[Redis], effects: &mut Effects) -> Option<Untruth> {
+    fn check_losses(&mut self, node: u64, servers: &[Redis], effects: &mut Effects) -> Option<LedgerError> {
         let losses = self.ledger.losses();
         if losses.len() == self.losses {
             return None;
@@ -171,9 +177,9 @@ impl Books {
         let gone = new.iter().filter(|write| !self.moved.contains(write)).count();
         if gone > 0 {
             // If a write was lost before it was acknowledged, blame the server that executed it: no other is known.
-            let took = |write| self.executed.get(write).map(|(node, ..)| *node);
+            let executor = |write| self.executed.get(write).map(|(node, ..)| *node);
             let node = if node == 0 {
-                new.iter().find_map(took).unwrap_or(0)
+                new.iter().find_map(executor).unwrap_or(0)
             } else {
                 node
             };

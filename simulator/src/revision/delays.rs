@@ -14,7 +14,7 @@ use crate::random::Random;
 use crate::time::{SECOND, Time};
 
 /// The longest delay of a request.
-const LONGEST: Time = 3 * SECOND;
+const MAX_DELAY: Time = 3 * SECOND;
 
 /// A request, with the client and stream that await its reply.
 #[derive(Clone, Debug)]
@@ -27,27 +27,27 @@ pub(super) struct Call {
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Late {
+pub(super) struct Delays {
     random: Random,
     /// The delayed requests with their earliest execution times, in arrival order.
     calls: Vec<(Time, Call)>,
     /// The delayed watch responses with their streams, in order.
-    news: Vec<(u64, WatchResponse)>,
+    responses: Vec<(u64, WatchResponse)>,
 }
 
-impl Late {
+impl Delays {
     pub(super) fn new(node: u64, config: &Config) -> Self {
         Self {
             random: Random::new(config.seed, 2_000 + node),
             calls: Vec::new(),
-            news: Vec::new(),
+            responses: Vec::new(),
         }
     }
 
     /// Draws the delay of a new request. `share` in a million are delayed.
     pub(super) fn delay(&mut self, share: u64) -> Time {
         match self.random.chance(share) {
-            true => 1 + self.random.below(LONGEST),
+            true => 1 + self.random.below(MAX_DELAY),
             false => 0,
         }
     }
@@ -57,7 +57,7 @@ impl Late {
     }
 
     /// Removes and returns the requests that are due.
-    pub(super) fn calls(&mut self, now: Time) -> Vec<Call> {
+    pub(super) fn take_due_calls(&mut self, now: Time) -> Vec<Call> {
         let (due, calls) = core::mem::take(&mut self.calls)
             .into_iter()
             .partition(|(from, _)| *from <= now);
@@ -68,23 +68,23 @@ impl Late {
 
     /// Returns the response if it is to be sent now. `share` in a million are delayed, and so are all later ones on
     /// their stream.
-    pub(super) fn pass(&mut self, share: u64, stream: u64, news: WatchResponse) -> Option<WatchResponse> {
-        let waits = self.news.iter().any(|(other, _)| *other == stream);
-        if waits || !news.events.is_empty() && self.random.chance(share) {
-            self.news.push((stream, news));
+    pub(super) fn pass(&mut self, share: u64, stream: u64, response: WatchResponse) -> Option<WatchResponse> {
+        let waits = self.responses.iter().any(|(other, _)| *other == stream);
+        if waits || !response.events.is_empty() && self.random.chance(share) {
+            self.responses.push((stream, response));
             return None;
         }
-        Some(news)
+        Some(response)
     }
 
     /// Removes and returns the delayed watch responses.
-    pub(super) fn news(&mut self) -> Vec<(u64, WatchResponse)> {
-        core::mem::take(&mut self.news)
+    pub(super) fn take_responses(&mut self) -> Vec<(u64, WatchResponse)> {
+        core::mem::take(&mut self.responses)
     }
 
     /// Drops all delayed requests and responses.
     pub(super) fn crash(&mut self) {
         self.calls.clear();
-        self.news.clear();
+        self.responses.clear();
     }
 }

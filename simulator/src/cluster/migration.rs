@@ -17,7 +17,7 @@ use crate::time::Time;
 
 /// A running `MIGRATE`.
 #[derive(Clone, Debug)]
-pub(super) struct Transfer {
+pub(super) struct Migration {
     pub(super) connection: u64,
     to: Address,
     /// The client and connection that sent the command.
@@ -31,7 +31,7 @@ pub(super) struct Transfer {
     deadline: u64,
 }
 
-impl Transfer {
+impl Migration {
     pub(super) fn close(&self, effects: &mut Effects) {
         send(self.to, self.connection, Body::Close, effects);
     }
@@ -40,7 +40,7 @@ impl Transfer {
 impl Member {
     /// Starts `MIGRATE host port key|"" database timeout [REPLACE] [KEYS key ...]`. Returns `None` if the reply comes
     /// later.
-    pub(super) fn begin_transfer(
+    pub(super) fn start_migration(
         &mut self,
         redis: &Redis,
         client: (Address, u64),
@@ -48,7 +48,7 @@ impl Member {
         now: Time,
         effects: &mut Effects,
     ) -> Option<Value> {
-        let word = |place: usize| argv.get(place).map_or_else(String::new, |word| text(word));
+        let word = |index: usize| argv.get(index).map_or_else(String::new, |word| text(word));
         let (Some(node), Ok(timeout)) = (node_at(&word(1)), word(5).parse::<u64>()) else {
             return Some(error("ERR Invalid address or timeout"));
         };
@@ -58,7 +58,7 @@ impl Member {
         if keys.is_empty() {
             return Some(Value::SimpleString("NOKEY".into()));
         }
-        let transfer = Transfer {
+        let migration = Migration {
             connection: self.numbers.next(),
             to: Address::Node(node),
             client,
@@ -67,68 +67,68 @@ impl Member {
             error: None,
             deadline: redis.clock_ms(now).saturating_add(timeout.max(1)),
         };
-        send(transfer.to, transfer.connection, Body::Connect, effects);
-        if let Some(life) = &mut self.life {
-            life.transfer = Some(transfer);
+        send(migration.to, migration.connection, Body::Connect, effects);
+        if let Some(process) = &mut self.process {
+            process.migration = Some(migration);
         }
         None
     }
 
     /// Handles a message from the target.
-    pub(super) fn go_on_with_transfer(&mut self, redis: &mut Redis, body: Body, now: Time, effects: &mut Effects) {
-        let Some(transfer) = self.life.as_mut().and_then(|life| life.transfer.as_mut()) else {
+    pub(super) fn on_migration_message(&mut self, redis: &mut Redis, body: Body, now: Time, effects: &mut Effects) {
+        let Some(migration) = self.process.as_mut().and_then(|process| process.migration.as_mut()) else {
             return;
         };
         match body {
             Body::Accept => {
-                for key in &transfer.keys {
+                for key in &migration.keys {
                     let (value, writes) = redis.data().dump(key);
                     let argv = ["RESTORE-ASKING".into(), key.clone(), value.into(), writes.into()].into();
-                    send(transfer.to, transfer.connection, Body::Command(argv), effects);
+                    send(migration.to, migration.connection, Body::Command(argv), effects);
                 }
             }
             Body::Reply(_, value) => {
-                let Some(key) = transfer.keys.pop_front() else {
+                let Some(key) = migration.keys.pop_front() else {
                     return;
                 };
                 match value {
                     Value::SimpleError(reason) | Value::BulkError(reason) => {
-                        transfer.error.get_or_insert_with(|| text(&reason));
+                        migration.error.get_or_insert_with(|| text(&reason));
                     }
                     _ => redis.drop_keys(|known| *known == key[..], now, effects),
                 }
-                if transfer.keys.is_empty() {
-                    let answer = transfer.error.take().map_or_else(ok, |reason| {
+                if migration.keys.is_empty() {
+                    let answer = migration.error.take().map_or_else(ok, |reason| {
                         error(&format!("ERR Target instance replied with error: {reason}"))
                     });
-                    self.end_transfer(answer, effects);
+                    self.end_migration(answer, effects);
                 }
             }
-            Body::Close => self.end_transfer(broken(), effects),
+            Body::Close => self.end_migration(io_error(), effects),
             _ => {}
         }
     }
 
     /// Fails the migration if it has timed out.
-    pub(super) fn give_up_transfer(&mut self, redis: &Redis, now: Time, effects: &mut Effects) {
+    pub(super) fn expire_migration(&mut self, redis: &Redis, now: Time, effects: &mut Effects) {
         let clock = redis.clock_ms(now);
-        let transfer = self.life.as_ref().and_then(|life| life.transfer.as_ref());
-        if transfer.is_some_and(|transfer| transfer.deadline <= clock) {
-            self.end_transfer(broken(), effects);
+        let migration = self.process.as_ref().and_then(|process| process.migration.as_ref());
+        if migration.is_some_and(|migration| migration.deadline <= clock) {
+            self.end_migration(io_error(), effects);
         }
     }
 
-    fn end_transfer(&mut self, answer: Value, effects: &mut Effects) {
-        let Some(transfer) = self.life.as_mut().and_then(|life| life.transfer.take()) else {
+    fn end_migration(&mut self, answer: Value, effects: &mut Effects) {
+        let Some(migration) = self.process.as_mut().and_then(|process| process.migration.take()) else {
             return;
         };
-        transfer.close(effects);
-        let (client, connection) = transfer.client;
+        migration.close(effects);
+        let (client, connection) = migration.client;
         match client {
             // The local operator.
             Address::Node(_) => self.reply = text(answer.as_bytes().unwrap_or_default()),
             Address::Client(_) => {
-                let body = Body::Reply(kind_of(&transfer.argv), answer);
+                let body = Body::Reply(kind_of(&migration.argv), answer);
                 send(client, connection, body, effects);
             }
         }
@@ -136,6 +136,6 @@ impl Member {
 }
 
 /// Returns the reply to an interrupted migration. Unconfirmed keys may exist on both servers.
-fn broken() -> Value {
+fn io_error() -> Value {
     error("IOERR error or timeout reading to target instance")
 }

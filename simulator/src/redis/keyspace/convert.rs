@@ -54,7 +54,7 @@ pub(super) fn add_floats(number: f64, more: f64) -> Result<String, &'static str>
 /// Returns the indexes from `start` to `stop` inclusive. Negative values count from the end.
 pub(super) fn span(start: i64, stop: i64, length: usize) -> Range<usize> {
     let length = length as i64;
-    let [start, stop] = [start, stop].map(|place| if place < 0 { place + length } else { place });
+    let [start, stop] = [start, stop].map(|index| if index < 0 { index + length } else { index });
     let start = start.clamp(0, length);
     start as usize..stop.saturating_add(1).clamp(start, length) as usize
 }
@@ -74,12 +74,12 @@ pub(super) fn bulk(bytes: impl AsRef<[u8]>) -> Value {
     Value::bulk(bytes.as_ref())
 }
 
-pub(super) fn maybe(bytes: Option<impl AsRef<[u8]>>) -> Value {
+pub(super) fn bulk_or_null(bytes: Option<impl AsRef<[u8]>>) -> Value {
     bytes.map_or(Value::Null, bulk)
 }
 
-pub(in crate::redis) fn count(so_many: impl Into<usize>) -> Value {
-    Value::Integer(so_many.into() as i64)
+pub(in crate::redis) fn count(number: impl Into<usize>) -> Value {
+    Value::Integer(number.into() as i64)
 }
 
 pub(in crate::redis) fn array(items: impl IntoIterator<Item = Value>) -> Value {
