@@ -1,4 +1,4 @@
-//! Pub/Sub for guests: channels and patterns (`pubsub.c`).
+//! Pub/Sub: the channels and patterns of guests, and the hello channel of sentinels (`pubsub.c`).
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -6,12 +6,37 @@ use alloc::vec::Vec;
 use quorate::resp::Value;
 use quorate::text::glob;
 
+use super::Redis;
 use super::session::{CommandContext, Session};
 use crate::network::GUESTS;
 use crate::payload::Effects;
 use crate::redis::keyspace::count;
 use crate::redis::payload::Body;
 use crate::redis::{bulk, send};
+
+impl Redis {
+    /// Delivers a message to subscribers and returns their number. Subscribers other than guests are sentinels, which
+    /// use only the hello channel.
+    pub(crate) fn publish(&self, channel: &[u8], message: &[u8], effects: &mut Effects) -> i64 {
+        let Some(process) = &self.process else {
+            return 0;
+        };
+        let guests = process.guests.iter();
+        let mut receivers = guests
+            .map(|(connection, guest)| guest.deliver_message(*connection, channel, message, effects))
+            .sum();
+        if channel != b"__sentinel__:hello" {
+            return receivers;
+        }
+        let parts = [b"message", channel, message].map(|part| Value::BulkString(part.into()));
+        let message = Arc::new(Value::Array(Vec::from(parts).into()));
+        for (connection, peer) in process.peers.iter().filter(|(_, peer)| peer.subscribed) {
+            send(peer.address, *connection, Body::Message(message.clone()), effects);
+            receivers += 1;
+        }
+        receivers
+    }
+}
 
 impl Session {
     /// Sends a message for each matching subscription. Returns the number sent.

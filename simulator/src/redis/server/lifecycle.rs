@@ -1,0 +1,148 @@
+//! Starts, ticks and crashes a simulated server.
+
+use alloc::collections::BTreeMap;
+use alloc::string::ToString;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use quorate::replication::{Config as ServerConfig, PrimaryAddress, Server};
+
+use super::{DiskWrite, Process, Redis};
+use crate::error::Error;
+use crate::event::What;
+use crate::network::Address;
+use crate::payload::Effects;
+use crate::random::Random;
+use crate::redis::data::Shared;
+use crate::redis::payload::Body;
+use crate::redis::{Fact, SERVER_PORT, host, run_id, send};
+use crate::time::Time;
+
+impl Redis {
+    pub(crate) fn start(&mut self, now: Time, effects: &mut Effects) -> Result<(), Error> {
+        self.starts += 1;
+        let clock = self.clock_ms(now);
+        let primary = self.follows.map(|node| PrimaryAddress {
+            host: host(node),
+            port: SERVER_PORT,
+        });
+        let config = self.server_config();
+        let server = match &self.saved {
+            Some((_, stored)) => Server::restore(config, *stored, primary, clock),
+            None => Server::new(config, clock).map(|mut server| {
+                if let Some(primary) = &primary {
+                    server.replicate_from(&primary.host, primary.port, clock);
+                }
+                server
+            }),
+        };
+        let server = server.map_err(|error| Error::CannotStart {
+            node: self.id,
+            reason: error.to_string(),
+        })?;
+        effects.see(|| What::Started { node: self.id });
+        let data = self
+            .saved
+            .as_ref()
+            .map_or_else(Shared::default, |(data, _)| data.clone());
+        self.keys_changed = true;
+        let before = core::mem::replace(&mut self.data, data);
+        effects.redis.push(Fact::ReplicasReset);
+        if self.saved.is_none() {
+            effects.redis.push(Fact::DataLost);
+        }
+        self.reported = None;
+        effects.redis.push(Fact::DataReplaced(before));
+        self.process = Some(Process {
+            was_master: server.is_primary(),
+            server,
+            run_id: run_id(self.id, self.starts),
+            peers: BTreeMap::new(),
+            guests: BTreeMap::new(),
+            link: None,
+            snapshot: Shared::default(),
+            loading: Vec::new(),
+            load_ends: None,
+            in_transaction: false,
+            saved_at: now,
+            paused_until: 0,
+            has_held_commands: false,
+        });
+        self.process_outputs(now, effects);
+        Ok(())
+    }
+
+    fn server_config(&self) -> ServerConfig {
+        let settings = &self.settings.replication;
+        ServerConfig {
+            port: SERVER_PORT,
+            seed: Random::new(settings.seed, self.id << 16 | self.starts).next(),
+            ..settings.clone()
+        }
+    }
+
+    pub(crate) fn crash(&mut self, random: &mut Random, torn: bool, effects: &mut Effects) {
+        let Some(process) = self.process.take() else {
+            return;
+        };
+        // Each write replaces the previous snapshot or file atomically.
+        let reached = random.below(self.writing.len() as u64 + 1);
+        for writing in core::mem::take(&mut self.writing)
+            .into_iter()
+            .take(if torn { reached as usize } else { 0 })
+        {
+            match writing {
+                DiskWrite::Saved(data, stored) => self.saved = Some((data, stored)),
+                DiskWrite::File { text, .. } => self.file = Some(text),
+                DiskWrite::ForReplicas => {}
+            }
+        }
+        // The host closes the connections of the process.
+        for (connection, peer) in &process.peers {
+            send(peer.address, *connection, Body::Close, effects);
+        }
+        if let Some(link) = process.link {
+            send(Address::Node(link.node), link.connection, Body::Close, effects);
+        }
+        effects.see(|| What::Crashed { node: self.id });
+    }
+
+    pub(crate) fn wipe(&mut self) {
+        self.saved = None;
+        self.file = None;
+    }
+
+    pub(crate) fn tick_after(&self, now: Time) -> Time {
+        let clock = self.clock_ms(now);
+        let wait = self
+            .server()
+            .map_or(0, |server| server.next_tick_ms().saturating_sub(clock));
+        // Blocking commands time out on a tick, as with Redis's `hz`.
+        let has_guests = self.process.as_ref().is_some_and(|process| !process.guests.is_empty());
+        wait.clamp(1, if has_guests { 100 } else { 1_000 }) * 1_000
+    }
+
+    pub(crate) fn tick(&mut self, now: Time, effects: &mut Effects) {
+        let clock = self.clock_ms(now);
+        let Some(process) = &mut self.process else {
+            return;
+        };
+        process.server.tick(clock);
+        effects.redis.push(Fact::Ticked);
+        self.keys_changed |= core::mem::take(&mut self.guests_wrote);
+        let every = self.settings.save_every;
+        if every > 0 && now - process.saved_at >= every {
+            process.saved_at = now;
+            let stored = process.server.stored();
+            let old = self.saved.as_ref();
+            if old.is_none_or(|(data, old)| *old != stored || !Arc::ptr_eq(data, &self.data)) {
+                self.writing.push_back(DiskWrite::Saved(self.data.clone(), stored));
+                effects.writes += 1;
+            }
+        }
+        if process.load_ends.take_if(|ends| *ends <= now).is_some() {
+            self.load_snapshot(now, effects);
+        }
+        self.process_outputs(now, effects);
+    }
+}
