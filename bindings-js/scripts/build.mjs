@@ -17,6 +17,8 @@ rmSync(dist, { recursive: true, force: true });
 execFileSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", root], { stdio: "inherit" });
 for (const file of sources(ts)) write(join(dist, file.replace(/\.ts$/, ".js")), script(read(join(ts, file)), "ts"));
 write(join(dist, "compat/redis-parser.cjs"), read(join(ts, "compat/redis-parser.cjs")));
+await build({ entryPoints: [join(ts, "inflate.ts")], outfile: join(dist, "inflate.js"), bundle: true, format: "esm", target: "es2022", logLevel: "warning" });
+write(join(dist, "LICENSE-fflate"), read(join(root, "node_modules/fflate/LICENSE")));
 for (const name of modules) embed(name);
 // Worlds of Raft alone, behind the same glue: for pages that have to load fast.
 writeFileSync(join(dist, "sim-raft.wasm"), readFileSync(join(root, "pkg/sim-raft/sim_bg.wasm")));

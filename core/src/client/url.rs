@@ -247,18 +247,11 @@ fn address(text: &str, default_port: u16) -> Result<Address, UrlError> {
 
 /// Decodes percent-encoded text.
 fn decoded(text: &str) -> Result<String, UrlError> {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.bytes();
-    while let Some(byte) = rest.next() {
-        let digit = |byte: Option<u8>| char::from(byte?).to_digit(16);
-        bytes.push(match byte {
-            b'%' => {
-                let (high, low) = (digit(rest.next()), digit(rest.next()));
-                let (high, low) = high.zip(low).ok_or(UrlError::Percent)?;
-                (high * 16 + low) as u8
-            }
-            byte => byte,
-        });
+    // The library keeps a `%` that starts no escape, which would hide a mistake in a password.
+    let is_escape = |rest: &str| rest.bytes().take(2).filter(u8::is_ascii_hexdigit).count() == 2;
+    if !text.split('%').skip(1).all(is_escape) {
+        return Err(UrlError::Percent);
     }
+    let bytes = percent_encoding::percent_decode_str(text).collect();
     String::from_utf8(bytes).map_err(|_| UrlError::Percent)
 }

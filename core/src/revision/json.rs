@@ -7,6 +7,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
+use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+use base64::{Engine, alphabet};
 use serde::de::{Deserialize, Deserializer, Error, Visitor};
 use serde::ser::{Serialize, SerializeSeq, Serializer};
 
@@ -271,7 +273,13 @@ pub(super) fn variant<'de, D: Deserializer<'de>, T: Copy>(
     })
 }
 
-const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+/// Encodes with padding, and ignores the unused bits of the last digit, as Go does.
+const BASE64: GeneralPurpose = GeneralPurpose::new(
+    &alphabet::STANDARD,
+    GeneralPurposeConfig::new()
+        .with_decode_allow_trailing_bits(true)
+        .with_decode_padding_mode(DecodePaddingMode::RequireNone),
+);
 
 /// Describes a text that is not base64, by its beginning.
 pub(super) fn not_base64(text: &str) -> String {
@@ -281,51 +289,21 @@ pub(super) fn not_base64(text: &str) -> String {
 }
 
 fn to_base64(bytes: &[u8]) -> String {
-    let mut text = String::with_capacity(bytes.len().div_ceil(3) * 4);
-    for group in bytes.chunks(3) {
-        let byte = |index: usize| u32::from(group.get(index).copied().unwrap_or(0));
-        let bits = byte(0) << 16 | byte(1) << 8 | byte(2);
-        for digit in 0..4 {
-            match digit <= group.len() {
-                true => text.push(char::from(DIGITS[(bits >> (18 - 6 * digit) & 63) as usize])),
-                false => text.push('='),
-            }
-        }
-    }
-    text
+    BASE64.encode(bytes)
 }
 
 /// Decodes base64 as leniently as the gateway: either alphabet, optional padding, and line breaks anywhere.
 fn from_base64(text: &str) -> Option<Vec<u8>> {
-    let text = match text.contains(['\r', '\n']) {
-        true => Cow::Owned(text.replace(['\r', '\n'], "")),
-        false => Cow::Borrowed(text),
-    };
-    let text = text.trim_end_matches('=').as_bytes();
-    let mut bytes = Vec::with_capacity(text.len() / 4 * 3 + 2);
-    for group in text.chunks(4) {
-        let mut bits = 0;
-        for &digit in group {
-            let value = match digit {
-                b'A'..=b'Z' => digit - b'A',
-                b'a'..=b'z' => digit - b'a' + 26,
-                b'0'..=b'9' => digit - b'0' + 52,
-                b'+' | b'-' => 62,
-                b'/' | b'_' => 63,
-                _ => return None,
-            };
-            bits = bits << 6 | u32::from(value);
-        }
-        let whole = match group.len() {
-            4 => 3,
-            3 => 2,
-            2 => 1,
-            _ => return None,
-        };
-        bits <<= 6 * (4 - group.len());
-        bytes.extend_from_slice(&bits.to_be_bytes()[1..=whole]);
-    }
-    Some(bytes)
+    let decode = |text: &str| BASE64.decode(text.trim_end_matches('=')).ok();
+    decode(text).or_else(|| {
+        let digits = text.chars().filter_map(|digit| match digit {
+            '\r' | '\n' => None,
+            '-' => Some('+'),
+            '_' => Some('/'),
+            digit => Some(digit),
+        });
+        decode(&digits.collect::<String>())
+    })
 }
 
 #[cfg(test)]
@@ -352,6 +330,8 @@ mod tests {
         }
         assert_eq!(from_base64("-_8"), Some(alloc::vec![0xfb, 0xff]));
         assert_eq!(from_base64("Zm9\r\nvYg==\n").as_deref(), Some(&b"foob"[..]));
+        assert_eq!(from_base64("Zh").as_deref(), Some(&b"f"[..]));
+        assert_eq!(from_base64("Zg==Zg=="), None);
         assert_eq!(from_base64("Z"), None);
         assert_eq!(from_base64("Zm9 "), None);
     }
