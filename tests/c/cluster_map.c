@@ -100,7 +100,7 @@ static void differences(void) {
     CHECK_STATUS(quorate_cluster_map_plurality(maps, 3, 0, &chosen, NULL, 0), QUORATE_OK);
     CHECK_INT(chosen, 0); /* clients that count do take the old one */
     CHECK_STATUS(quorate_cluster_map_plurality(maps, 0, 0, &chosen, error, sizeof error), QUORATE_ERR_NO_VIEWS);
-    CHECK_TEXT(error, "there is no view to choose from");
+    CHECK_TEXT(error, "no views to choose from");
     quorate_buffer_free(buffer);
     quorate_cluster_map_free(merged);
     quorate_cluster_map_free(old);

@@ -344,7 +344,7 @@ static void reshard(network *net) {
     }
     CHECK_STATUS(quorate_cluster_move_slot(map, 5461, ids[1], &steps, error, sizeof error), QUORATE_ERR_TO_ITSELF);
     CHECK_STATUS(quorate_cluster_move_slot(map, 5461, "nobody", &steps, error, sizeof error), QUORATE_ERR_NO_SUCH_PRIMARY);
-    CHECK_TEXT(error, "nobody is no primary that can be reached");
+    CHECK_TEXT(error, "nobody is not a known primary");
     quorate_cluster_map_free(map);
 
     /* All but one node get nothing: that one gives all that it has to the others, or takes all. */

@@ -55,7 +55,7 @@ static void replies(void) {
     CHECK_STATUS(quorate_cluster_router_reply(router, output.as.send.id, decoder, &value, 1), QUORATE_ERR_UNKNOWN_SEND);
     CHECK_STATUS(quorate_cluster_router_error_code(router), QUORATE_ERR_UNKNOWN_SEND);
     quorate_cluster_router_error(router, after, sizeof after);
-    CHECK_TEXT(after, "there is no send 2 under way");
+    CHECK_TEXT(after, "send 2 is not in flight");
     quorate_resp_decoder_free(decoder);
     CHECK_STATUS(quorate_cluster_router_poll(router, &output), QUORATE_OK);
     CHECK(output.kind == QUORATE_CLUSTER_ROUTER_DONE && output.as.done.request == request);
@@ -91,7 +91,7 @@ static void patience(void) {
     }
     CHECK_INT(tries, 3);
     CHECK_STATUS(output.as.done.status, QUORATE_ERR_TOO_MANY_RETRIES);
-    CHECK_TEXT(output.as.done.message, "tried 3 times, and still not served");
+    CHECK_TEXT(output.as.done.message, "request failed after 3 attempts");
     CHECK(quorate_resp_is_error(&output.as.done.reply.value));
     CHECK_BYTES(output.as.done.reply.value.data, output.as.done.reply.value.len, "CLUSTERDOWN The cluster is down");
     quorate_cluster_router_free(router);
@@ -138,7 +138,7 @@ static void refusals(void) {
     rename[0] = bytes_of("RENAME"), rename[1] = bytes_of("foo"), rename[2] = bytes_of("bar");
     quorate_cluster_router_config_init(&config, NULL, 0);
     CHECK_STATUS(quorate_cluster_router_new(&config, &router, error, sizeof error), QUORATE_ERR_NO_SEEDS);
-    CHECK_TEXT(error, "there are no seeds to ask for the map");
+    CHECK_TEXT(error, "no seed nodes are configured");
     config.seed_count = 1;
     CHECK_STATUS(quorate_cluster_router_new(&config, &router, NULL, 0), QUORATE_ERR_NULL);
     config.seeds = &seed;
@@ -167,7 +167,7 @@ static void shared(void) {
     blpop[0] = bytes_of("BLPOP"), blpop[1] = bytes_of("foo"), blpop[2] = bytes_of("0");
     CHECK_STATUS(quorate_cluster_router_submit(router, &multi, 1, 0, NULL), QUORATE_ERR_CHANGES_CONNECTION);
     quorate_cluster_router_error(router, error, sizeof error);
-    CHECK_TEXT(error, "MULTI changes the connection that it goes over, which others share: submit the commands of a transaction together");
+    CHECK_TEXT(error, "MULTI would change the state of a shared connection: submit the commands of a transaction together");
     CHECK_STATUS(quorate_cluster_router_submit(router, blpop, 3, 0, &request), QUORATE_OK);
     CHECK_STATUS(quorate_cluster_router_poll(router, &output), QUORATE_OK);
     sent = output.as.send.id;

@@ -17,7 +17,7 @@ use super::replies::Processed;
 use super::scan::Scans;
 use super::sentinel::Sentinels;
 use super::timers::earlier;
-use crate::cluster::{Address, Recent, SlotMap};
+use crate::cluster::{Address, CommandCache, SlotMap};
 use crate::random::Random;
 use crate::resp::{Decoder, Encoder, Limits, Value, View};
 
@@ -97,7 +97,7 @@ pub struct Client {
     pub(super) wanted_subscriptions: Subscribed,
     /// Why subscriptions cannot be resumed.
     pub(super) subscription_errors: BTreeMap<Subscription, Error>,
-    pub(super) recent: Recent,
+    pub(super) recent: CommandCache,
     pub(super) random: Random,
     pub(super) now: u64,
     /// Requests and sessions share one sequence of IDs.
@@ -135,7 +135,7 @@ impl Client {
             cluster_scans: ClusterScans::default(),
             wanted_subscriptions: Subscribed::new(),
             subscription_errors: BTreeMap::new(),
-            recent: Recent::default(),
+            recent: CommandCache::default(),
             random: Random::new(config.seed),
             now: 0,
             last_request: INTERNAL,

@@ -70,7 +70,7 @@ impl Client {
     fn retry_held(&mut self, index: usize) {
         let held = core::mem::take(&mut self.connections[index].held);
         let rejections = || held.iter().filter_map(|held| held.rejection.as_ref());
-        let must_reconnect = rejections().any(Redirect::is_of_a_replica);
+        let must_reconnect = rejections().any(Redirect::is_replica_error);
         let cause = rejections().next().map(ToString::to_string);
         let Some(rejected) = held.first().map(|held| held.pending) else {
             return;

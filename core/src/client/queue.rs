@@ -4,7 +4,7 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use crate::cluster::{CommandName, Nature, Waits};
+use crate::cluster::{CommandName, CommandTraits, Waits};
 
 /// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
 pub(super) const INTERNAL: u64 = 0;
@@ -76,11 +76,11 @@ impl PendingRequest {
     }
 
     /// Fills in the command's properties from the command table.
-    pub(super) fn with_nature(self, nature: &Nature) -> Self {
+    pub(super) fn with_traits(self, traits: &CommandTraits) -> Self {
         Self {
-            name: nature.name,
-            is_idempotent: is_idempotent(nature),
-            may_block: nature.waits != Waits::No,
+            name: traits.name,
+            is_idempotent: is_idempotent(traits),
+            may_block: traits.waits != Waits::No,
             ..self
         }
     }
@@ -100,8 +100,8 @@ impl PendingRequest {
 }
 
 /// Returns whether a command can safely run twice. The servers flag only commands with keys as read-only.
-pub(super) fn is_idempotent(nature: &Nature) -> bool {
-    nature.is_readonly || matches!(nature.name, "ping" | "echo" | "time" | "info")
+pub(super) fn is_idempotent(traits: &CommandTraits) -> bool {
+    traits.is_readonly || matches!(traits.name, "ping" | "echo" | "time" | "info")
 }
 
 /// How many answered bytes may stay at the front of the buffer, and how much capacity an empty one keeps.

@@ -213,7 +213,7 @@ impl Client {
             if rejection.is_none() {
                 self.resubscription_refused(index, &bytes, error.clone().unwrap_or_default());
             }
-            let must_reconnect = rejection.as_ref().is_some_and(Redirect::is_of_a_replica);
+            let must_reconnect = rejection.as_ref().is_some_and(Redirect::is_replica_error);
             self.retry(index, [(first, bytes)].into(), must_reconnect, error);
             return Processed::Continue;
         }

@@ -10,7 +10,7 @@ use super::handshake::auth_command;
 use super::machine::{Client, Event};
 use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size, is_idempotent};
 use super::scan::is_scan;
-use crate::cluster::{Nature, ReadPolicy, key_slot};
+use crate::cluster::{CommandTraits, ReadPolicy, key_slot};
 use crate::resp::{encode_command, with_slices};
 
 impl Client {
@@ -23,9 +23,9 @@ impl Client {
     pub fn submit<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, Error> {
         self.now = now;
         with_slices(argv, |argv| {
-            let nature = self.check(argv)?;
-            let pending = self.new_request(nature.waits.most()).with_nature(&nature);
-            let result = self.dispatch(pending, &nature, argv, None);
+            let traits = self.check(argv)?;
+            let pending = self.new_request(traits.waits.max_ms()).with_traits(&traits);
+            let result = self.dispatch(pending, &traits, argv, None);
             self.poll_router();
             result.map(|()| pending.request)
         })
@@ -40,14 +40,15 @@ impl Client {
     /// The same as for [`submit`](Self::submit).
     pub fn submit_all<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<Range<u64>, Error> {
         self.now = now;
-        let natures = commands.iter().map(|argv| with_slices(argv, |argv| self.check(argv)));
-        let natures: Vec<Nature> = natures.collect::<Result<_, _>>()?;
+        let all_traits = commands.iter().map(|argv| with_slices(argv, |argv| self.check(argv)));
+        let all_traits: Vec<CommandTraits> = all_traits.collect::<Result<_, _>>()?;
         let requests = self.last_request + 1..self.last_request + 1 + commands.len() as u64;
-        let waits = natures
+        let waits = all_traits
             .iter()
-            .try_fold(0_u64, |sum, nature| Some(sum.saturating_add(nature.waits.most()?)));
-        let is_ordered = natures.len() > 1 && (self.config.strict_pipelines || !natures.iter().all(is_idempotent));
-        let is_blocking = natures.iter().any(|nature| nature.waits.is_alone());
+            .try_fold(0_u64, |sum, traits| Some(sum.saturating_add(traits.waits.max_ms()?)));
+        let is_ordered =
+            all_traits.len() > 1 && (self.config.strict_pipelines || !all_traits.iter().all(is_idempotent));
+        let is_blocking = all_traits.iter().any(|traits| traits.waits.is_dedicated());
         let connection = match &mut self.cluster {
             Some(cluster) => {
                 if is_ordered {
@@ -59,15 +60,15 @@ impl Client {
             None => is_ordered.then_some(self.shared),
         };
         let mut result = Ok(());
-        for (argv, nature) in commands.iter().zip(&natures) {
-            let mut pending = self.new_request(waits).with_nature(nature);
+        for (argv, traits) in commands.iter().zip(&all_traits) {
+            let mut pending = self.new_request(waits).with_traits(traits);
             if is_ordered {
                 pending.kind = RequestKind::Pipeline {
                     first: requests.start,
                     is_partly_done: false,
                 };
             }
-            result = with_slices(argv, |argv| self.dispatch(pending, nature, argv, connection));
+            result = with_slices(argv, |argv| self.dispatch(pending, traits, argv, connection));
             if result.is_err() {
                 self.withdraw(requests.clone());
                 break;
@@ -95,14 +96,14 @@ impl Client {
     fn dispatch(
         &mut self,
         pending: PendingRequest,
-        nature: &Nature,
+        traits: &CommandTraits,
         argv: &[&[u8]],
         connection: Option<usize>,
     ) -> Result<(), Error> {
-        if self.cache.is_some() || self.cluster.is_some() || is_scan(nature.name) {
-            return self.dispatch_tracked(pending, nature, argv, connection);
+        if self.cache.is_some() || self.cluster.is_some() || is_scan(traits.name) {
+            return self.dispatch_tracked(pending, traits, argv, connection);
         }
-        let index = connection.unwrap_or_else(|| self.connection_for(nature));
+        let index = connection.unwrap_or_else(|| self.connection_for(traits));
         self.push(index, pending, |buffer| encode_command(argv, buffer));
         Ok(())
     }
@@ -111,7 +112,7 @@ impl Client {
     fn dispatch_tracked(
         &mut self,
         pending: PendingRequest,
-        nature: &Nature,
+        traits: &CommandTraits,
         argv: &[&[u8]],
         connection: Option<usize>,
     ) -> Result<(), Error> {
@@ -125,10 +126,10 @@ impl Client {
                 return Ok(());
             }
         }
-        if is_scan(nature.name) {
+        if is_scan(traits.name) {
             // In a pipeline that writes, a second attempt would be out of order.
             if self.cluster.is_some()
-                && nature.name == "scan"
+                && traits.name == "scan"
                 && pending.can_resend()
                 && let Some(command) = self.cluster_scans.begin(pending.request, argv)
             {
@@ -137,34 +138,34 @@ impl Client {
             }
             if let Some(command) = self.scans.begin(pending.request, None, argv, self.cluster.is_some()) {
                 let command: Vec<&[u8]> = command.iter().map(Vec::as_slice).collect();
-                return self.enqueue(pending, nature, &command, connection);
+                return self.enqueue(pending, traits, &command, connection);
             }
         }
-        self.enqueue(pending, nature, argv, connection)
+        self.enqueue(pending, traits, argv, connection)
     }
 
     fn enqueue(
         &mut self,
         pending: PendingRequest,
-        nature: &Nature,
+        traits: &CommandTraits,
         argv: &[&[u8]],
         connection: Option<usize>,
     ) -> Result<(), Error> {
         if self.cluster.is_some() {
-            let result = self.route_command(pending, nature.waits.is_alone(), argv);
+            let result = self.route_command(pending, traits.waits.is_dedicated(), argv);
             return result.inspect_err(|_| self.forget(pending.request));
         }
-        let index = connection.unwrap_or_else(|| self.connection_for(nature));
+        let index = connection.unwrap_or_else(|| self.connection_for(traits));
         self.identify_server_for(index, pending.request);
         self.push(index, pending, |buffer| encode_command(argv, buffer));
         self.request_ttl(index, pending.request);
         Ok(())
     }
 
-    fn connection_for(&mut self, nature: &Nature) -> usize {
-        if nature.waits.is_alone() {
+    fn connection_for(&mut self, traits: &CommandTraits) -> usize {
+        if traits.waits.is_dedicated() {
             self.dedicated_connection()
-        } else if nature.is_readonly && self.sentinels.is_some() && self.config.reads != ReadPolicy::Primary {
+        } else if traits.is_readonly && self.sentinels.is_some() && self.config.reads != ReadPolicy::Primary {
             let index = self.existing_or_new(self.reader, Purpose::Reader);
             *self.reader.insert(index)
         } else {
@@ -183,10 +184,10 @@ impl Client {
         }
         self.now = now;
         with_slices(argv, |argv| {
-            let nature = self.check(argv)?;
+            let traits = self.check(argv)?;
             let pending = PendingRequest {
                 is_idempotent: false,
-                ..self.new_request(nature.waits.most()).with_nature(&nature)
+                ..self.new_request(traits.waits.max_ms()).with_traits(&traits)
             };
             if let Some(cache) = &mut self.cache {
                 cache.invalidate_written(&[b"DEL", key]);
@@ -298,7 +299,7 @@ impl Client {
     }
 
     /// Checks that a command can be accepted now, and returns its properties from the command table.
-    pub(super) fn check(&mut self, argv: &[&[u8]]) -> Result<Nature, Error> {
+    pub(super) fn check(&mut self, argv: &[&[u8]]) -> Result<CommandTraits, Error> {
         if argv.is_empty() {
             return Err(Error::EmptyCommand);
         }
@@ -316,10 +317,10 @@ impl Client {
                 return Err(Error::Full(self.waiting_upper_bound));
             }
         }
-        let nature = self.recent.nature(argv);
-        match nature.instead {
+        let traits = self.recent.traits(argv);
+        match traits.instead {
             Some((name, instead)) => Err(Error::changes_connection(name, instead)),
-            None => Ok(nature),
+            None => Ok(traits),
         }
     }
 

@@ -7,7 +7,7 @@ use super::error::Error;
 use super::machine::{Client, Event};
 use super::queue::PendingRequest;
 use super::scan::is_scan;
-use crate::cluster::{CommandName, Instead, Nature, key_slot, keys_of};
+use crate::cluster::{CommandName, CommandTraits, Instead, key_slot, keys_of};
 use crate::resp::encode_command;
 
 /// The state that a session's commands have set on its connection.
@@ -70,8 +70,8 @@ impl Client {
         self.now = now;
         let index = *self.sessions.get(&session).ok_or(Error::UnknownSession(session))?;
         let argv: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
-        let nature = Nature::of(&argv);
-        match nature.instead {
+        let traits = CommandTraits::of(&argv);
+        match traits.instead {
             None => _ = self.check(&argv)?,
             Some((_, Instead::Transaction) | ("watch" | "unwatch" | "monitor", _)) => {}
             Some((name, _)) if self.config.names_causes => return Err(Error::changes_session(name)),
@@ -84,7 +84,7 @@ impl Client {
         };
         let mut pending = PendingRequest {
             is_idempotent: false,
-            ..self.new_request(nature.waits.most()).with_nature(&nature)
+            ..self.new_request(traits.waits.max_ms()).with_traits(&traits)
         };
         let connection = &self.connections[index];
         let is_unbound = self.cluster.is_some() && connection.slot.is_none();
@@ -94,8 +94,8 @@ impl Client {
         }
         let was_multi_deferred = core::mem::take(&mut state.is_multi_deferred);
         let position = state.is_in_multi.then_some(state.queued as usize);
-        state.record(nature.name);
-        state.is_multi_deferred = can_move && !was_multi_deferred && nature.name == "multi" && argv.len() == 1;
+        state.record(traits.name);
+        state.is_multi_deferred = can_move && !was_multi_deferred && traits.name == "multi" && argv.len() == 1;
         self.connections[index].purpose = Purpose::Session(state);
         if state.is_multi_deferred {
             self.events
@@ -110,8 +110,8 @@ impl Client {
             .as_ref()
             .map_or(argv, |command| command.iter().map(Vec::as_slice).collect());
         // `INFO` cannot be sent inside a transaction, so any client that has scanned sends it before `MULTI`.
-        let begins_multi = was_multi_deferred || (nature.name == "multi" && position.is_none());
-        if (begins_multi && self.scans.has_issued()) || (position.is_none() && is_scan(nature.name)) {
+        let begins_multi = was_multi_deferred || (traits.name == "multi" && position.is_none());
+        if (begins_multi && self.scans.has_issued()) || (position.is_none() && is_scan(traits.name)) {
             self.identify_server(index);
         }
         pending.skip = u32::from(was_multi_deferred);

@@ -66,7 +66,7 @@ pub use command::{
     RequestPolicy, ResponsePolicy, keys_of,
 };
 #[cfg(feature = "client")]
-pub(crate) use command::{Nature, Recent, Waits};
+pub(crate) use command::{CommandCache, CommandTraits, Waits};
 #[cfg(feature = "cluster")]
 pub use diff::{Change, Why};
 #[cfg(feature = "cluster")]

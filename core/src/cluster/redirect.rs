@@ -86,7 +86,7 @@ impl Redirect {
     }
 
     /// Returns whether only a replica sends this error. A client that expected a primary must discover it again.
-    pub(crate) fn is_of_a_replica(&self) -> bool {
+    pub(crate) fn is_replica_error(&self) -> bool {
         matches!(
             self,
             Self::ReadOnly | Self::Unblocked | Self::MasterDown | Self::Redirect { .. }
@@ -94,7 +94,7 @@ impl Redirect {
     }
 
     /// Returns whether the server cannot even serve reads now, though other servers with the same data may.
-    pub(crate) fn is_of_no_reader(&self) -> bool {
+    pub(crate) fn prevents_reads(&self) -> bool {
         matches!(self, Self::Loading | Self::MasterDown)
     }
 

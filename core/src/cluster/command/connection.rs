@@ -109,12 +109,12 @@ pub(crate) enum Waits {
 }
 
 impl Waits {
-    pub(crate) fn is_alone(self) -> bool {
+    pub(crate) fn is_dedicated(self) -> bool {
         matches!(self, Self::OwnConnection(_))
     }
 
     /// Returns the longest time that the command blocks, in milliseconds, or `None` if there is no limit.
-    pub(crate) fn most(self) -> Option<u64> {
+    pub(crate) fn max_ms(self) -> Option<u64> {
         match self {
             Self::No => Some(0),
             Self::OwnConnection(max_ms) | Self::SameConnection(max_ms) => max_ms,

@@ -17,7 +17,7 @@ pub(crate) use connection::{Waits, instead_of, waits_of};
 pub(super) use keys::known_keys;
 pub use keys::{KeyAccess, KeyPosition, KeysError, keys_of};
 #[cfg(feature = "client")]
-pub(crate) use recent::{Nature, Recent};
+pub(crate) use recent::{CommandCache, CommandTraits};
 
 /// A command's metadata, as reported by `COMMAND`. [`CommandInfo::find`] looks it up in a built-in table, without a
 /// server.

@@ -5,7 +5,7 @@ use super::{CommandFlag, CommandInfo, CommandName};
 
 /// The properties of a command that a client needs before sending it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Nature {
+pub(crate) struct CommandTraits {
     /// The command's name and the alternative to it, if it would change the connection's state.
     pub(crate) instead: Option<(&'static str, Instead)>,
     pub(crate) waits: Waits,
@@ -14,7 +14,7 @@ pub(crate) struct Nature {
     pub(crate) name: CommandName,
 }
 
-impl Nature {
+impl CommandTraits {
     pub(crate) fn of(argv: &[&[u8]]) -> Self {
         let info = CommandInfo::find(argv);
         Self {
@@ -30,23 +30,23 @@ const CAPACITY: usize = 16;
 
 /// A direct-mapped cache of recent commands whose properties depend only on the name. Keys are case-sensitive.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Recent([(u128, bool, CommandName); CAPACITY]);
+pub(crate) struct CommandCache([(u128, bool, CommandName); CAPACITY]);
 
-impl Recent {
+impl CommandCache {
     /// Returns the properties of a command.
-    pub(crate) fn nature(&mut self, argv: &[&[u8]]) -> Nature {
+    pub(crate) fn traits(&mut self, argv: &[&[u8]]) -> CommandTraits {
         let Some((name, (key, index))) = argv.first().and_then(|name| Some((*name, packed(name)?))) else {
-            return Nature::of(argv);
+            return CommandTraits::of(argv);
         };
         let known = &mut self.0[index];
         if known.0 != key {
             if !is_plain(name) {
-                return Nature::of(argv);
+                return CommandTraits::of(argv);
             }
-            let nature = Nature::of(argv);
-            *known = (key, nature.is_readonly, nature.name);
+            let traits = CommandTraits::of(argv);
+            *known = (key, traits.is_readonly, traits.name);
         }
-        Nature {
+        CommandTraits {
             instead: None,
             waits: Waits::No,
             is_readonly: known.1,
@@ -82,7 +82,7 @@ mod tests {
 
     #[test]
     fn cached_lookups_match_uncached_ones() {
-        let mut recent = Recent::default();
+        let mut recent = CommandCache::default();
         let commands = CommandInfo::ALL
             .iter()
             .map(|info| info.name.split('|').collect::<Vec<_>>());
@@ -91,8 +91,8 @@ mod tests {
                 for more in [&[][..], &["a", "BLOCK", "5"]] {
                     words.extend(more);
                     let argv: Vec<&[u8]> = words.iter().map(|word| word.as_bytes()).collect();
-                    assert_eq!(recent.nature(&argv), Nature::of(&argv), "{words:?}");
-                    assert_eq!(recent.nature(&argv), Nature::of(&argv), "{words:?}");
+                    assert_eq!(recent.traits(&argv), CommandTraits::of(&argv), "{words:?}");
+                    assert_eq!(recent.traits(&argv), CommandTraits::of(&argv), "{words:?}");
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! The commands of Redis 8.8 and Valkey 9.1, as `COMMAND` tells them. Made from servers, and compared with one, by
+//! The commands of Redis 8.8 and Valkey 9.1, as reported by `COMMAND`. Generated from servers, and checked by
 //! `tests/live/rust/tests/commands.rs`.
 
 use super::BeginSearch::{Index, Keyword, Unknown};

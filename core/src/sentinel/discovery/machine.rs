@@ -278,8 +278,8 @@ impl Discovery {
         };
         self.now = now;
         let is_invalid = Redirect::parse(error).is_some_and(|error| match role {
-            NodeRole::Primary => error.is_of_a_replica(),
-            NodeRole::Replica => error.is_of_no_reader(),
+            NodeRole::Primary => error.is_replica_error(),
+            NodeRole::Replica => error.prevents_reads(),
         });
         if is_invalid {
             self.invalidate(InvalidReason::Refused, |other, as_role, _| {

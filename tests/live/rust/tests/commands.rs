@@ -192,7 +192,7 @@ fn collect(value: &Value, into: &mut Vec<Described>) {
 /// The table as source text.
 fn source(commands: &[CommandInfo]) -> String {
     let mut text = String::from(
-        "//! The commands of Redis 8.8 and Valkey 9.1, as `COMMAND` tells them. Made from servers, and compared with one, by\n\
+        "//! The commands of Redis 8.8 and Valkey 9.1, as reported by `COMMAND`. Generated from servers, and checked by\n\
          //! `tests/live/rust/tests/commands.rs`.\n\n\
          use super::BeginSearch::{Index, Keyword, Unknown};\n\
          use super::FindKeys::{self, KeyNum, Range};\n\

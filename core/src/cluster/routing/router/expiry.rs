@@ -45,7 +45,7 @@ impl Router {
             flight.request = NO_REQUEST;
             // Close a blocking command's connection. Otherwise the server would consume data for it, which would be
             // lost.
-            if flight.waits.is_alone() {
+            if flight.waits.is_dedicated() {
                 flight.abandoned = Added(true);
                 self.outputs.push_back(RouterOutput::Close { id: send });
             }

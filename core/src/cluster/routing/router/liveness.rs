@@ -96,8 +96,8 @@ impl Router {
         let mut blocking = Vec::new();
         for (id, flight) in self.flights.iter().filter(|(_, flight)| !flight.abandoned.0) {
             let since = flight.sent_at.0;
-            let waits = flight.waits.most();
-            if flight.waits.is_alone() {
+            let waits = flight.waits.max_ms();
+            if flight.waits.is_dedicated() {
                 blocking.extend(waits.map(|waits| (*id, since.saturating_add(timeout).saturating_add(waits))));
                 continue;
             }
@@ -125,7 +125,7 @@ impl Router {
     }
 
     fn mark_unresponsive(&mut self, node: Address, now: u64) {
-        let is_late = |flight: &Flight| flight.node == node && !flight.abandoned.0 && !flight.waits.is_alone();
+        let is_late = |flight: &Flight| flight.node == node && !flight.abandoned.0 && !flight.waits.is_dedicated();
         let late = self.flights.iter().filter(|(_, flight)| is_late(flight));
         let late: Vec<u64> = late.map(|(id, _)| *id).collect();
         self.avoid(&node, now);

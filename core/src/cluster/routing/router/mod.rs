@@ -304,7 +304,7 @@ impl Router {
     pub fn reply(&mut self, id: u64, reply: Value, now: u64) -> Result<(), RouteError> {
         let flight = self.flights.get_mut(&id).ok_or(RouteError::UnknownSend(id))?;
         // A reply on a dedicated connection does not prove that the shared ones are alive.
-        if !flight.waits.is_alone() {
+        if !flight.waits.is_dedicated() {
             self.nodes.record_reply(&flight.node, now);
         }
         if flight.skip > 0 {
@@ -340,7 +340,7 @@ impl Router {
             return None;
         }
         let flight = self.flights.remove(&id)?;
-        if !flight.waits.is_alone() {
+        if !flight.waits.is_dedicated() {
             self.nodes.record_reply(&flight.node, now);
         }
         if !self.avoided.is_empty() {
@@ -450,7 +450,9 @@ impl Router {
     /// shared connection it would delay all other commands. Returns false for `WAIT`, which must use the connection of
     /// the preceding writes.
     pub fn is_blocking(&self, send: u64) -> bool {
-        self.flights.get(&send).is_some_and(|flight| flight.waits.is_alone())
+        self.flights
+            .get(&send)
+            .is_some_and(|flight| flight.waits.is_dedicated())
     }
 
     /// Returns the time in milliseconds at which to call [`tick`](Self::tick) next, or `None` if no timer is set. Any
@@ -624,7 +626,7 @@ impl Router {
     }
 
     fn emit_send(&mut self, id: u64, flight: Flight, bytes: Vec<u8>, readonly: bool) {
-        if let (Some(waits), timeout @ 1..) = (flight.waits.most(), *self.answer_timeout_ms) {
+        if let (Some(waits), timeout @ 1..) = (flight.waits.max_ms(), *self.answer_timeout_ms) {
             let until = flight.sent_at.saturating_add(timeout).saturating_add(waits);
             self.nodes.schedule_check(until);
         }
@@ -753,7 +755,7 @@ impl Router {
             }
             Redirect::CrossSlot => self.complete_part(request, part, Some(reply)),
             // `WAIT` refers to the writes on the old connection. On another connection it would prove nothing.
-            Redirect::Unblocked if !flight.waits.is_alone() => self.complete_part(request, part, Some(reply)),
+            Redirect::Unblocked if !flight.waits.is_dedicated() => self.complete_part(request, part, Some(reply)),
             // The command was not executed, and can be retried later or on another node.
             _ => {
                 if redirect != Redirect::TryAgain {
@@ -762,7 +764,7 @@ impl Router {
                 if redirect == Redirect::ReadOnly {
                     self.reconnect(id, &flight.node);
                 }
-                if redirect.is_of_no_reader() {
+                if redirect.prevents_reads() {
                     // Reads can go to another node meanwhile. Other commands must wait for this one.
                     let until = now.saturating_add(self.config.max_backoff_ms);
                     self.avoided.insert(flight.node, until);
