@@ -2,18 +2,18 @@
 import { QuorateError } from "../error.js";
 import type { NodeId } from "./types.js";
 
-/** The base of every error of a Raft node. The node is as it was before the call, but for {@link Corrupt}. */
+/** {@core raft::Error} This is the base class of all Raft errors. */
 export class RaftError extends QuorateError {}
 
-/** A setting of a `Config` is outside its range. `code` is `invalid_config`. */
+/** {@core raft::Error::Config} `code` is `invalid_config`. */
 export class ConfigError extends RaftError {}
 
-/** What was stored does not fit together. `code` is `invalid_stored`. */
+/** {@core raft::Error::Stored} `code` is `invalid_stored`. */
 export class StoredError extends RaftError {}
 
-/** A proposal was refused. It may be made again, perhaps elsewhere. `code` is `proposal_dropped`. */
+/** {@core raft::Error::ProposalDropped} `code` is `proposal_dropped`. */
 export class ProposalDropped extends RaftError {
-  /** Why. */
+  /** {@core raft::Dropped} */
   declare readonly reason: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty";
   /** Why a leader cannot make a membership change now. `reason` is then `empty`, because its released type cannot grow. */
   declare readonly confChange?: "conf_change_pending" | "joint" | "not_joint";
@@ -21,47 +21,47 @@ export class ProposalDropped extends RaftError {
   declare readonly nodeId: NodeId;
 }
 
-/** A read was refused, for nobody leads. Ask again later. `code` is `read_dropped`. */
+/** {@core raft::Error::ReadDropped} Retry it later. `code` is `read_dropped`. */
 export class ReadDropped extends RaftError {}
 
-/** A message of a kind that no member sends came in as one. `code` is `local_message`. */
+/** {@core raft::Error::LocalMessage} `code` is `local_message`. */
 export class LocalMessage extends RaftError {
   /** The message's kind. */
   declare readonly messageKind: string;
 }
 
-/** An answer came from somebody who is no member. `code` is `unknown_peer`. */
+/** {@core raft::Error::UnknownPeer} `code` is `unknown_peer`. */
 export class UnknownPeer extends RaftError {
   /** Who it is from. */
   declare readonly nodeId: NodeId;
 }
 
-/** A message lacks what its kind must have. `code` is `invalid_message`. */
+/** {@core raft::Error::InvalidMessage} `code` is `invalid_message`. */
 export class InvalidMessage extends RaftError {
   /** The message's kind. */
   declare readonly messageKind: string;
 }
 
 /**
- * A change of membership cannot be applied. The membership is as it was.
+ * {@core raft::MembershipError}
  *
- * `code` is one of `already_joint`, `no_voters`, `not_joint`, `simple_in_joint`, `too_many_changed`, `removed_all_voters`.
+ * `code` is one of `already_joint`, `no_voters`, `not_joint`, `simple_in_joint`, `too_many_changed`,
+ * `removed_all_voters`.
  */
 export class MembershipError extends RaftError {}
 
-/** A ticket was never given out, or was answered already. `code` is `unknown_ticket`. */
+/** {@core raft::Error::UnknownTicket} `code` is `unknown_ticket`. */
 export class UnknownTicket extends RaftError {
   /** The ticket. */
   declare readonly ticket: number;
 }
 
-/** An index was not handed out to be applied, or its turn is over. `code` is `not_applying`. */
+/** {@core raft::Error::NotApplying} `code` is `not_applying`. */
 export class NotApplying extends RaftError {
-  /** What was said to be applied. */
   declare readonly index: number;
-  /** The least that can be. */
+  /** {@core from} */
   declare readonly first: number;
-  /** The most that can be. */
+  /** {@core to} */
   declare readonly last: number;
 }
 
@@ -71,46 +71,40 @@ export class ConfChangeSkipped extends RaftError {
   declare readonly index: number;
 }
 
-/** An index cannot be compacted: it is not applied, not durable, or compacted already. `code` is `not_compactable`. */
+/** {@core raft::Error::NotCompactable} `code` is `not_compactable`. */
 export class NotCompactable extends RaftError {
   /** The index. */
   declare readonly index: number;
 }
 
-/** A snapshot is too old, is not applied yet, or has the wrong term or members. `code` is `useless_snapshot`. */
+/**
+ * {@core raft::Error::UselessSnapshot} Also thrown if its term or membership is wrong. `code` is `useless_snapshot`.
+ */
 export class UselessSnapshot extends RaftError {
-  /** The last entry that it covers. */
+  /** {@core raft::Error::InvalidSnapshot::index} */
   declare readonly index: number;
 }
 
 /**
- * Something came in that contradicts what is committed: a disk was lost, two nodes have one name, or a peer is broken. `code` is
- * `corrupt`.
+ * {@core raft::Error::Corrupt}
  *
- * The node takes no further input: every call that would change it throws this. It must be rebuilt under another name.
+ * Every later call that would change the node throws this error. `code` is `corrupt`.
  */
 export class Corrupt extends RaftError {
-  /** What cannot be. */
   declare readonly index: number;
-  /** How far the log is committed. */
   declare readonly committed: number;
-  /** Where it ends. */
   declare readonly last: number;
 }
 
-/** Bytes are not the state of such a node, or of a later release. `code` is `invalid_state`. */
+/** {@core raft::Error::State} `code` is `invalid_state`. */
 export class StateError extends RaftError {
-  /** Where. */
   declare readonly offset: number;
-  /** What should stand there. */
   declare readonly expected: string;
 }
 
-/** Bytes are not the protocol buffer that they should be. `code` is `invalid_wire`. */
+/** {@core raft::wire::WireError} `code` is `invalid_wire`. */
 export class WireError extends RaftError {
-  /** Where, counted from the start of the message or of the part of it that is wrong. */
   declare readonly offset: number;
-  /** What should stand there. */
   declare readonly expected: string;
 }
 

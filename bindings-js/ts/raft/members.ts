@@ -5,14 +5,17 @@ import { checkId, idOf } from "./node.js";
 import type { ConfChangeInit, ConfState, ConfStateInit, NodeId } from "./types.js";
 import { raw, toInbox } from "./wasm.js";
 
-/** How a vote stands: it depends on votes that did not come yet, a quorum can no longer agree, or a quorum agreed. */
+/**
+ * {@core raft::quorum::VoteResult} It is `pending` while it depends on outstanding votes, `lost` once a quorum can no
+ * longer agree, and `won` once a quorum has agreed.
+ */
 export type VoteResult = "pending" | "lost" | "won";
 const VOTE_RESULTS: readonly VoteResult[] = ["pending", "lost", "won"];
 
 /**
- * Who is a member, and how a quorum of them agrees. A value: a change makes a new one.
+ * {@summary raft::Membership} It is immutable: a change returns a new value.
  *
- * A `Node` has its own; this is for those who want to know what would become of a change, or how a vote would end.
+ * A `Node` manages its own. Use this class to preview the effect of a change or the result of a vote.
  *
  * ```js
  * const members = new Members({ voters: [1, 2, 3] });
@@ -23,7 +26,7 @@ const VOTE_RESULTS: readonly VoteResult[] = ["pending", "lost", "won"];
  * ```
  */
 export class Members {
-  /** The members, as snapshots have them, in order. */
+  /** {@core} The IDs are sorted. */
   readonly confState: ConfState;
 
   /** @throws {MembershipError} if nobody among the members votes. */
@@ -32,18 +35,18 @@ export class Members {
     this.confState = left(readConfState);
   }
 
-  /** Whether the configuration is joint: both halves of it must agree. */
+  /** {@core} */
   get isJoint(): boolean {
     return this.confState.votersOutgoing.length > 0;
   }
 
-  /** Everyone who votes in either half, in order. */
+  /** {@core} */
   get voters(): NodeId[] {
     const { voters, votersOutgoing } = this.confState;
     return [...new Set([...voters, ...votersOutgoing])].sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
   }
 
-  /** Whether `id` votes in either half. */
+  /** {@core} */
   isVoter(id: NodeId): boolean {
     return this.voters.includes(idOf(checkId(id, "id")));
   }
@@ -83,7 +86,7 @@ export class Members {
   }
 
   /**
-   * Who is a member after that change, or in the midst of it.
+   * {@core raft::Members::changed}
    *
    * @throws {MembershipError} where it cannot be.
    */

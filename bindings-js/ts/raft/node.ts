@@ -44,11 +44,11 @@ import {
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 
 /**
- * A member of a Raft group.
+ * {@members raft::Node} A member of a Raft group.
  *
- * Tell it what happened with its methods; after each, do what {@link drain} or {@link poll} say, in order. A method that is refused
- * throws a `RaftError` and changes nothing. Once something came in that contradicts what is committed, every method that tells the
- * node something throws `Corrupt`.
+ * Report events with its methods. After each call, carry out the outputs of {@link drain} or {@link poll}, in order. A
+ * rejected call throws a `RaftError` and changes nothing. After an input that contradicts the committed log, every
+ * input method throws `Corrupt`.
  *
  * ```js
  * const node = new Node({ id: 1, seed: 42 }, Stored.group([1]));
@@ -59,7 +59,7 @@ import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
  * node.role; // "leader"
  * ```
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds WebAssembly memory until `free()` is called or it is garbage-collected.
  */
 export class Node {
   readonly #handle: Handle<raw.RawNode>;
@@ -91,8 +91,7 @@ export class Node {
   }
 
   /**
-   * Makes a node that goes on where the one that gave `state` was. Any bytes are safe to give, but who can write what has the right
-   * hash decides what the node believes.
+   * {@core}
    *
    * @throws {StateError}
    */
@@ -101,7 +100,6 @@ export class Node {
     return new Node(new Handle("Node", () => made(raw.node_from_state(toInbox(state)))) as never, {});
   }
 
-  /** The next thing to do; `undefined` when there is nothing. */
   poll(): Output | undefined {
     const node = this.#handle.live;
     return ask(() => node.poll()) ? left(readOutput) : undefined;
@@ -121,17 +119,16 @@ export class Node {
 
   // ---- inputs
 
-  /** One tick of the clock. */
   tick(): void {
     const node = this.#handle.live;
     call(() => node.tick());
   }
 
   /**
-   * A message came from another member.
+   * {@core}
    *
-   * Only `Corrupt` is about this node, which must be stopped then. All else that is thrown is about the message, which is
-   * refused, and a driver goes on.
+   * Only `Corrupt` is about this node, which must then be stopped. Any other error only rejects the message, and the
+   * driver continues.
    *
    * @throws {UnknownPeer} for an answer of somebody who was removed. It happens, and means nothing.
    * @throws {ProposalDropped} for a proposal that was forwarded here; `ReadDropped` likewise. It happens while leadership
@@ -147,7 +144,7 @@ export class Node {
     );
   }
 
-  /** Messages came from other members. All are taken in, whatever is wrong with some; then the first error is thrown, as by `step`. */
+  /** {@core} The first error is thrown at the end, as by `step`. */
   stepMany(messages: Iterable<MessageInit>): void {
     const node = this.#handle.live;
     send(
@@ -157,7 +154,7 @@ export class Node {
   }
 
   /**
-   * What the ticket stands for is durable, and so is everything before it.
+   * {@core}
    *
    * @throws {UnknownTicket}
    */
@@ -168,7 +165,7 @@ export class Node {
   }
 
   /**
-   * The state machine has applied everything up to `index`.
+   * {@core}
    *
    * @throws {NotApplying}
    * @throws {ConfChangeSkipped}
@@ -180,7 +177,7 @@ export class Node {
   }
 
   /**
-   * Proposes a command.
+   * {@core}
    *
    * @throws {ProposalDropped}
    */
@@ -192,7 +189,7 @@ export class Node {
   }
 
   /**
-   * Proposes commands that follow one another: all of them or none. The answer names the last.
+   * {@core}
    *
    * @throws {ProposalDropped}
    */
@@ -206,8 +203,7 @@ export class Node {
   }
 
   /**
-   * Proposes entries that follow one another, all of them or none: commands and encoded changes of membership, with or without
-   * a context. Their terms and indices are of no account. The answer names the last.
+   * {@core}
    *
    * @throws {ProposalDropped}
    */
@@ -221,8 +217,7 @@ export class Node {
   }
 
   /**
-   * Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it is
-   * applied.
+   * {@core}
    *
    * @throws {ProposalDropped} also on a leader that cannot make it now.
    * @throws {MembershipError} on a leader, if it cannot be made at all.
@@ -237,7 +232,7 @@ export class Node {
   }
 
   /**
-   * Applies a change of membership that was handed out to be applied, and says who is a member then.
+   * {@core}
    *
    * @throws {MembershipError}
    */
@@ -251,10 +246,7 @@ export class Node {
   }
 
   /**
-   * Starts a linearizable read. It ends with one `read_ready` or `read_lost` that has `context`.
-   *
-   * No two reads of a node may have the same context, even across restarts: a late answer to the earlier one would make the later one
-   * stale. Use a counter after a random prefix.
+   * {@core}
    *
    * @throws {ReadDropped}
    */
@@ -264,33 +256,28 @@ export class Node {
     call(() => node.read_index(toInbox(context)));
   }
 
-  /** Hands leadership over to `to`. Asked of a follower, it asks the leader. */
   transferLeader(to: NodeId): void {
     const node = this.#handle.live;
     const id = checkId(to, "to");
     call(() => node.transfer_leader(id));
   }
 
-  /** Stands for election now. */
   campaign(): void {
     const node = this.#handle.live;
     call(() => node.campaign());
   }
 
-  /** Forgets who leads, so that the node may vote for another at once. */
   forgetLeader(): void {
     const node = this.#handle.live;
     call(() => node.forget_leader());
   }
 
-  /** The last message to `peer` did not arrive. */
   reportUnreachable(peer: NodeId): void {
     const node = this.#handle.live;
     const id = checkId(peer, "peer");
     call(() => node.report_unreachable(id));
   }
 
-  /** The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts. */
   reportSnapshot(peer: NodeId, { ok }: { readonly ok: boolean }): void {
     const node = this.#handle.live;
     const id = checkId(peer, "peer");
@@ -299,7 +286,7 @@ export class Node {
   }
 
   /**
-   * The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
+   * {@core}
    *
    * @throws {UselessSnapshot} also unless its term is `termAt` its index, and its members are those as of that index.
    */
@@ -312,7 +299,7 @@ export class Node {
   }
 
   /**
-   * Drops the entries up to `index` from the window. They must be applied and durable.
+   * {@core}
    *
    * @throws {NotCompactable}
    */
@@ -323,8 +310,7 @@ export class Node {
   }
 
   /**
-   * The entries that a `fetch` asked for: the one at `previous` first, and as many as there are behind it. None at all says that
-   * they are gone.
+   * {@core}
    *
    * @throws {InvalidMessage} if they do not follow one another.
    */
@@ -340,7 +326,7 @@ export class Node {
   }
 
   /**
-   * Asks the leader for a snapshot, because this node's own state is of no use. Of raft-rs.
+   * {@core}
    *
    * @throws {ProposalDropped} while no leader is known, or a snapshot is under way.
    */
@@ -349,7 +335,7 @@ export class Node {
     call(() => node.request_snapshot());
   }
 
-  /** Puts members into groups, each id with its group, for `groupCommit`. Ids of no member are passed over. */
+  /** {@core} IDs of non-members are ignored. */
   assignCommitGroups(groups: ReadonlyMap<NodeId, number>): void {
     const node = this.#handle.live;
     send(
@@ -361,10 +347,6 @@ export class Node {
     );
   }
 
-  /**
-   * Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew: for tests and
-   * lessons in which it matters who is first.
-   */
   setElectionTimeout(ticks: number): void {
     const node = this.#handle.live;
     checkCount(ticks, "ticks");
@@ -373,48 +355,43 @@ export class Node {
 
   // ---- questions
 
-  /** What the node is called. */
   get id(): NodeId {
     return idOf(this.#handle.live.id());
   }
 
-  /** What the node is. */
+  /** {@core raft::SoftState::role} */
   get role(): Role {
     return ROLES[this.#handle.live.role()]!;
   }
 
-  /** Who leads, as far as the node knows, or {@link NONE}. */
+  /** {@core raft::SoftState::lead} */
   get lead(): NodeId {
     return idOf(this.#handle.live.lead());
   }
 
-  /** The latest term that the node has seen. */
   get term(): number {
     return this.#handle.live.term();
   }
 
-  /** The term, the vote and how far the log is committed, durable or not. */
   get hardState(): HardState {
     const node = this.#handle.live;
     ask(() => node.hard_state());
     return left(readHardState);
   }
 
-  /** Who is a member. */
+  /** {@core membership} */
   get confState(): ConfState {
     const node = this.#handle.live;
     ask(() => node.conf_state());
     return left(readConfState);
   }
 
-  /** The last entry of the log. */
   get last(): EntryId {
     const node = this.#handle.live;
     ask(() => node.last());
     return left(readEntryId);
   }
 
-  /** What the node knows and believes. */
   status(): Status {
     const node = this.#handle.live;
     ask(() => node.status());
@@ -430,7 +407,6 @@ export class Node {
     return left((reader) => reader.list(readEntry));
   }
 
-  /** The term of the entry at `index`; `undefined` where it is not known. */
   termAt(index: number): number | undefined {
     const node = this.#handle.live;
     checkCount(index, "index");
@@ -438,18 +414,13 @@ export class Node {
     return term < 0 ? undefined : term;
   }
 
-  /**
-   * All that the node knows, as bytes: what waits to be done, too. {@link Node.fromState} makes a node of them that goes on as this one
-   * does, in any language and on any platform of this version of the package. It is for moving, showing and branching a node that
-   * runs; one that comes back after a crash starts from `Stored`, for what was promised to others is there.
-   */
   state(): Uint8Array {
     const node = this.#handle.live;
     ask(() => node.state());
     return ask(fromOutbox);
   }
 
-  /** A hash of everything that the node knows, 64 bits, the same on every platform and in every language. */
+  /** {@core} */
   stateHash(): bigint {
     const node = this.#handle.live;
     return ask(() => node.state_hash());

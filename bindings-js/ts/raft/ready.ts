@@ -11,10 +11,10 @@ import type { ConfChangeInit, ConfState, Config, Data, EntryInit, MessageInit, N
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 
 /**
- * A member of a Raft group as users of etcd's `RawNode` drive it: take a {@link Ready}, do what it says, advance.
+ * {@core raft::ReadyNode}
  *
- * {@link Node} is the safer way: it holds back by itself what must not leave before a write is durable. This one is for those who
- * port code, and for comparing with etcd message by message.
+ * Take a {@link Ready}, process it, then call {@link advance}. Unlike a `Node`, it does not hold messages back until a
+ * write is durable. Use it to port code, or to compare with etcd message by message.
  *
  * ```js
  * const node = new ReadyNode({ id: 1, seed: 42 }, Stored.group([1]));
@@ -55,8 +55,7 @@ export class ReadyNode {
   }
 
   /**
-   * Makes a node that goes on where the one that gave `state` was. Any bytes are safe to give, but who can write what has the right
-   * hash decides what the node believes.
+   * {@core} Arbitrary bytes are safe to pass, but forged bytes with a valid checksum control the node's state.
    *
    * @throws {StateError}
    */
@@ -65,28 +64,25 @@ export class ReadyNode {
     return new ReadyNode(new Handle("ReadyNode", () => made(raw.ready_node_from_state(toInbox(state)))) as never, {});
   }
 
-  /** Whether {@link ready} would have anything in it. */
   get hasReady(): boolean {
     return this.#handle.live.has_ready();
   }
 
-  /** Takes out all that there is to do. */
   ready(): Ready {
     const node = this.#handle.live;
     ask(() => node.ready());
     return left(readReady);
   }
 
-  /** The last {@link Ready} is done with: written, sent and applied. Not for asynchronous storage. */
   advance(): void {
     const node = this.#handle.live;
     call(() => node.advance());
   }
 
   /**
-   * A message came from another member, or from one of the two threads.
+   * {@core}
    *
-   * Only `Corrupt` is about this node. `Node.step` says what else is thrown.
+   * Only `Corrupt` is about this node. See `Node.step` for the other errors.
    */
   step(message: MessageInit): void {
     const node = this.#handle.live;
@@ -96,20 +92,18 @@ export class ReadyNode {
     );
   }
 
-  /** One tick of the clock. */
   tick(): void {
     const node = this.#handle.live;
     call(() => node.tick());
   }
 
-  /** Stands for election now. */
   campaign(): void {
     const node = this.#handle.live;
     call(() => node.campaign());
   }
 
   /**
-   * Proposes a command.
+   * {@core}
    *
    * @throws {ProposalDropped}
    */
@@ -120,8 +114,7 @@ export class ReadyNode {
   }
 
   /**
-   * Proposes entries that are encoded already: changes of membership of either version, or commands, with or without a context.
-   * Their terms and indices are of no account.
+   * {@core}
    *
    * @throws {ProposalDropped}
    */
@@ -134,7 +127,7 @@ export class ReadyNode {
   }
 
   /**
-   * Proposes a change of membership.
+   * {@core}
    *
    * @throws {ProposalDropped}
    */
@@ -147,7 +140,7 @@ export class ReadyNode {
   }
 
   /**
-   * Applies a change of membership that was handed out to be applied, and says who is a member then.
+   * {@core}
    *
    * @throws {MembershipError}
    */
@@ -160,27 +153,25 @@ export class ReadyNode {
     return left(readConfState);
   }
 
-  /** Hands leadership over to `to`. Asked of a follower, it asks the leader. */
+  /** {@core} A follower forwards the request to the leader. */
   transferLeader(to: NodeId): void {
     const node = this.#handle.live;
     const id = checkId(to, "to");
     call(() => node.transfer_leader(id));
   }
 
-  /** Forgets who leads, so that the node may vote for another at once. */
   forgetLeader(): void {
     const node = this.#handle.live;
     call(() => node.forget_leader());
   }
 
-  /** The last message to `peer` did not arrive. */
   reportUnreachable(peer: NodeId): void {
     const node = this.#handle.live;
     const id = checkId(peer, "peer");
     call(() => node.report_unreachable(id));
   }
 
-  /** The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts. */
+  /** {@core} Without this report, the snapshot is resent after ten election timeouts. */
   reportSnapshot(peer: NodeId, { ok }: { readonly ok: boolean }): void {
     const node = this.#handle.live;
     const id = checkId(peer, "peer");
@@ -189,7 +180,7 @@ export class ReadyNode {
   }
 
   /**
-   * Asks for an index from which a read is linearizable. The answer comes in `readStates`.
+   * {@core}
    *
    * @throws {ReadDropped}
    */
@@ -200,7 +191,7 @@ export class ReadyNode {
   }
 
   /**
-   * The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
+   * {@core}
    *
    * @throws {UselessSnapshot}
    */
@@ -213,7 +204,7 @@ export class ReadyNode {
   }
 
   /**
-   * Drops the entries up to `index` from the window. They must be applied and durable.
+   * {@core}
    *
    * @throws {NotCompactable}
    */
@@ -223,39 +214,30 @@ export class ReadyNode {
     call(() => node.compact(index));
   }
 
-  /** Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew. */
   setElectionTimeout(ticks: number): void {
     const node = this.#handle.live;
     checkCount(ticks, "ticks");
     node.set_election_timeout(ticks);
   }
 
-  /** What the node knows and believes. */
   status(): Status {
     const node = this.#handle.live;
     ask(() => node.status());
     return left(readStatus);
   }
 
-  /** What happened since the last call, and why. Empty unless `trace` is set in the config. */
   traces(): Trace[] {
     const node = this.#handle.live;
     ask(() => node.traces());
     return left((reader) => reader.list((each) => traceOf(each.text())));
   }
 
-  /**
-   * All that the node knows, as bytes: what waits to be done, too. {@link ReadyNode.fromState} makes a node of them that goes on as this one
-   * does, in any language and on any platform of this version of the package. It is for moving, showing and branching a node that
-   * runs; one that comes back after a crash starts from `Stored`, for what was promised to others is there.
-   */
   state(): Uint8Array {
     const node = this.#handle.live;
     ask(() => node.state());
     return ask(fromOutbox);
   }
 
-  /** A hash of everything that the node knows, 64 bits, the same on every platform and in every language. */
   stateHash(): bigint {
     const node = this.#handle.live;
     return ask(() => node.state_hash());

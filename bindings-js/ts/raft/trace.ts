@@ -3,7 +3,7 @@ import { parse } from "../json.js";
 import type { ConfChange, ConfState, EntryId, EntryKind, MessageKind, NodeId, ProgressState, Role } from "./types.js";
 import type { LogSummary } from "./output.js";
 
-/** What a leader knows of a member, as traces tell it. */
+/** {@core raft::Progress} This is the form that traces use. */
 export interface TracedProgress {
   readonly matched: number;
   readonly next: number;
@@ -18,7 +18,7 @@ export interface TracedProgress {
   readonly commitGroup: number;
 }
 
-/** Who is a member, as traces tell it: in a joint configuration, by halves. */
+/** {@summary raft::Membership} This is the form that traces use. */
 export interface TracedMembership {
   readonly incoming: readonly NodeId[];
   readonly outgoing: readonly NodeId[];
@@ -27,13 +27,16 @@ export interface TracedMembership {
   readonly autoLeave: boolean;
 }
 
-/** Why a vote was refused. */
+/** {@core raft::VoteRefusal} */
 export type VoteRefusal = "voted_for_another" | "leader_known" | "log_behind" | "lower_priority" | "earlier_term";
 
-/** Why a change of membership was refused: one before it may not be applied yet, or it does not fit the configuration. */
+/**
+ * {@core raft::ConfChangeRefusal} An earlier change may not be applied yet, or the change does not fit the
+ * configuration.
+ */
 export type ConfChangeRefusal = { readonly kind: "pending"; readonly index: number; readonly applied: number } | "joint" | "not_joint";
 
-/** Why a proposal was refused. */
+/** {@core raft::Dropped} */
 export type Dropped =
   | "no_leader"
   | { readonly kind: "not_forwarded"; readonly lead: NodeId }
@@ -53,7 +56,7 @@ interface Ballot {
 
 type Of<Event extends string, Fields = unknown> = { readonly event: Event } & Readonly<Fields>;
 
-/** One thing that happened inside a node: `event` says what, the other fields go with it. */
+/** {@core raft::Trace} `event` names it, and determines the other fields. */
 export type Trace =
   // The node's life.
   | Of<"started", { voters: readonly NodeId[]; term: number; committed: number; applied: number; last: EntryId }>

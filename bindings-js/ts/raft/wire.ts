@@ -40,19 +40,19 @@ import {
 } from "./types.js";
 import { fromOutbox, raw, toInbox } from "./wasm.js";
 
-/** A {@link MessageInit} as bytes, and back. */
+/** {@summary raft::Message} The object of the same name encodes and decodes it. */
 export type Message = MessageValue;
 export const Message = {
-  /** The message as its receiver reads it. Default dialect `etcd`. */
+  /** {@core raft::wire::encode_message} The default dialect is `etcd`. */
   encode(message: MessageInit, dialect: Dialect = "etcd"): Uint8Array {
     const raftRs = isRaftRs(dialect);
     return encoded(() => putMessage(message, "message"), (length) => raw.encode_message(length, raftRs));
   },
 
   /**
-   * The message of these bytes. Default dialect `etcd`.
+   * {@core raft::wire::decode_message} The default dialect is `etcd`.
    *
-   * @throws {WireError} if they are none, or if a term or an index in them is beyond 2^53 - 1.
+   * @throws {WireError} if the bytes are malformed, or a term or an index exceeds 2^53 - 1.
    */
   decode(bytes: Uint8Array, dialect: Dialect = "etcd"): Message {
     const raftRs = isRaftRs(dialect);
@@ -60,17 +60,17 @@ export const Message = {
   },
 } as const;
 
-/** An {@link EntryInit} as bytes, and back. */
+/** {@summary raft::Entry} The object of the same name encodes and decodes it. */
 export type Entry = EntryValue;
 export const Entry = {
-  /** Its bytes, as they may be stored. Only who shares the storage with members of another dialect needs to name one. */
+  /** {@core raft::wire::encode_entry_as} Name one only if the storage is shared with members of another dialect. */
   encode(entry: EntryInit, dialect: Dialect = "etcd"): Uint8Array {
     const raftRs = isRaftRs(dialect);
     return encoded(() => putEntry(entry, "entry"), (length) => raw.encode_entry(length, raftRs));
   },
 
   /**
-   * Reads what `encode` wrote, or what a member of that dialect stored.
+   * {@core raft::wire::decode_entry_as}
    *
    * @throws {WireError}
    */
@@ -80,9 +80,9 @@ export const Entry = {
   },
 
   /**
-   * The change of membership that an entry holds, of either version; `undefined` for a command.
+   * {@core raft::Entry::conf_change}
    *
-   * @throws {WireError} if its data is none.
+   * @throws {WireError} if the entry's data is malformed.
    */
   confChange(entry: EntryInit): ConfChange | undefined {
     let found = 0;
@@ -98,16 +98,16 @@ export const Entry = {
   },
 } as const;
 
-/** A hard state as bytes, and back. */
+/** {@summary raft::HardState} The object of the same name encodes and decodes it. */
 export type HardState = HardStateValue;
 export const HardState = {
-  /** Its `raftpb` bytes, as they may be stored. */
+  /** {@core raft::wire::encode_hard_state} The format is `raftpb`. */
   encode(state: Partial<HardState>): Uint8Array {
     return encoded(() => putHardState(state, "state"), raw.encode_hard_state);
   },
 
   /**
-   * Reads what `encode` wrote.
+   * {@core raft::wire::decode_hard_state}
    *
    * @throws {WireError}
    */
@@ -116,16 +116,16 @@ export const HardState = {
   },
 } as const;
 
-/** A snapshot as bytes, and back. */
+/** {@summary raft::Snapshot} The object of the same name encodes and decodes it. */
 export type Snapshot = SnapshotValue;
 export const Snapshot = {
-  /** Its `raftpb` bytes, as they may be stored. */
+  /** {@core raft::wire::encode_snapshot} The format is `raftpb`. */
   encode(snapshot: SnapshotInit): Uint8Array {
     return encoded(() => putSnapshot(snapshot, "snapshot"), raw.encode_snapshot);
   },
 
   /**
-   * Reads what `encode` wrote.
+   * {@core raft::wire::decode_snapshot}
    *
    * @throws {WireError}
    */
@@ -134,7 +134,7 @@ export const Snapshot = {
   },
 } as const;
 
-/** Changes of membership: the usual ones, and their bytes. */
+/** {@summary raft::ConfChangeV2} The object of the same name creates, encodes and decodes it. */
 export type ConfChange = ConfChangeValue;
 export const ConfChange = {
   /** `nodeId` becomes a voter. */
@@ -145,16 +145,16 @@ export const ConfChange = {
   removeNode: (nodeId: NodeId): ConfChange => of("remove_node", nodeId),
   /** Something that only the application knows of changes for `nodeId`. */
   updateNode: (nodeId: NodeId): ConfChange => of("update_node", nodeId),
-  /** The change that leaves a joint configuration: an empty one. */
+  /** {@core raft::ConfChangeV2::leave_joint} */
   leaveJoint: (): ConfChange => ({ changes: [], transition: "auto", context: new Uint8Array(0) }),
 
-  /** Its `raftpb` bytes, as an entry holds them. */
+  /** {@core raft::wire::encode_change_v2} The format is `raftpb`, as in an entry. */
   encode(change: ConfChangeInit): Uint8Array {
     return encoded(() => putConfChange(change, "change"), raw.encode_conf_change);
   },
 
   /**
-   * Reads what `encode` wrote.
+   * {@core raft::wire::decode_change_v2}
    *
    * @throws {WireError}
    */
@@ -163,19 +163,22 @@ export const ConfChange = {
   },
 } as const;
 
-/** Changes of one member, as older members write them, as bytes and back. A node writes {@link ConfChange}. */
+/**
+ * {@summary raft::ConfChange} The object of the same name encodes and decodes it. A node itself writes
+ * {@link ConfChange}.
+ */
 export type ConfChangeV1 = ConfChangeV1Value;
 export const ConfChangeV1 = {
   /** The same as a {@link ConfChange}, which has no `id`. */
   v2: ({ kind, nodeId, context }: ConfChangeV1Init): ConfChangeInit => ({ changes: [{ kind, nodeId }], transition: "auto", context }),
 
-  /** Its `raftpb` bytes, as an entry of kind `conf_change` holds them. */
+  /** {@core raft::wire::encode_change_v1} Entries of kind `conf_change` hold these bytes. */
   encode(change: ConfChangeV1Init): Uint8Array {
     return encoded(() => putConfChangeV1(change, "change"), raw.encode_conf_change_v1);
   },
 
   /**
-   * Reads what `encode` wrote.
+   * {@core raft::wire::decode_change_v1}
    *
    * @throws {WireError}
    */
@@ -189,24 +192,19 @@ function of(kind: ConfChangeKind, nodeId: NodeId): ConfChange {
 }
 
 /**
- * What a node finds when it starts.
+ * {@summary raft::Stored}
  *
- * - `Stored.group`: the first members of a new group.
- * - `{}`, which is nothing at all: a member that is added to a group later. It waits for a snapshot that names it; if the leader has
- *   none, it asks for one with a `fetch` output.
- * - What was persisted: a member that starts again, whichever of the two it began with.
+ * - `Stored.group`: for the initial members of a new group.
+ * - `{}`: for a member that is added later. It waits for a snapshot that lists it as a member. If the leader has none,
+ *   it requests one with a `fetch` output.
+ * - The persisted state: for any member that restarts.
  *
- * A group may also begin without a snapshot, as etcd's `Bootstrap` has it: `{ confState: { voters } }`. Then a member that is added
- * later must be given the same.
+ * A group may also start without a snapshot, as with etcd's `Bootstrap`: `{ confState: { voters } }`. A member that is
+ * added later must then be given the same.
  */
 export type Stored = StoredValue;
 export const Stored = {
-  /**
-   * A new group of these voters, for each of its first members.
-   *
-   * It begins with a snapshot of the empty state machine at index 1 and term 1, which names the voters. The first leader is elected
-   * in term 2, its empty entry has index 2, and the first command index 3.
-   */
+  /** {@core raft::Stored::group} */
   group(voters: Iterable<NodeId>): Stored {
     return { ...Stored.ofSnapshot({ index: 1, term: 1, confState: { voters: [...voters] } }), hardState: { term: 1, vote: NONE, commit: 1 } };
   },

@@ -51,7 +51,7 @@ export function encodePipeline(commands: Iterable<readonly CommandArgument[]>): 
   return scratch.finish();
 }
 
-/** The start of a command that is sent often, encoded once: `new Prefix(["SET"], 2).encode(key, value)`. */
+/** {@core resp::Prefix} For example, `new Prefix(["SET"], 2).encode(key, value)`. */
 export class Prefix {
   readonly #head: Uint8Array;
   readonly #more: number;

@@ -47,9 +47,9 @@ export interface DecoderOptions {
 }
 
 /**
- * Decodes RESP2 and RESP3, whatever pieces they come in.
+ * {@members resp::Decoder} An incremental decoder for RESP2 and RESP3 replies.
  *
- * Feed it what the socket gave; after each feed, take what is complete:
+ * Feed it the bytes from the socket, then take the complete replies:
  *
  * ```js
  * const decoder = new Decoder();
@@ -59,9 +59,9 @@ export interface DecoderOptions {
  * });
  * ```
  *
- * Any split of the input gives the same values and the same errors. Both protocols are read at all times. It holds memory of
- * the WebAssembly instance until `free()`, the end of its `using` block or its garbage collection: keep one a connection, not
- * one a reply.
+ * Any split of the input gives the same values and errors. It accepts both protocols at all times. It holds WebAssembly
+ * memory until `free()`, the end of its `using` block or garbage collection, so keep one per connection, not one per
+ * reply.
  */
 export class Decoder {
   readonly #reader: Reader;
@@ -109,7 +109,7 @@ export class Decoder {
   }
 
   /**
-   * The next reply or push; `undefined` when more bytes are needed. A null of the protocol is `null`.
+   * {@core} A RESP null is `null`.
    *
    * @throws {ProtocolError} where the input stops being RESP or exceeds a limit, at this and each further poll until
    * {@link reset}.
@@ -143,35 +143,29 @@ export class Decoder {
     this.#options = all;
   }
 
-  /** Forgets everything but the options, as for a new connection: offsets count from 0 again. */
+  /** {@core} The options are kept too. */
   reset(): void {
     this.#reader.reset();
   }
 
-  /**
-   * The least number of further bytes before which no poll can say anything new: at least 1, and 0 after an error. Known
-   * exactly inside a long string, so that it can be read in one go.
-   */
   get needed(): number {
     return this.#reader.needed;
   }
 
-  /** How many bytes were fed and are not yet given out as replies. */
   get buffered(): number {
     return this.#reader.buffered;
   }
 
-  /** A copy of these bytes: what a protocol begins with that follows this one on a connection. */
+  /** {@core} The result is a copy. */
   unread(): Uint8Array {
     return this.#reader.unread();
   }
 
-  /** The absolute offset of the first byte that is not yet given out. */
   get offset(): number {
     return this.#reader.offset;
   }
 
-  /** The error that polls throw, once there is one. */
+  /** {@core} Every poll throws it. */
   get error(): ProtocolError | undefined {
     return this.#reader.error;
   }

@@ -5,7 +5,7 @@ import * as scratch from "../scratch.js";
 import { Handle, checkCount, checkData, fromOutbox, raw, toInbox, trapped } from "../wasm.js";
 import { Attributed, Pairs, Push, ReplyError, Verbatim } from "./value.js";
 
-/** RESP2, or RESP3 with maps, sets, doubles, pushes and the rest. */
+/** {@core resp::Protocol} RESP3 adds types such as maps, sets, doubles and pushes. */
 export type Protocol = 2 | 3;
 
 /** What {@link encode} takes: all that a decoder gives out, and what naturally becomes it. */
@@ -80,8 +80,9 @@ export function encode(value: Encodable, protocol: Protocol = 3): Uint8Array {
 }
 
 /**
- * Writes replies piece by piece. What it gives out is always well formed: a call that would not be is refused, and changes
- * nothing.
+ * {@core resp::Encoder}
+ *
+ * Every method can throw an {@link EncodeError}, which changes nothing, and an {@link ArgumentError} for a wrong type.
  *
  * ```js
  * const encoder = new Encoder();
@@ -90,9 +91,6 @@ export function encode(value: Encodable, protocol: Protocol = 3): Uint8Array {
  * encoder.integer(42);
  * socket.write(encoder.take());
  * ```
- *
- * For RESP2 it writes what a Redis server sends there instead: a map as an array of keys and values, a double as a string, and
- * so on; attributes are left out. Every method can throw an {@link EncodeError}, and an {@link ArgumentError} for a wrong type.
  */
 export class Encoder {
   readonly #handle: Handle<raw.RawEncoder>;
@@ -102,17 +100,15 @@ export class Encoder {
     this.#handle = new Handle("Encoder", () => new raw.RawEncoder(protocol));
   }
 
-  /** `+OK`: a short string of one line. */
   simpleString(text: string | Uint8Array): void {
     this.#sized(Op.SimpleString, text);
   }
 
-  /** `-ERR message`: an error of one line. */
   simpleError(text: string | Uint8Array): void {
     this.#sized(Op.SimpleError, text);
   }
 
-  /** `:1`: an integer of 64 bits. */
+  /** {@core} It must fit in 64 bits. */
   integer(value: number | bigint): void {
     const wide = typeof value === "number" && Number.isSafeInteger(value) ? BigInt(value) : value;
     if (typeof wide !== "bigint" || wide < MIN_I64 || wide > MAX_I64) {
@@ -123,22 +119,18 @@ export class Encoder {
     this.#apply();
   }
 
-  /** `$3`: a string of any bytes. */
   bulkString(text: string | Uint8Array): void {
     this.#sized(Op.BulkString, text);
   }
 
-  /** `_`: null. */
   null(): void {
     this.#bare(Op.Null);
   }
 
-  /** `*-1`: the null of an array in RESP2; in RESP3 the only one. */
   nullArray(): void {
     this.#bare(Op.NullArray);
   }
 
-  /** `#t`: a boolean. */
   boolean(value: boolean): void {
     if (typeof value !== "boolean") throw new ArgumentError(`a boolean must be true or false, found ${describe(value)}`);
     this.#begin(Op.Boolean);
@@ -146,23 +138,21 @@ export class Encoder {
     this.#apply();
   }
 
-  /** `,1.5`: a double. */
   double(value: number): void {
     if (typeof value !== "number") throw new ArgumentError(`a double must be a number, found ${describe(value)}`);
     this.#sized(Op.Double, doubleText(value));
   }
 
-  /** `(12345678901234567890`: an integer of any size; as text its decimal digits. */
+  /** {@core} It may also be a bigint. */
   bigNumber(value: bigint | string | Uint8Array): void {
     this.#sized(Op.BigNumber, typeof value === "bigint" ? value.toString() : value);
   }
 
-  /** `!9`: an error of any bytes. */
   bulkError(text: string | Uint8Array): void {
     this.#sized(Op.BulkError, text);
   }
 
-  /** `=7`: text with a format of three characters, `txt` or `mkd` for one. */
+  /** {@core} The tag has three characters. */
   verbatim(format: string, text: string | Uint8Array): void {
     checkData(text, "text");
     const checked = new Verbatim(format, text);
@@ -171,7 +161,6 @@ export class Encoder {
     this.#apply();
   }
 
-  /** `*2`: the next `count` values are its elements. */
   array(count: number): void {
     this.#counted(Op.Array, count);
   }
@@ -181,12 +170,11 @@ export class Encoder {
     this.#counted(Op.Map, count);
   }
 
-  /** `~2`: the next `count` values are its elements. */
   set(count: number): void {
     this.#counted(Op.Set, count);
   }
 
-  /** `>2`: the next `count` values are its elements. At top level only. */
+  /** {@core} Valid only at the top level. */
   push(count: number): void {
     this.#counted(Op.Push, count);
   }
@@ -196,37 +184,35 @@ export class Encoder {
     this.#counted(Op.Attribute, count);
   }
 
-  /** `$?`: the chunks that follow are one string, up to {@link endString}. RESP3 only. */
+  /** {@core} RESP3 only. */
   streamString(): void {
     this.#bare(Op.StreamString);
   }
 
-  /** `;3`: the next piece of a streamed string. An empty one is refused: it would end the string. */
+  /** {@core} An empty one is rejected, because it would end the string. */
   chunk(text: string | Uint8Array): void {
     this.#sized(Op.Chunk, text);
   }
 
-  /** `;0`: the end of a streamed string. */
   endString(): void {
     this.#bare(Op.EndString);
   }
 
-  /** `*?`: an array whose length is not known yet, up to {@link end}. RESP3 only. */
+  /** {@core} RESP3 only. */
   streamArray(): void {
     this.#bare(Op.StreamArray);
   }
 
-  /** `~?`: a set whose length is not known yet, up to {@link end}. RESP3 only. */
+  /** {@core} RESP3 only. */
   streamSet(): void {
     this.#bare(Op.StreamSet);
   }
 
-  /** `%?`: a map whose length is not known yet, up to {@link end}. RESP3 only. */
+  /** {@core} RESP3 only. */
   streamMap(): void {
     this.#bare(Op.StreamMap);
   }
 
-  /** `.`: the end of a streamed array, set or map. */
   end(): void {
     this.#bare(Op.End);
   }
@@ -241,8 +227,8 @@ export class Encoder {
   }
 
   /**
-   * Which protocol is written. It can be set as a server does after `HELLO`, with an {@link EncodeError} of the code `incomplete`
-   * while a value is not finished.
+   * {@core} Set it as a server does after `HELLO`. Setting it while a value is incomplete throws an {@link EncodeError}
+   * with the code `incomplete`.
    */
   get protocol(): Protocol {
     return this.#handle.live.protocol() as Protocol;
@@ -254,12 +240,10 @@ export class Encoder {
     if (encoder.set_protocol(protocol) !== DONE) throw encodeError();
   }
 
-  /** Whether everything that was begun is finished. */
   get isComplete(): boolean {
     return this.#handle.live.is_complete();
   }
 
-  /** Takes out the bytes of the values that are complete. What was begun stays, and can be finished. */
   take(): Uint8Array {
     const encoder = this.#handle.live;
     try {
@@ -270,7 +254,7 @@ export class Encoder {
     }
   }
 
-  /** A copy of the bytes of the values that are complete. What was begun and is not finished is not among them. */
+  /** {@core as_bytes} The result is a copy. */
   get bytes(): Uint8Array {
     const encoder = this.#handle.live;
     try {
@@ -281,7 +265,6 @@ export class Encoder {
     }
   }
 
-  /** Drops everything that was written, finished or not. */
   clear(): void {
     this.#handle.live.clear();
   }

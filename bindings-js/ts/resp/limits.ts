@@ -1,20 +1,16 @@
 import { ArgumentError, describe } from "../error.js";
 import { checkCount } from "../wasm.js";
 
-/** The most that a reply may hold, so that memory is bounded by what the caller chose and not by the peer. `null` is no limit. */
+/** {@summary resp::Limits} `null` disables a limit. */
 export interface Limits {
-  /** Aggregates and attributes open at once. Default 1,024. */
   maxDepth?: number | null | undefined;
-  /** Bytes of one string. Default 512 MiB. */
   maxBulk?: number | null | undefined;
   /**
    * Bytes of one line. If it is not given: 64 KiB, but simple strings and errors may be as long as {@link maxBulk}, because servers write whole
    * values in them (`MONITOR`, the status reply of a script).
    */
   maxLine?: number | null | undefined;
-  /** Values in one reply, at all depths. Default 2^27. */
   maxElements?: number | null | undefined;
-  /** Bytes of one reply. Default 1 GiB. */
   maxReply?: number | null | undefined;
 }
 

@@ -6,13 +6,10 @@ import { oneOf } from "./decoder.js";
 import { numbers } from "./limits.js";
 import { ascii, text } from "./text.js";
 
-/** The most that a request may hold, as a Redis server checks it. `null` is no limit. */
+/** {@summary resp::RequestLimits} `null` disables a limit. */
 export interface RequestLimits {
-  /** Arguments of one request. Default 2^31 - 1. */
   maxArgs?: number | null | undefined;
-  /** Bytes of one argument. Default 512 MiB. */
   maxBulk?: number | null | undefined;
-  /** Bytes of one line. Default 64 KiB. */
   maxLine?: number | null | undefined;
 }
 
@@ -20,7 +17,7 @@ export interface RequestLimits {
 export interface RequestDecoderOptions {
   /** The most that a request may hold; see {@link RequestLimits}. */
   limits?: RequestLimits | undefined;
-  /** Whether the client has logged in. Default true. If not, a request has at most 10 arguments of 16,384 bytes each. */
+  /** {@core resp::RequestLimits::authenticated} */
   authenticated?: boolean | undefined;
   /** `"utf8"` (the default): arguments are strings, or a `Uint8Array` where they are not UTF-8. `"bytes"`: always a `Uint8Array`. */
   strings?: "utf8" | "bytes" | undefined;
@@ -41,10 +38,10 @@ const REQUEST = 1;
 const BYTES = 2;
 
 /**
- * Decodes the requests of a client, whatever pieces they come in: arrays of bulk strings, and inline ones with Redis's rules
- * of quoting. Empty requests are passed over, as a server does.
+ * {@core resp::RequestDecoder}
  *
- * Feed it what the socket gave; after each feed, poll until there is nothing more. Memory is held as by a {@link Decoder}.
+ * It reads arrays of bulk strings, and inline requests with Redis's quoting rules. Feed it the bytes from the socket,
+ * then poll until nothing is left. It holds memory as a {@link Decoder} does.
  */
 export class RequestDecoder {
   readonly #handle: Handle<raw.RawRequestDecoder>;
@@ -113,7 +110,7 @@ export class RequestDecoder {
   }
 
   /**
-   * The next request; `undefined` when more bytes are needed.
+   * {@core}
    *
    * @throws {RequestError} for what a server would refuse, at this and each further poll until {@link reset}.
    */
@@ -151,34 +148,30 @@ export class RequestDecoder {
     return requests;
   }
 
-  /** Says whether the client has logged in, from the next request on. */
   setAuthenticated(authenticated: boolean): void {
     const decoder = this.#handle.live;
     oneOf(authenticated, "authenticated", [true, false]);
     decoder.set_authenticated(authenticated);
   }
 
-  /** Forgets everything but the options, as for a new connection: offsets count from 0 again. */
+  /** {@core} The options are kept too. */
   reset(): void {
     this.#handle.live.reset();
   }
 
-  /** The least number of further bytes before which no poll can say anything new: at least 1, and 0 after an error. */
   get needed(): number {
     return this.#handle.live.needed();
   }
 
-  /** How many bytes were fed and are not yet given out as requests. */
   get buffered(): number {
     return this.#handle.live.buffered();
   }
 
-  /** The absolute offset of the first byte that is not yet given out. */
   get offset(): number {
     return this.#handle.live.offset();
   }
 
-  /** The error that polls throw, once there is one. */
+  /** {@core} Every poll throws it. */
   get error(): RequestError | undefined {
     return this.#handle.live.failed() ? requestError() : undefined;
   }
@@ -199,7 +192,7 @@ export interface RequestDecoder extends Disposable {}
 if (Symbol.dispose) RequestDecoder.prototype[Symbol.dispose] = RequestDecoder.prototype.free;
 
 /**
- * Splits a line as a Redis server and `redis-cli` do: at spaces, with `"..."` (escapes `\n \r \t \a \b \xHH \" \\`) and `'...'`.
+ * {@core resp::split_inline}
  *
  * @returns The words: strings, or a `Uint8Array` where they are not UTF-8.
  * @throws {RequestError} with the code `unbalanced_quotes`.

@@ -1,23 +1,15 @@
 /** The tokens of the wire. */
 import { type raw, memory } from "../wasm.js";
 
-/** A token of the wire, for byte inspectors. */
+/** {@core resp::Token} */
 export interface Token {
-  /** What it is. */
   readonly kind: TokenKind;
-  /** Whether it is an aggregate whose length was not announced. */
   readonly streamed: boolean;
-  /** The absolute offset of its type byte. */
   readonly offset: number;
-  /** How many aggregates and attributes it stands in. */
   readonly depth: number;
-  /** Bytes from the type byte to the payload. */
   readonly header: number;
-  /** Bytes of the payload, without its CR LF. 0 for what has children. */
   readonly length: number;
-  /** How many values (`2n` in maps and attributes) or chunks are below it: announced, or in a stream counted so far. */
   readonly elements: number;
-  /** All its own bytes on the wire, without what is below it. */
   readonly size: number;
 }
 

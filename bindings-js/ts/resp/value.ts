@@ -137,9 +137,9 @@ export class Verbatim {
   }
 }
 
-/** A value with the attributes that the server sent before it, made only where the decoder's `attributes` is true. */
+/** {@core resp::Attributed} A decoder returns it only if its option `attributes` is true. */
 export class Attributed {
-  /** What is decorated. */
+  /** {@core} */
   readonly value: Reply;
   /** What decorates it, in the type that the decoder's `maps` chose. */
   readonly attributes: Reply;

@@ -11,13 +11,13 @@ import * as types from "./types.js";
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 
 /**
- * A client of etcd, whichever it is: all are driven alike.
+ * {@core revision::client::Client}
  *
- * Drain {@link drain} until nothing comes, and do what the outputs say: send a `call` and hand the answer to {@link answer}; open a stream for a
- * `watch` and hand its lines to {@link watched}. Call {@link tick} at {@link nextTickMs}. Times are milliseconds of any clock that does not go
- * back.
+ * Call {@link drain} until it is empty, and carry out the outputs. Send each `call`, and pass its response to
+ * {@link answer}. Open a stream for each `watch`, and pass its lines to {@link watched}. Call {@link tick} at
+ * {@link nextTickMs}. Times are milliseconds of any monotonic clock.
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds WebAssembly memory until `free()` is called or it is garbage-collected.
  */
 export abstract class Client {
   /** @internal */
@@ -49,10 +49,12 @@ export abstract class Client {
   }
 
   /**
-   * The answer to a `call`: the body that etcd's gateway answered with, whatever the HTTP status was; `undefined` if there is none, because the
-   * connection failed or time ran out. An answer that came too late is passed over.
+   * {@core}
    *
-   * @throws {RevisionError} `invalid_message` for what is no answer of the gateway: `undefined` is to be said then.
+   * `body` is the gateway's response body, whatever the HTTP status, or `undefined` if the connection failed or timed
+   * out.
+   *
+   * @throws {RevisionError} `invalid_message` if `body` is not a gateway response; pass `undefined` then.
    */
   answer(id: number, body: types.Data | undefined, now: number): void {
     const client = this.handle.live;
@@ -64,9 +66,11 @@ export abstract class Client {
   }
 
   /**
-   * News of the watch that was asked for last: a line of the gateway's stream, or what a {@link Store} says.
+   * {@core}
    *
-   * @throws {RevisionError} `invalid_message` for a line that is none: the watch is lost then.
+   * `news` is a line of the gateway's stream, or a response from a {@link Store}.
+   *
+   * @throws {RevisionError} `invalid_message` for a malformed line; the watch is then lost.
    */
   watched(news: types.Data | types.WatchResponse, now: number): void {
     const client = this.handle.live;
@@ -76,21 +80,18 @@ export abstract class Client {
     call(() => client.news(length, now));
   }
 
-  /** The stream of the watch is lost, or could not be made. */
   watchLost(now: number): void {
     const client = this.handle.live;
     checkCount(now, "now");
     ask(() => client.watch_lost(now));
   }
 
-  /** The clock reads `now`. */
   tick(now: number): void {
     const client = this.handle.live;
     checkCount(now, "now");
     ask(() => client.tick(now));
   }
 
-  /** When {@link tick} has something to do next; `undefined` while there is nothing. */
   get nextTickMs(): number | undefined {
     const at = this.handle.live.next_tick_ms();
     return Number.isNaN(at) ? undefined : at;
@@ -103,7 +104,6 @@ export abstract class Client {
     ask(() => client.set_patience_ms(patienceMs));
   }
 
-  /** The next thing to do; `undefined` when there is nothing. */
   poll(): ClientOutput | undefined {
     const client = this.handle.live;
     ask(() => client.drain(1));
@@ -117,10 +117,6 @@ export abstract class Client {
     return left(clientOutputs);
   }
 
-  /**
-   * Whether requests wait for a new token: the last one was refused because its own is not valid any more. Get one from
-   * `/v3/auth/authenticate`; they are sent again by themselves.
-   */
   get needsToken(): boolean {
     return this.handle.live.needs_token();
   }
@@ -132,7 +128,6 @@ export abstract class Client {
     return fromOutbox();
   }
 
-  /** A hash of all that it knows, the same for the same state on every platform and in every language. */
   stateHash(): bigint {
     const client = this.handle.live;
     return ask(() => client.state_hash());
@@ -189,41 +184,33 @@ function question<T>(run: () => void, codec: Codec<T>): T {
   return left(codec);
 }
 
-/**
- * A lease of one's own, which is kept alive three times in its life. It says `started`, and in the end `ended`, or `failed` if the server refused
- * it. It ends for its holder before it can end for the server.
- */
+/** {@core revision::client::Session} For its holder, it ends before the lease can expire on the server. */
 export class Session extends Client {
   constructor(config: types.SessionConfig = {}) {
     super("Session", config instanceof Handle ? config : of(types.sessionConfig, config, raw.session_of));
   }
 
-  /** Asks for the lease. */
   start(now: number): void {
     const client = this.handle.live;
     checkCount(now, "now");
     ask(() => client.start(now));
   }
 
-  /** Ends the lease, and with it all keys that live by it. */
   close(now: number): void {
     const client = this.handle.live;
     checkCount(now, "now");
     ask(() => client.close(now));
   }
 
-  /** The lease's number; 0 if there is none yet. */
   get lease(): types.Int {
     const lease = this.handle.live.lease();
     return lease <= Number.MAX_SAFE_INTEGER && lease >= -Number.MAX_SAFE_INTEGER ? Number(lease) : lease;
   }
 
-  /** Up to when its holder may act on what rests on the lease. */
   get validUntilMs(): number {
     return this.handle.live.valid_until_ms();
   }
 
-  /** Whether its holder may act now. */
   isValid(now: number): boolean {
     const client = this.handle.live;
     checkCount(now, "now");
@@ -232,11 +219,12 @@ export class Session extends Client {
 }
 
 /**
- * A lock over a name, held by a lease. It says `held`, `released` or `failed`. A lock alone excludes nobody, for who held it may not know yet that
- * it lost it: what it protects must look at the token.
+ * {@summary revision::client::Mutex} It emits `held`, `released` or `failed`. The protected resource must check the
+ * fencing token, because a holder may not know yet that it lost the lock.
  *
- * Give it a {@link Session}, and that is a part of the lock: it is begun and ended with it, kept alive by the same loop, and when it ends the lock
- * says so. Several locks can share a lease by its number, as soon as the session has said `started`; tell them when it ends ({@link sessionEnded}).
+ * A lock that is given a {@link Session} owns it: it starts the session, keeps it alive, ends it, and reports if it
+ * expires. Several locks can instead share a lease by its ID, once the session has emitted `started`. Call
+ * {@link sessionEnded} on each when that session ends.
  */
 export class Mutex extends Client {
   /**
@@ -249,7 +237,6 @@ export class Mutex extends Client {
     if (!(name instanceof Handle)) this.wait(patienceMs);
   }
 
-  /** Takes the lock, and waits for it if somebody has it. Who has it already by the same lease has it again. */
   lock(): void {
     const client = this.handle.live;
     ask(() => client.lock());
@@ -261,38 +248,33 @@ export class Mutex extends Client {
     ask(() => client.try_lock());
   }
 
-  /** Gives the lock back, or stops to wait for it. It is not held from now on; `released` says that others can have it. */
   unlock(): void {
     const client = this.handle.live;
     ask(() => client.leave());
   }
 
-  /** The session has ended, or must be thought to have: the lock is lost. */
   sessionEnded(): void {
     const client = this.handle.live;
     ask(() => client.session_ended());
   }
 
-  /** Whether the lock is held, as far as is known. */
   get isHeld(): boolean {
     return this.handle.live.is_first();
   }
 
-  /** The key that stands for this holder; empty as long as there is no lease. */
   get key(): Uint8Array {
     const client = this.handle.live;
     ask(() => client.key());
     return fromOutbox();
   }
 
-  /** A condition for transactions: they do nothing if the lock is not held any more. */
   guard(): types.Compare {
     const client = this.handle.live;
     return question(() => client.guard(), types.compare);
   }
 }
 
-/** A candidate for a name, by a lease or a session of its own, as a {@link Mutex}. It says `elected`, `proclaimed`, `resigned`, `not_leader` or `failed`. */
+/** {@core revision::client::Election} It emits `elected`, `proclaimed`, `resigned`, `not_leader` or `failed`. */
 export class Election extends Client {
   /** As {@link Mutex}. */
   constructor(name: types.Data, lease: types.Int | Session, patienceMs: number = PATIENCE_MS) {
@@ -300,79 +282,71 @@ export class Election extends Client {
     if (!(name instanceof Handle)) this.wait(patienceMs);
   }
 
-  /** Goes on as the leader that {@link leaderKey} named: for a program that was started anew. */
+  /** {@core} */
   static resume(leader: types.LeaderKey): Election {
     const length = put(types.leaderKey, leader, "leader");
     return new Election(new Handle("Election", () => made(raw.election_resumed(length))) as never, 0);
   }
 
-  /** Becomes a candidate with a value, and waits until it is elected. */
   campaign(value: types.Data): void {
     const client = this.handle.live;
     checkData(value, "value");
     ask(() => client.campaign(toInbox(value)));
   }
 
-  /** Puts another value in place of the leader's. */
   proclaim(value: types.Data): void {
     const client = this.handle.live;
     checkData(value, "value");
     ask(() => client.proclaim(toInbox(value)));
   }
 
-  /** Stops to lead, or to be a candidate. */
   resign(): void {
     const client = this.handle.live;
     ask(() => client.leave());
   }
 
-  /** The session has ended, or must be thought to have: it leads no more. */
   sessionEnded(): void {
     const client = this.handle.live;
     ask(() => client.session_ended());
   }
 
-  /** Whether it leads, as far as is known. */
   get isLeader(): boolean {
     return this.handle.live.is_first();
   }
 
-  /** The key by which it leads, or will. */
   get leaderKey(): types.LeaderKey {
     const client = this.handle.live;
     return question(() => client.leader_key(), types.leaderKey);
   }
 
-  /** A condition for transactions: they do nothing if it does not lead any more. */
   guard(): types.Compare {
     const client = this.handle.live;
     return question(() => client.guard(), types.compare);
   }
 }
 
-/** Somebody who wants to know who leads, without being a candidate. It says `leader`. */
+/** {@core revision::client::Observer} It emits `leader`. */
 export class Observer extends Client {
+  /** {@core new} */
   constructor(name: types.Data) {
     super("Observer", name instanceof Handle ? name : placeOf(name, 0, raw.observer_of));
   }
 }
 
 const ISOLATIONS = ["serializable_snapshot", "serializable", "repeatable_reads", "read_committed"] as const;
-/** What a transaction may see of others. */
+/** {@core revision::client::Isolation} */
 export type Isolation = (typeof ISOLATIONS)[number];
 
-/**
- * A transaction that reads first and writes later. Read, write and commit; at `conflict`, do the same again. It says `answered`, `committed`,
- * `conflict`, `unknown` or `failed`.
- */
+/** {@core revision::client::Stm} It emits `answered`, `committed`, `conflict`, `unknown` or `failed`. */
 export class Stm extends Client {
+  /** {@core new} */
   constructor(isolation: Isolation = "serializable_snapshot") {
     super("Stm", (isolation as unknown) instanceof Handle ? (isolation as never) : stmOf(isolation));
   }
 
   /**
-   * Reads a key: as this transaction wrote it, or as it is in the store; `null` if there is none. `undefined` says that it has to be asked for
-   * first: read again when `answered` has come.
+   * {@core} The result is `null` if the key does not exist, and `undefined` while it is being fetched: read it again
+   * after `answered`.
    */
   read(key: types.Data): Uint8Array | null | undefined {
     const client = this.handle.live;
@@ -382,7 +356,6 @@ export class Stm extends Client {
     return found === 1 ? null : fromOutbox();
   }
 
-  /** Writes a key, once the transaction is committed. */
   write(key: types.Data, value: types.Data, lease: types.Int = 0): void {
     const client = this.handle.live;
     const id = BigInt(checkInt(lease, "lease"));
@@ -390,7 +363,6 @@ export class Stm extends Client {
     ask(() => client.write(toInbox(inbox), id));
   }
 
-  /** Deletes a key, once the transaction is committed. */
   delete(key: types.Data): void {
     const client = this.handle.live;
     checkData(key, "key");
@@ -404,43 +376,34 @@ export class Stm extends Client {
     return question(() => client.read_range(toInbox(inbox)), optional(pairs)) ?? undefined;
   }
 
-  /** Deletes a range, once the transaction is committed. What is written into it afterwards stays. */
   deleteRange(key: types.Data, rangeEnd: types.Data): void {
     const [client, inbox] = [this.handle.live, packedArguments([key, rangeEnd], "range")];
     ask(() => client.delete_range(toInbox(inbox)));
   }
 
-  /** Does it, if what it read still holds. */
   commit(): void {
     const client = this.handle.live;
     ask(() => client.commit());
   }
 }
 
-/**
- * A watch that misses nothing, repeats nothing and splits nothing, whatever becomes of its connection. It begins with what there is. It says
- * `changed`, `progress`, `relisting`, `restarted` or `failed`.
- */
+/** {@core revision::client::WatchTracker} It emits `changed`, `progress`, `relisting`, `restarted` or `failed`. */
 export class WatchTracker extends Client {
+  /** {@core new} */
   constructor(config: types.TrackerConfig) {
     super("WatchTracker", config instanceof Handle ? config : of(types.trackerConfig, config, raw.tracker_of));
   }
 
-  /** Up to which revision everything was told; -1 before anything was. */
   get revision(): number {
     return this.handle.live.revision();
   }
 
-  /** Whether the watch stands, so that what is told is new. */
   get isLive(): boolean {
     return this.handle.live.is_live();
   }
 }
 
-/**
- * A copy of a range of keys that follows etcd: reads and watches of one's own, without asking. Drive it as a {@link WatchTracker}; what it says
- * changed is in the copy already.
- */
+/** {@core revision::client::WatchCache} */
 export class WatchCache extends Client {
   constructor(config: types.CacheConfig) {
     super("WatchCache", config instanceof Handle ? config : of(types.cacheConfig, config, raw.cache_of));
@@ -463,7 +426,7 @@ export class WatchCache extends Client {
     return this.handle.live.revision();
   }
 
-  /** When that was heard: how old what is read can be. */
+  /** {@core revision::client::WatchTracker::heard_ms} */
   get heardMs(): number {
     return this.handle.live.heard_ms();
   }
@@ -476,7 +439,7 @@ export class WatchCache extends Client {
     call(() => client.watch(stream, length));
   }
 
-  /** A stream of watches on the copy has ended. */
+  /** {@core} */
   closeStream(stream: number): void {
     const client = this.handle.live;
     checkCount(stream, "stream");
@@ -489,24 +452,20 @@ export class WatchCache extends Client {
     return question(() => client.drain_watches(), storeOutputs);
   }
 
-  /** Has it catch up with etcd. After `answered`, a read sees every write that was done before. The driver has to carry out `request_progress`. */
+  /** {@core} */
   refresh(): void {
     const client = this.handle.live;
     ask(() => client.refresh());
   }
 }
 
-/**
- * The least free number under a name, for as long as its own lease lives, and ids that are made with it. It says `held`, `released` and `failed`.
- * No id comes twice, whatever clocks and pauses do.
- */
+/** {@core revision::client::Worker} No ID is repeated, even with clock jumps and pauses. */
 export class Worker extends Client {
   /** Its lease lasts `ttlS` seconds, 60 by default. */
   constructor(config: SnowflakeConfig & { readonly name: types.Data; readonly ttlS?: number }) {
     super("Worker", config instanceof Handle ? config : of(struct({ name: octets, ttlS: intOr(60), ...layout }, ["name"]), config, raw.worker_of));
   }
 
-  /** Claims a number. `unixMs` is the wall clock, `now` the clock that does not go back. */
   claim(unixMs: number, now: number): void {
     const client = this.handle.live;
     checkCount(unixMs, "unixMs");
@@ -514,14 +473,18 @@ export class Worker extends Client {
     ask(() => client.claim(unixMs, now));
   }
 
-  /** Gives the number back, so that the next holder need not wait. */
   release(now: number): void {
     const client = this.handle.live;
     checkCount(now, "now");
     ask(() => client.release(now));
   }
 
-  /** As `Snowflake.nextId`; throws `no_number` if it has none, or its lease may have ended. After `id_not_due`, drain it. */
+  /**
+   * Returns the next ID. `unixMs` is the wall clock and `now` the monotonic clock, both in milliseconds.
+   *
+   * @throws {RevisionError} as `Snowflake.nextId`, and `no_number` if it has no number or its lease may have expired.
+   *   After `id_not_due`, call {@link drain}.
+   */
   nextId(unixMs: number, now: number): bigint {
     const client = this.handle.live;
     checkCount(unixMs, "unixMs");
@@ -529,7 +492,6 @@ export class Worker extends Client {
     return made(ask(() => client.next_id(unixMs, now)));
   }
 
-  /** Its number, while it holds one. */
   get number(): number | undefined {
     return this.handle.live.number();
   }
@@ -546,17 +508,16 @@ function clientOf(handle: Handle<raw.RawClient>): AnyClient {
   return new Class(handle);
 }
 
-/** What a resource that a lock protects has to do, if it is not etcd itself: remember the greatest token, and refuse lesser ones. */
+/** {@core revision::client::Fence} */
 export class Fence {
   readonly #handle = new Handle("Fence", () => raw.fence_of());
 
-  /** The greatest token so far. Keep it with what is protected; after a restart, {@link admit} it to a new fence. */
   get greatest(): number {
     return this.#handle.live.greatest();
   }
 
   /**
-   * Lets a holder in, and keeps out all who held the lock before it.
+   * {@core}
    *
    * @throws {StaleTokenError}
    */

@@ -21,11 +21,9 @@ export class RevisionError extends QuorateError {
   declare readonly waitMs?: number;
 }
 
-/** Somebody who held the lock later was here already. `code` is `stale_token`. */
+/** {@core revision::client::StaleToken} `code` is `stale_token`. */
 export class StaleTokenError extends RevisionError {
-  /** The token that came. */
   declare readonly token: number;
-  /** The greatest so far. */
   declare readonly greatest: number;
 }
 

@@ -15,17 +15,22 @@ export function toJson(request: types.Request): { path: string; body: string } {
   return left(struct({ path: text, body: text }));
 }
 
-/** The keys under a prefix, as if they were all keys. It rewrites the gateway's JSON, so it fits between any client and etcd or a store. */
+/**
+ * {@core revision::Namespace}
+ *
+ * It rewrites the gateway's JSON, so it fits between any client and etcd or a store.
+ */
 export class Namespace {
   readonly #prefix: types.Data;
 
+  /** {@core new} */
   constructor(prefix: types.Data) {
     checkData(prefix, "prefix");
     this.#prefix = prefix;
   }
 
   /**
-   * What is sent to `path` in place of `body`.
+   * {@core} `body` is the JSON that would be sent to `path`.
    *
    * @throws {RevisionError} `invalid_message`, also for a path that is not about keys, leases or watches
    */
@@ -34,7 +39,7 @@ export class Namespace {
     return leftText();
   }
 
-  /** An answer from `path`, or a line of `/v3/watch`, without the prefix. */
+  /** {@core} `body` is the JSON response from `path`, or a line of `/v3/watch`. */
   response(path: string, body: types.Data): string {
     given([this.#prefix, path, body], (length) => raw.in_namespace(length, false));
     return leftText();
@@ -44,8 +49,10 @@ export class Namespace {
 const PERMISSIONS = ["READ", "WRITE", "READWRITE"] as const;
 
 /**
- * Users, their roles, and what these may do. The role `root` may do everything. What is refused throws a `RevisionError`: `permission_denied`,
- * `user_exists`, `user_not_found`, `role_exists`, `role_not_found`, `role_not_granted`, `permission_not_granted`, `invalid_auth_mgmt`.
+ * {@core revision::Auth} The role `root` has every permission.
+ *
+ * A rejected call throws a `RevisionError`: `permission_denied`, `user_exists`, `user_not_found`, `role_exists`,
+ * `role_not_found`, `role_not_granted`, `permission_not_granted`, `invalid_auth_mgmt`.
  */
 export class Auth {
   #handle = new Handle("Auth", () => raw.auth_of());
@@ -59,37 +66,31 @@ export class Auth {
     return auth;
   }
 
-  /** Adds a user without roles. */
   addUser(user: string): void {
     const auth = this.#handle.live;
     given([user], (length) => auth.add_user(length));
   }
 
-  /** Removes a user. */
   deleteUser(user: string): void {
     const auth = this.#handle.live;
     given([user], (length) => auth.delete_user(length));
   }
 
-  /** Adds a role that may do nothing. */
   addRole(role: string): void {
     const auth = this.#handle.live;
     given([role], (length) => auth.add_role(length));
   }
 
-  /** Removes a role, from its users too. */
   deleteRole(role: string): void {
     const auth = this.#handle.live;
     given([role], (length) => auth.delete_role(length));
   }
 
-  /** Gives a user a role. */
   grantRole(user: string, role: string): void {
     const auth = this.#handle.live;
     given([user, role], (length) => auth.grant_role(length));
   }
 
-  /** Takes a role from a user. */
   revokeRole(user: string, role: string): void {
     const auth = this.#handle.live;
     given([user, role], (length) => auth.revoke_role(length));
@@ -102,13 +103,18 @@ export class Auth {
     given([role, key, rangeEnd], (length) => auth.set_permission(length, PERMISSIONS.indexOf(permission)));
   }
 
-  /** Takes that back. */
   revokePermission(role: string, key: types.Data, rangeEnd: types.Data = ""): void {
     const auth = this.#handle.live;
     given([role, key, rangeEnd], (length) => auth.set_permission(length, PERMISSIONS.length));
   }
 
-  /** Throws unless the user may send that JSON to that path. The store is asked which keys live by a lease. */
+  /**
+   * {@core}
+   *
+   * `body` is the request's JSON, and `path` its gateway path.
+   *
+   * @throws {RevisionError} if the request is not allowed.
+   */
   check(user: string, path: string, body: types.Data, store: Store): void {
     const [auth, asked] = [this.#handle.live, Store.raw(store)];
     given([user, path, body], (length) => auth.check(length, asked));

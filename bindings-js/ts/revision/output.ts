@@ -2,30 +2,29 @@
 import { type Codec, count, flag, int, list, struct, text, told, variant } from "./codec.js";
 import { type Event, type Int, type KeyValue, type LeaderKey, type WatchResponse, event, leader, leaderKey, watchResponse } from "./types.js";
 
-/** Send this over a stream of watches. */
+/** {@core revision::Output::News} */
 export interface News {
   readonly kind: "news";
   readonly stream: number;
   readonly response: WatchResponse;
 }
 
-/** A lease's time is over. Have it revoked: by the group, if the store is one of several. Comes again if it is not. */
+/** {@core revision::Output::LeaseEnded} */
 export interface LeaseEnded {
   readonly kind: "lease_ended";
   readonly id: Int;
 }
 
-/** What a {@link Store} wants done: `kind` says which. */
+/** {@core revision::Output} `kind` identifies the type. */
 export type StoreOutput = News | LeaseEnded;
 
-/** Send this to etcd's gateway by `POST`, and hand over the body of its answer with `answer`. */
+/** {@core revision::client::Call} `POST` it to the gateway, and pass the response body to `answer`. */
 export interface Call {
   readonly kind: "call";
-  /** What to answer with. */
   readonly id: number;
-  /** Where the gateway takes it: `/v3/kv/txn`. */
+  /** The gateway path, such as `/v3/kv/txn`. */
   readonly path: string;
-  /** The JSON. */
+  /** The JSON request body. */
   readonly body: string;
 }
 
@@ -43,127 +42,130 @@ export interface Watch {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Ask on that stream how far the watch is. Where one cannot, leave it: the watch is made anew when no answer comes. */
+/**
+ * {@core revision::client::Output::RequestProgress} If the transport cannot, ignore this output: the watch is recreated
+ * when no response arrives.
+ */
 export interface RequestProgress {
   readonly kind: "request_progress";
 }
 
-/** Close that stream. */
+/** {@core revision::client::Output::EndWatch} */
 export interface EndWatch {
   readonly kind: "end_watch";
 }
 
-/** The lease of a session is there. */
+/** {@core revision::client::Output::Started} */
 export interface Started {
   readonly kind: "started";
   readonly lease: Int;
 }
 
-/** A session is over. Nothing that rests on the lease holds any more: stop at once. */
+/** {@core revision::client::Output::Ended} */
 export interface Ended {
   readonly kind: "ended";
-  /** It was closed; the server has no such lease any more; or it was not heard in time that the lease lives on. */
+  /**
+   * {@core} `closed`: by the application. `expired`: the server no longer has the lease. `unsure`: no keep-alive was
+   * acknowledged in time.
+   */
   readonly reason: "closed" | "expired" | "unsure";
 }
 
-/** A lock is held. */
+/** {@core revision::client::Output::Held} */
 export interface Held {
   readonly kind: "held";
-  /** Greater than that of everybody who held it before: what the lock protects must refuse a lesser one ({@link Fence}, `guard`). */
   readonly token: number;
-  /** The store's revision when that was found. */
   readonly revision: number;
 }
 
-/** A lock is given back. */
+/** {@core revision::client::Output::Released} */
 export interface Released {
   readonly kind: "released";
 }
 
-/** An election is won. */
+/** {@core revision::client::Output::Elected} */
 export interface Elected {
   readonly kind: "elected";
   readonly leader: LeaderKey;
-  /** The store's revision when it became a candidate. */
   readonly revision: number;
 }
 
-/** The new value of a leader is there. */
+/** {@core revision::client::Output::Proclaimed} */
 export interface Proclaimed {
   readonly kind: "proclaimed";
   readonly revision: number;
 }
 
-/** It is no leader and no candidate any more, because it wanted so. */
+/** {@core revision::client::Output::Resigned} */
 export interface Resigned {
   readonly kind: "resigned";
 }
 
-/** It does not lead: it wanted to say something, and somebody else does. */
+/** {@core revision::client::Output::NotLeader} */
 export interface NotLeader {
   readonly kind: "not_leader";
 }
 
-/** An observer sees that somebody leads, or says something else. */
+/** {@core revision::client::Output::Leader} */
 export interface Leader {
   readonly kind: "leader";
   /** The leader's key; `null` if nobody leads. */
   readonly kv: KeyValue | null;
 }
 
-/** What a transaction read last is known now: read it again. */
+/** {@core revision::client::Output::Answered} */
 export interface Answered {
   readonly kind: "answered";
 }
 
-/** A transaction is done. */
+/** {@core revision::client::Output::Committed} */
 export interface Committed {
   readonly kind: "committed";
-  /** In which revision, if it wrote something. */
   readonly revision: number;
 }
 
-/** What a transaction read has changed: run it again from its first read. Its writes are forgotten. */
+/** {@core revision::client::Output::Conflict} */
 export interface Conflict {
   readonly kind: "conflict";
 }
 
-/** The commit has no answer: it may be done, and may not. Look before it is run again. */
+/** {@core revision::client::Output::Unknown} */
 export interface Unknown {
   readonly kind: "unknown";
 }
 
-/** A watch asks what there is, instead of going on. */
+/** {@core revision::client::Output::Relisting} */
 export interface Relisting {
   readonly kind: "relisting";
-  /** It begins; what it wants next is forgotten; the server is behind what was told already; or it is another cluster. */
+  /**
+   * {@core} `start`: the tracker is starting. `compacted`: its next revision was compacted. `behind`: the server is
+   * behind a revision already reported. `other_cluster`: the cluster ID changed.
+   */
   readonly reason: "start" | "compacted" | "behind" | "other_cluster";
 }
 
-/** All that changed in one revision, or since the last one. */
+/** {@core revision::client::Output::Changed} */
 export interface Changed {
   readonly kind: "changed";
-  /** Up to which revision everything is told now. */
   readonly revision: number;
   readonly events: readonly Event[];
-  /** Whether they are a difference between then and now: then several changes of a key are one. */
   readonly relisted: boolean;
 }
 
-/** Nothing else happened up to that revision. */
+/** {@core revision::client::Output::Progress} */
 export interface Progress {
   readonly kind: "progress";
   readonly revision: number;
 }
 
-/** Revisions begin anew below the last one: the store was restored, or is another. The next changes are the difference. */
+/** {@core revision::client::Output::Restarted} */
 export interface Restarted {
   readonly kind: "restarted";
   readonly from: number;
   readonly to: number;
 }
 
-/** The client gave up. It holds nothing, waits for nothing, and may be begun again. */
+/** {@core revision::client::Output::Failed} */
 export interface Failed {
   readonly kind: "failed";
   /** A stable name: `session_expired`, `locked`, `watch_ended`, `no_lease`, or that of what etcd refused. */

@@ -5,19 +5,17 @@ import { ask, left, made, put } from "./call.js";
 import { count, struct, variant } from "./codec.js";
 import { Handle, raw } from "./wasm.js";
 
-/** How ids are made. All who make ids of one kind have the same epoch and bits, at most 64 in all. */
+/** {@core revision::client::SnowflakeConfig} */
 export interface SnowflakeConfig {
-  /** The Unix time from which milliseconds are counted. Default the beginning of 2020. */
   readonly epochMs?: number;
-  /** Default 41. */
   readonly timeBits?: number;
-  /** Default 10. */
   readonly workerBits?: number;
-  /** Default 12. */
   readonly sequenceBits?: number;
-  /** When the clock is behind the last id: throw `id_not_due` (the default), go on with times that are yet to come, or refuse. */
+  /**
+   * {@core} `wait` throws `id_not_due`, `borrow` continues with future timestamps, and `refuse` throws
+   * `clock_went_back`.
+   */
   readonly whenBehind?: "wait" | "borrow" | "refuse";
-  /** How far the clock may go back before that is refused in any case, and how much time is borrowed. Default 10,000. */
   readonly toleranceMs?: number;
 }
 
@@ -31,18 +29,18 @@ export const layout = {
   toleranceMs: count(10_000),
 };
 
-/** Makes ids that only grow, for a worker whose number is given. */
+/** {@core revision::client::Snowflake} */
 export class Snowflake {
   readonly #handle: Handle<raw.RawSnowflake>;
 
-  /** `afterMs` is the {@link lastMs} of the worker's last life. */
+  /** {@core new} */
   constructor(config: SnowflakeConfig & { readonly worker: number; readonly afterMs?: number }) {
     const length = put(struct({ worker: count(), afterMs: count(), ...layout }, ["worker"]), config, "config");
     this.#handle = new Handle("Snowflake", () => made(raw.snowflake_of(length)));
   }
 
   /**
-   * The next id, when the wall clock reads `unixMs`.
+   * {@core}
    *
    * @throws {RevisionError} `id_not_due` with `waitMs`, `clock_went_back`, `time_out_of_range`
    */
@@ -52,12 +50,10 @@ export class Snowflake {
     return made(ask(() => ids.next_id(unixMs)));
   }
 
-  /** The Unix time in the last id. */
   get lastMs(): number {
     return this.#handle.live.last_ms();
   }
 
-  /** What an id is made of. */
   parts(id: bigint): { unixMs: number; worker: number; sequence: number } {
     const [ids, whole] = [this.#handle.live, BigInt(id)];
     ask(() => ids.parts(whole));

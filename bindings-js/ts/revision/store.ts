@@ -9,15 +9,13 @@ import { type StoreOutput, storeOutputs } from "./output.js";
 import * as types from "./types.js";
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 
-/** An answer as HTTP has it. */
+/** {@core revision::Served} */
 export interface Served {
-  /** 200, or one for an error. */
   readonly status: number;
-  /** The JSON. */
   readonly body: string;
 }
 
-/** The range end for all keys that begin with `prefix`: for the empty prefix together with a key of one zero byte. */
+/** {@core revision::prefix_end} */
 export function prefixEnd(prefix: types.Data): Uint8Array {
   checkData(prefix, "prefix");
   ask(() => raw.prefix_end(toInbox(prefix)));
@@ -25,16 +23,17 @@ export function prefixEnd(prefix: types.Data): Uint8Array {
 }
 
 /**
- * etcd's history of every key, as a plain value: a store that remembers each version, tells what changes, and forgets when told to.
+ * {@members revision::Store} etcd's multi-version key-value store, with watches and leases.
  *
- * Requests are methods, with etcd's names and fields, and answer at once. What watches are told, and which leases have ended, comes from
- * {@link drain}. Times are milliseconds of any clock that does not go back; they matter to leases and to progress alone.
+ * Requests are methods with etcd's names and fields, and return immediately. Watch responses and expired leases come
+ * from {@link drain}. Times are milliseconds of any monotonic clock, and affect only leases and progress notifications.
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds WebAssembly memory until `free()` is called or it is garbage-collected.
  */
 export class Store {
   readonly #handle: Handle<raw.RawStore>;
 
+  /** {@core new} */
   constructor(config: types.Config = {}) {
     // A clone and a state bring their own.
     if (config instanceof Handle) {
@@ -72,7 +71,7 @@ export class Store {
   }
 
   /**
-   * Reads a key, or a range of them, as they are or as they were.
+   * {@core}
    *
    * @throws {RevisionError} `empty_key`, `future_revision`, `compacted`
    */
@@ -86,7 +85,7 @@ export class Store {
   }
 
   /**
-   * Writes a key.
+   * {@core}
    *
    * @throws {RevisionError} `empty_key`, `value_provided`, `lease_provided`, `lease_not_found`, `key_not_found`
    */
@@ -95,7 +94,7 @@ export class Store {
   }
 
   /**
-   * Deletes a key, or a range of them.
+   * {@core}
    *
    * @throws {RevisionError} `empty_key`
    */
@@ -104,7 +103,7 @@ export class Store {
   }
 
   /**
-   * Carries out several requests as one, in one revision.
+   * {@core}
    *
    * @throws {RevisionError} any that its requests can have, `too_many_ops`, `duplicate_key`. Nothing of it is done then.
    */
@@ -113,7 +112,7 @@ export class Store {
   }
 
   /**
-   * Forgets what was superseded before a revision. It is so at once for all who ask; what is dropped goes bit by bit.
+   * {@core}
    *
    * @throws {RevisionError} `compacted`, `future_revision`
    */
@@ -122,7 +121,7 @@ export class Store {
   }
 
   /**
-   * The hash of all that is stored up to a revision, as etcd has it.
+   * {@core}
    *
    * @throws {RevisionError} `compacted`, `future_revision`
    */
@@ -131,8 +130,8 @@ export class Store {
   }
 
   /**
-   * Grants a lease. When its time is over, {@link drain} gives `lease_ended`: have it revoked then. Only members of a Raft group, who
-   * {@link apply} what their log says, leave that to the primary.
+   * {@summary} When the lease expires, {@link drain} returns `lease_ended`: revoke it then. Members of a Raft group use
+   * {@link apply} instead, and leave expiry to the primary.
    *
    * @throws {RevisionError} `lease_exists`, `lease_ttl_too_large`
    */
@@ -145,7 +144,7 @@ export class Store {
   }
 
   /**
-   * Ends a lease, and deletes its keys in one revision.
+   * {@core}
    *
    * @throws {RevisionError} `lease_not_found`
    */
@@ -153,14 +152,14 @@ export class Store {
     return this.apply({ lease_revoke: request }).lease_revoke!;
   }
 
-  /** Keeps a lease alive. Its `TTL` is 0 if there is no such lease any more, or its time is over. */
   leaseKeepAlive(request: types.LeaseRequest, now: number): types.LeaseResponse {
     return this.apply({ lease_keep_alive: request }, now).lease_keep_alive!;
   }
 
   /**
-   * The next checkpoint for the primary of a group to propose. Ask after each tick, and after each keep-alive, which is answered when its
-   * checkpoint is applied. Without them each new leader gives a lease its whole time again.
+   * {@core}
+   *
+   * @returns `null` if no checkpoint is due.
    */
   nextLeaseCheckpoint(now: number): { id: types.Int; remainingS: number } | null {
     const store = this.#handle.live;
@@ -169,7 +168,6 @@ export class Store {
     return left(optional(struct({ id: int, remainingS: int })));
   }
 
-  /** Applies a checkpoint of the group's log. */
   checkpointLease(id: types.Int, remainingS: number): void {
     const [store, lease] = [this.#handle.live, BigInt(checkInt(id, "id"))];
     checkCount(remainingS, "remainingS");
@@ -182,22 +180,17 @@ export class Store {
     return store.#handle.live;
   }
 
-  /** Says how a lease stands. */
   leaseTimeToLive(request: types.LeaseTimeToLiveRequest, now: number): types.LeaseTimeToLiveResponse {
     return this.apply({ lease_time_to_live: request }, now).lease_time_to_live!;
   }
 
-  /** All leases. */
   leaseLeases(): types.LeaseLeasesResponse {
     return this.apply({ lease_leases: {} }).lease_leases!;
   }
 
   // ---- the gateway
 
-  /**
-   * Answers as etcd's JSON gateway does to a `POST` of `body` at `path`. With an HTTP server around it, or without one, a client of etcd finds a
-   * store in place of a cluster. Requests of more than 1.5 MiB are refused, as there.
-   */
+  /** {@summary} Requests over 1.5 MiB are rejected, as in etcd. */
   serve(path: string, body: types.Data, now = 0): Served {
     const store = this.#handle.live;
     checkText(path, "path");
@@ -223,10 +216,6 @@ export class Store {
 
   // ---- watches
 
-  /**
-   * Makes a watch on a stream: from now on, {@link drain} gives what changes. The first answer says that it was made, and its number; or why
-   * not.
-   */
   watch(stream: number, request: types.WatchCreateRequest): void {
     const store = this.#handle.live;
     checkCount(stream, "stream");
@@ -234,7 +223,6 @@ export class Store {
     call(() => store.watch(stream, length));
   }
 
-  /** Ends a watch. Says whether there was one; then an answer comes. */
   cancelWatch(stream: number, watchId: number): boolean {
     const store = this.#handle.live;
     checkCount(stream, "stream");
@@ -242,35 +230,30 @@ export class Store {
     return ask(() => store.cancel_watch(stream, BigInt(watchId)));
   }
 
-  /** Asks how far the watches of a stream are. If one of them is behind, no answer comes: ask again. */
   requestProgress(stream: number): void {
     const store = this.#handle.live;
     checkCount(stream, "stream");
     ask(() => store.request_progress(stream));
   }
 
-  /** A stream takes nothing for a while. Its watches keep their places, and cost nothing until {@link resumeStream}. */
   pauseStream(stream: number): void {
     const store = this.#handle.live;
     checkCount(stream, "stream");
     ask(() => store.pause_stream(stream));
   }
 
-  /** A stream takes news again: what it missed comes first, or word that it is forgotten. */
   resumeStream(stream: number): void {
     const store = this.#handle.live;
     checkCount(stream, "stream");
     ask(() => store.resume_stream(stream));
   }
 
-  /** A stream has ended, and its watches with it. Nothing more comes for it. */
   closeStream(stream: number): void {
     const store = this.#handle.live;
     checkCount(stream, "stream");
     ask(() => store.close_stream(stream));
   }
 
-  /** The next thing to do; `undefined` when there is nothing. */
   poll(): StoreOutput | undefined {
     const store = this.#handle.live;
     ask(() => store.drain(1));
@@ -286,24 +269,17 @@ export class Store {
 
   // ---- time, and what it is to others
 
-  /** The clock reads `now`: leases end, watches hear how far they are, and what is forgotten is dropped. */
   tick(now: number): void {
     const store = this.#handle.live;
     checkCount(now, "now");
     ask(() => store.tick(now));
   }
 
-  /** When {@link tick} has something to do; `undefined` while there is nothing. */
   get nextTickMs(): number | undefined {
     const at = this.#handle.live.next_tick_ms();
     return Number.isNaN(at) ? undefined : at;
   }
 
-  /**
-   * Makes this store the one that looks at the clock for leases, or has it stop: in a group the leader's does. One that stands alone does from its
-   * first {@link leaseGrant} on, and needs to be told only after {@link restore}. `extraMs` is what leases last longer at first, because nobody knows
-   * when they were kept alive last: an election's time.
-   */
   setPrimary(primary: boolean, now: number, extraMs = 0): void {
     const store = this.#handle.live;
     checkFlag(primary, "primary");
@@ -312,7 +288,6 @@ export class Store {
     ask(() => store.set_primary(primary, extraMs, now));
   }
 
-  /** The term of the Raft group that the store applies to, which answers carry beside the revision. */
   setTerm(term: number): void {
     const store = this.#handle.live;
     checkCount(term, "term");
@@ -321,17 +296,14 @@ export class Store {
 
   // ---- questions
 
-  /** The present revision. */
   get revision(): number {
     return this.#handle.live.revision();
   }
 
-  /** Up to which revision history is forgotten; -1 if it never was. */
   get compactRevision(): number {
     return this.#handle.live.compact_revision();
   }
 
-  /** How many versions are kept, and how many keys have any. */
   get size(): { readonly versions: number; readonly keys: number } {
     const store = this.#handle.live;
     return { versions: store.versions(), keys: store.keys() };
@@ -339,10 +311,6 @@ export class Store {
 
   // ---- as a whole
 
-  /**
-   * Everything that members of a group have in common: keys with their history, revisions, leases. Stores that applied the same requests give the
-   * same bytes, in every language.
-   */
   snapshot(): Uint8Array {
     const store = this.#handle.live;
     ask(() => store.snapshot());
@@ -350,8 +318,7 @@ export class Store {
   }
 
   /**
-   * Takes over what a snapshot has, in place of what is here. Watches stay, and are told what they did not hear of yet, or that it is forgotten;
-   * if it is older than what is here, they end.
+   * {@core}
    *
    * @throws {RevisionError} `invalid_snapshot`
    */
@@ -368,7 +335,6 @@ export class Store {
     return fromOutbox();
   }
 
-  /** A hash of all that a snapshot has, the same on every platform and in every language. */
   stateHash(): bigint {
     const store = this.#handle.live;
     return ask(() => store.state_hash());

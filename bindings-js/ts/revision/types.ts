@@ -11,13 +11,11 @@ const COMPARE_TARGETS = ["VERSION", "CREATE", "MOD", "VALUE", "LEASE"] as const;
 const COMPARE_RESULTS = ["EQUAL", "GREATER", "LESS", "NOT_EQUAL"] as const;
 const FILTERS = ["NOPUT", "NODELETE"] as const;
 
-/** What every answer says of the store that gave it. */
+/** {@core revision::ResponseHeader} */
 export interface ResponseHeader {
   readonly cluster_id: Int;
   readonly member_id: Int;
-  /** Its revision. */
   readonly revision: number;
-  /** The term of the Raft group that it applies to. */
   readonly raft_term: Int;
 }
 
@@ -123,7 +121,7 @@ export interface Compare {
   readonly range_end?: Data;
 }
 
-/** A request of a transaction. */
+/** {@core revision::RequestOp} */
 export type RequestOp =
   | { readonly request_range: RangeRequest }
   | { readonly request_put: PutRequest }
@@ -137,7 +135,7 @@ export interface TxnRequest {
   readonly failure?: readonly RequestOp[];
 }
 
-/** What a request of a transaction did: one field is there. */
+/** {@core revision::ResponseOp} Exactly one field is set. */
 export interface ResponseOp {
   readonly response_range?: RangeResponse;
   readonly response_put?: PutResponse;
@@ -306,55 +304,38 @@ export interface LeaderKey {
   readonly lease: Int;
 }
 
-/** Settings of a store. What is left out is as it is by default. */
+/** {@core revision::Config} */
 export interface Config {
-  /** Whose rules hold where versions of etcd differ: those of the latest, or of one from 3.4 to 3.7. */
   readonly profile?: "latest" | "v3_4" | "v3_5" | "v3_6" | "v3_7";
-  /** What answers say which cluster it is. */
   readonly clusterId?: Int;
-  /** What answers say which member it is. */
   readonly memberId?: Int;
-  /** The most requests, or conditions, of a transaction; those of one within count too. Default 128. */
   readonly maxTxnOps?: number;
-  /** What a lease lasts at least, in seconds: longer than an election. Default 2. */
   readonly minLeaseTtlS?: number;
   /** After how long without news a watch that wants it is told how far it is. Default 600,000. */
   readonly progressNotifyMs?: number;
-  /** The most bytes of events in an answer that may be cut in parts. Default 2 MiB. */
   readonly maxResponseBytes?: number;
-  /** The most revisions in an answer to a watch that is behind. Default 1,000. */
   readonly maxBatchRevisions?: number;
-  /** How many superseded changes are dropped with each write, after history is forgotten. Default 16. */
   readonly sweepPerWrite?: number;
 }
 
-/** Settings of a session. */
+/** {@core revision::client::SessionConfig} */
 export interface SessionConfig {
-  /** How many seconds the lease lasts when it is not kept alive. Default 60. */
   readonly ttlS?: Int;
-  /** The lease's number. Default 0: the server chooses. */
   readonly lease?: Int;
-  /** How long before the lease can end its holder must think it lost. Default 1,000. */
   readonly marginMs?: number;
 }
 
-/** Settings of a watch with a memory. */
+/** {@core revision::client::TrackerConfig} */
 export interface TrackerConfig {
-  /** The key, or the first of a range. */
   readonly key: Data;
-  /** As in {@link RangeRequest}. */
   readonly rangeEnd?: Data;
-  /** Tell what the keys were before, as far as the server knows. */
   readonly prevKv?: boolean;
-  /** After how long without news it is asked how far the watch is. Default 60,000; `null` for never. */
   readonly progressMs?: number | null;
-  /** After how long without an answer to that the connection is given up. Default 30,000. */
   readonly patienceMs?: number;
 }
 
-/** Settings of a cache. */
+/** {@core revision::client::CacheConfig} */
 export interface CacheConfig extends TrackerConfig {
-  /** How many revisions are kept, for reads of the past and for watches that are behind. Default 2,048. */
   readonly window?: number;
 }
 

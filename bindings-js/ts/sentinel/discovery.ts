@@ -43,15 +43,16 @@ function definite(address: AddressInit): object {
 }
 
 /**
- * How a client of Redis finds the primary and its replicas through sentinels, and learns that they changed.
+ * {@members sentinel::discovery::Discovery} A state machine that finds the primary and its replicas through sentinels,
+ * and detects when they change.
  *
- * Ask with {@link request} before *every* connection, also one that replaces a broken one: addresses are never remembered. The
- * answer, `resolved`, is a connection that stands, to a server that has said itself that it is what was asked for. It is the
- * caller's from then on; say {@link disconnected} when it ends, {@link refused} when a command over it is answered with an error, and
- * close it at `invalidate`. After each method do what {@link drain} or {@link poll} say, in order, and call {@link tick} at
- * {@link nextTickMs}. Times are milliseconds of a clock that never goes back.
+ * Call {@link request} before *every* connection, including a reconnect: addresses are never cached. The result,
+ * `resolved`, is an open connection to a server that has confirmed its role, and the caller then owns it. Call
+ * {@link disconnected} when it ends and {@link refused} when a command on it gets an error, and close it on
+ * `invalidate`. After each call, carry out the outputs of {@link drain} or {@link poll} in order, and call {@link tick}
+ * at {@link nextTickMs}. Times are milliseconds of a monotonic clock.
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds WebAssembly memory until `free()` is called or it is garbage-collected.
  */
 export class Discovery {
   readonly #handle: Handle<raw.RawDiscovery>;
@@ -77,7 +78,6 @@ export class Discovery {
     return new Discovery(new Handle("Discovery", () => made(raw.discovery_from_state(toInbox(state)), sentinelError)) as never);
   }
 
-  /** The next thing to do; `undefined` when there is nothing. */
   poll(): DiscoveryOutput | undefined {
     const discovery = this.#handle.live;
     return outputs<DiscoveryOutput>(() => discovery.drain(1))[0];
@@ -92,7 +92,7 @@ export class Discovery {
   // ---- inputs
 
   /**
-   * Asks for a connection; `resolved` or `failed` answers. Returns what the request is called.
+   * {@core} Returns the request's ID.
    *
    * @throws {SentinelError} `too_many_requests`
    */
@@ -106,7 +106,7 @@ export class Discovery {
   }
 
   /**
-   * Nobody waits for that request any more.
+   * {@core}
    *
    * @throws {SentinelError} `unknown_request`
    */
@@ -117,7 +117,6 @@ export class Discovery {
     call(() => discovery.cancel(request, now), sentinelError);
   }
 
-  /** The connection stands. */
   connected(link: number, now: number): void {
     const discovery = this.#handle.live;
     checkCount(link, "link");
@@ -125,7 +124,6 @@ export class Discovery {
     call(() => discovery.connected(link, now), sentinelError);
   }
 
-  /** The connection is gone, or did not come about: one of this machine's, or one that was handed out. */
   disconnected(link: number, now: number): void {
     const discovery = this.#handle.live;
     checkCount(link, "link");
@@ -148,7 +146,7 @@ export class Discovery {
   }
 
   /**
-   * A whole reply came over the connection, or a push, as `quorate/resp` gives it, where it was decoded already.
+   * {@core} Use this for values that `quorate/resp` has already decoded.
    *
    * @throws {SentinelError} as {@link received}.
    */
@@ -160,7 +158,6 @@ export class Discovery {
     call(() => discovery.reply(link, toInbox(inbox), now), sentinelError);
   }
 
-  /** A message came over a subscription, for drivers that take them apart themselves. */
   message(link: number, channel: string, payload: Data, now: number): void {
     const discovery = this.#handle.live;
     checkCount(link, "link");
@@ -170,10 +167,6 @@ export class Discovery {
     call(() => discovery.message(link, toInbox(inbox), now), sentinelError);
   }
 
-  /**
-   * A command over a connection that was handed out was answered with that error: `READONLY ...`. Says whether the connection is of no
-   * use any more; then it, and all others to that server, are given up with `invalidate`.
-   */
   refused(link: number, error: Data, now: number): boolean {
     const discovery = this.#handle.live;
     checkCount(link, "link");
@@ -184,7 +177,6 @@ export class Discovery {
     return answer === 1;
   }
 
-  /** The clock reads `now`. */
   tick(now: number): void {
     const discovery = this.#handle.live;
     checkTime(now, "now");
@@ -193,26 +185,22 @@ export class Discovery {
 
   // ---- questions
 
-  /** The server that said last that it is the primary, as it is announced. It is no answer to where the primary is. */
   primary(): Address | undefined {
     const discovery = this.#handle.live;
     return shown<Address | null>(() => discovery.primary()) ?? undefined;
   }
 
-  /** The sentinels, in the order in which they are asked next. */
   sentinels(): Address[] {
     const discovery = this.#handle.live;
     return shown(() => discovery.sentinels());
   }
 
-  /** The connections that were handed out. */
   handedOut(): HandedOut[] {
     const discovery = this.#handle.live;
     const list = shown<[HandedOut["link"], Address, HandedOut["role"]][]>(() => discovery.handed_out());
     return list.map(([link, address, role]) => ({ link, address, role }));
   }
 
-  /** When {@link tick} has something to do next; `undefined` while nothing is under way. */
   get nextTickMs(): number | undefined {
     const at = this.#handle.live.next_tick_ms();
     return Number.isNaN(at) ? undefined : at;
@@ -225,7 +213,6 @@ export class Discovery {
     return fromOutbox();
   }
 
-  /** A hash of all that it knows, the same for the same state on every platform and in every language. */
   stateHash(): bigint {
     const discovery = this.#handle.live;
     return ask(() => discovery.state_hash());

@@ -12,13 +12,10 @@ import { raw } from "./wasm.js";
  */
 export class SentinelError extends QuorateError {}
 
-/** A line of the configuration cannot be read. `code` is `invalid_line`. */
+/** {@core sentinel::Error::Line} `code` is `invalid_line`. */
 export class LineError extends SentinelError {
-  /** Which line, from 1 on. */
   declare readonly line: number;
-  /** The line as it stands, without values that may be secret. */
   declare readonly text: string;
-  /** What is wrong with it. */
   declare readonly reason: string;
 }
 

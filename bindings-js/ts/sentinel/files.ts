@@ -13,9 +13,7 @@ export function checkLines(lines: Iterable<string>, name: string): string[] {
 }
 
 /**
- * Returns the directives of a configuration file that a `Sentinel` does not apply, each as its words with the name in lower case.
- *
- * Apply them, or tell the user that you do not. Refuse to start if you ignore one that restricts access.
+ * {@core sentinel::driver_directives}
  *
  * @throws {LineError}
  */
@@ -25,7 +23,7 @@ export function driverDirectives(lines: Iterable<string>): string[][] {
   return shown(() => undefined);
 }
 
-/** Returns a configuration file with the lines of a `persist` in it. Comments and other directives stay. */
+/** {@core sentinel::rewrite_config} */
 export function rewriteConfig(file: Iterable<string>, persisted: Iterable<string>): string[] {
   const old = checkLines(file, "file");
   const length = toInbox(packedArguments([...old, ...checkLines(persisted, "persisted")], "file"));
@@ -34,7 +32,7 @@ export function rewriteConfig(file: Iterable<string>, persisted: Iterable<string
   });
 }
 
-/** Returns the paths that a command would set as scripts. Report each missing one with `Sentinel.scriptMissing` first. */
+/** {@core sentinel::script_paths} Use `Sentinel.scriptMissing` for that. */
 export function scriptPaths(argv: Iterable<Data>): string[] {
   const length = toInbox(packedArguments(argv, "argv"));
   return shown(() => {

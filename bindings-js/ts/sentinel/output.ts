@@ -5,44 +5,45 @@ import type { Address } from "./types.js";
 /** A word of a command: text, or its bytes where they are not UTF-8. */
 export type Word = string | Uint8Array;
 
-/** Open a connection; keep what is sent over it until it stands. Say `connected` or `disconnected` when it is known what became of it. */
+/** {@core sentinel::Output::Connect} */
 export interface Connect {
+  /** The type of this output. */
   readonly kind: "connect";
-  /** What the connection is called. Never used again. */
+  /** {@core} IDs are never reused. */
   readonly link: number;
   /** Where to: the IP address, or the name while there is none. */
   readonly host: string;
   readonly port: number;
-  /** Commands and their replies, or a subscription to hellos. */
+  /** {@core kind} */
   readonly purpose: "command" | "pub_sub";
-  /** What is there. */
+  /** {@core} */
   readonly instance: "master" | "replica" | "sentinel";
+  /** The address of the instance. */
   readonly address: Address;
 }
 
-/** Close the connection. Nothing needs to be said of it again. */
+/** {@core sentinel::Output::Close} */
 export interface Close {
   readonly kind: "close";
   readonly link: number;
 }
 
-/** Send a command: `encodeCommand(...argv)` of `quorate/resp` makes its bytes. Replies are matched in the order of the commands of a link. */
+/** {@core sentinel::Output::Send} `encodeCommand(...argv)` of `quorate/resp` returns its bytes. */
 export interface Send {
   readonly kind: "send";
   readonly link: number;
   readonly argv: readonly Word[];
 }
 
-/** Make these lines durable in place of all before, then call `persisted` or `persistFailed`. Other outputs wait until then. */
+/** {@summary sentinel::Output::Persist} */
 export interface Persist {
   readonly kind: "persist";
-  /** What to answer with. */
   readonly ticket: number;
-  /** What a new `Sentinel` takes, without line ends. `rewriteConfig` puts them into a configuration file. */
+  /** {@core} Pass them to a new `Sentinel` after a restart. `rewriteConfig` merges them into a configuration file. */
   readonly lines: readonly string[];
 }
 
-/** Answer a client, or tell it of a message that it has subscribed to. */
+/** {@members sentinel::Output::Reply} A reply or a Pub/Sub message to send to a client. */
 export interface ClientReply {
   readonly kind: "reply";
   readonly client: number;
@@ -52,111 +53,111 @@ export interface ClientReply {
   readonly close?: true;
 }
 
-/** Something happened that a real sentinel publishes and logs. Clients that subscribed are told with `reply`. */
+/** {@core sentinel::Output::Event} */
 export interface SentinelEvent {
   readonly kind: "event";
-  /** What happened, as the server calls the channel: `+sdown`, `+switch-master`. */
+  /** {@core sentinel::Event::kind} It is also the channel's name. */
   readonly name: string;
-  /** The payload, exactly as the server prints it. */
+  /** {@core sentinel::Event::message} */
   readonly message: string;
-  /** How loud the server is about it. Warnings are told to the notification script; what is for debugging is not published. */
+  /** {@core sentinel::Level} */
   readonly level: "debug" | "verbose" | "notice" | "warning";
-  /** The name of the group that it is about, if it is about one. */
+  /** {@core sentinel::Event::master} */
   readonly master: string | null;
 }
 
-/** Run a program, and call `scriptFinished` when it ended. */
+/** {@core sentinel::Output::RunScript} */
 export interface RunScript {
   readonly kind: "run_script";
-  /** What the run is called. */
   readonly script: number;
   readonly path: string;
   readonly args: readonly string[];
 }
 
-/** Kill a program that ran for too long. It still has to be said that it ended. */
+/** {@core sentinel::Output::KillScript} */
 export interface KillScript {
   readonly kind: "kill_script";
   readonly script: number;
 }
 
-/** Look a name up and call `resolved`. */
+/** {@core sentinel::Output::Resolve} */
 export interface Resolve {
   readonly kind: "resolve";
   readonly host: string;
 }
 
-/** Stop at once: `SHUTDOWN`, or a failure that `SENTINEL SIMULATE-FAILURE` asked for (code 99). */
+/** {@core sentinel::Output::Exit} */
 export interface Exit {
   readonly kind: "exit";
   readonly code: number;
 }
 
-/** Why something happened, or did not. Only with `trace`. */
+/** {@core sentinel::Output::Trace} */
 export interface Traced {
   readonly kind: "trace";
   readonly trace: Trace;
 }
 
-/** What the driver of a {@link Sentinel} must do, or may want to know: `kind` says which. */
+/** {@core sentinel::Output} It comes from a {@link Sentinel}, and `kind` identifies the type. */
 export type Output = Connect | Close | Send | Persist | ClientReply | SentinelEvent | RunScript | KillScript | Resolve | Exit | Traced;
 
-/**
- * Open a connection, then say `connected` or `disconnected`. A server (`node`) is to be set up as any connection of the caller's
- * (`AUTH`, `HELLO`, `SELECT`) before.
- */
+/** {@core sentinel::discovery::Output::Connect} */
 export interface DiscoveryConnect {
   readonly kind: "connect";
   readonly link: number;
   /** Where to: the IP address, or the name while there is none. `nat` is applied. */
   readonly host: string;
   readonly port: number;
-  /** Questions to a sentinel, a subscription there, or a server. */
+  /**
+   * {@core} `ask` queries a sentinel, and `listen` subscribes to one. `node` is a data server: complete the usual
+   * handshake (`AUTH`, `HELLO`, `SELECT`) before calling `connected`.
+   */
   readonly purpose: "ask" | "listen" | "node";
+  /** The address of the sentinel or server, with `nat` applied. */
   readonly address: Address;
 }
 
-/** The request is answered: this connection, which stands, is the caller's. */
+/** {@core sentinel::discovery::Output::Resolved} */
 export interface Resolved {
   readonly kind: "resolved";
   readonly request: number;
   readonly link: number;
-  /** Where the server is, as it is announced. */
   readonly address: Address;
-  /** What it has said that it is. */
   readonly role: "primary" | "replica";
 }
 
-/** The request failed. */
+/** {@core sentinel::discovery::Output::Failed} */
 export interface Failed {
   readonly kind: "failed";
   readonly request: number;
   readonly failure: Failure;
 }
 
-/** Close this connection, which was handed out: the server there is not what it was. Its place is taken by a new request. */
+/** {@core sentinel::discovery::Output::Invalidate} */
 export interface Invalidate {
   readonly kind: "invalidate";
   readonly link: number;
-  /** Another server is the primary; it was a replica and is the primary; or it answered with an error that only says so. */
+  /**
+   * {@core} `primary_moved`: another server is the primary. `promoted`: this replica became the primary. `refused`: the
+   * server sent an error that rules out its role.
+   */
   readonly reason: "primary_moved" | "promoted" | "refused";
 }
 
-/** Another server is known to be the primary, for it said so. */
+/** {@core sentinel::discovery::Output::PrimaryChanged} */
 export interface PrimaryChanged {
   readonly kind: "primary_changed";
-  /** Which it was, if one was known. */
   readonly from: Address | null;
   readonly to: Address;
 }
 
-/** Why something happened, or did not. Only with `trace`. */
+/** {@core sentinel::discovery::Output::Trace} */
 export interface DiscoveryTraced {
   readonly kind: "trace";
   readonly trace: DiscoveryTrace;
 }
 
-/** What the driver of a {@link Discovery} must do, or may want to know: `kind` says which. */
+/** {@core sentinel::discovery::Output} It comes from a {@link Discovery}, and `kind` identifies the type. */
 export type DiscoveryOutput = DiscoveryConnect | Close | Send | Resolved | Failed | Invalidate | PrimaryChanged | DiscoveryTraced;
 
 /** A connection that a discovery has handed out. */

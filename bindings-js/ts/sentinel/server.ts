@@ -70,21 +70,21 @@ const settings = object(
 );
 
 /**
- * A Redis Sentinel: one that real ones count, ask, vote for and follow.
+ * {@members sentinel::Sentinel} A Redis Sentinel as a state machine without I/O. It interoperates with real sentinels.
  *
- * Tell it what happened with its methods; after each, do what {@link drain} or {@link poll} say, in order. What must not leave before
- * a vote is durable is held back until {@link persisted}. A method that is refused throws a `SentinelError` and changes nothing. Times
- * are whole milliseconds of any clock; one that goes backwards is noticed, as the server notices it (TILT).
+ * Report events with its methods. After each call, carry out the outputs of {@link drain} or {@link poll}, in order.
+ * Outputs that depend on a durable vote are held back until {@link persisted}. A rejected call throws a `SentinelError`
+ * and changes nothing. Times are whole milliseconds of any clock; one that goes backwards triggers TILT mode, as in
+ * Redis.
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds WebAssembly memory until `free()` is called or it is garbage-collected.
  */
 export class Sentinel {
   readonly #handle: Handle<raw.RawSentinel>;
 
   /**
-   * @param config Its settings.
-   * @param lines Those of the last `persist`, or of a `sentinel.conf`; none at first. Where both know a master, they hold.
-   * @param now The time.
+   * {@core new}
+   *
    * @throws {SentinelError} `invalid_config`
    * @throws {LineError}
    */
@@ -110,7 +110,6 @@ export class Sentinel {
     return new Sentinel(new Handle("Sentinel", () => made(raw.sentinel_from_state(toInbox(state)), sentinelError)) as never);
   }
 
-  /** The next thing to do; `undefined` when there is nothing, or when a `persist` must be answered first. */
   poll(): Output | undefined {
     const sentinel = this.#handle.live;
     return outputs<Output>(() => sentinel.drain(1))[0];
@@ -124,21 +123,18 @@ export class Sentinel {
 
   // ---- inputs
 
-  /** The clock reads `now`. To be called about every {@link tickPeriod}. */
   tick(now: number): void {
     const sentinel = this.#handle.live;
     checkTime(now, "now");
     ask(() => sentinel.tick(now));
   }
 
-  /** The connection stands. */
   connected(link: number): void {
     const sentinel = this.#handle.live;
     checkCount(link, "link");
     call(() => sentinel.connected(link), sentinelError);
   }
 
-  /** The connection is gone, or did not come about. */
   disconnected(link: number): void {
     const sentinel = this.#handle.live;
     checkCount(link, "link");
@@ -160,8 +156,10 @@ export class Sentinel {
   }
 
   /**
-   * A whole reply came over the connection, or a message of a subscription, as `quorate/resp` gives it, where it was decoded already.
-   * Text that is a reply of its own is a simple string, as `PONG` is.
+   * {@core}
+   *
+   * Use this for values that `quorate/resp` has already decoded. A top-level string counts as a simple string, such as
+   * `PONG`.
    *
    * @throws {SentinelError} as {@link received}.
    */
@@ -173,7 +171,6 @@ export class Sentinel {
     call(() => sentinel.reply(link, toInbox(inbox), now), sentinelError);
   }
 
-  /** A message came over a subscription, for drivers that take them apart themselves. */
   message(link: number, payload: Data, now: number): void {
     const sentinel = this.#handle.live;
     checkCount(link, "link");
@@ -182,7 +179,6 @@ export class Sentinel {
     call(() => sentinel.message(link, toInbox(payload), now), sentinelError);
   }
 
-  /** Reports a new client and its `host:port`, for `CLIENT LIST`, `CLIENT KILL` and `maxclients`. Without this, a client is known from its first command. */
   accepted(client: number, address: string, now: number): void {
     const sentinel = this.#handle.live;
     checkCount(client, "client");
@@ -191,14 +187,12 @@ export class Sentinel {
     ask(() => sentinel.accepted(client, toInbox(address), now));
   }
 
-  /** Reports that one of the next command's `scriptPaths` is no executable file. The command is then refused, as by Redis. */
   scriptMissing(path: string): void {
     const sentinel = this.#handle.live;
     checkText(path, "path");
     ask(() => sentinel.script_missing(toInbox(path)));
   }
 
-  /** Reports the processor time that the process has used, in microseconds. `INFO` has the section `cpu` only after this. */
   cpuUsed(userUs: number, systemUs: number): void {
     const sentinel = this.#handle.live;
     checkCount(userUs, "userUs");
@@ -206,7 +200,7 @@ export class Sentinel {
     ask(() => sentinel.cpu_used(userUs, systemUs));
   }
 
-  /** A client, or another sentinel, sent this command: its name and arguments. A `reply` answers. Clients are called what you like. */
+  /** {@core} `client` is any ID that the driver chooses, and `argv` is the command's name and arguments. */
   command(client: number, argv: Iterable<Data>, now: number): void {
     const sentinel = this.#handle.live;
     checkCount(client, "client");
@@ -215,14 +209,12 @@ export class Sentinel {
     ask(() => sentinel.command(client, toInbox(inbox), now));
   }
 
-  /** A client is gone. */
   clientClosed(client: number): void {
     const sentinel = this.#handle.live;
     checkCount(client, "client");
     ask(() => sentinel.client_closed(client));
   }
 
-  /** A name was looked up: an IP address, or `undefined` if there is none. */
   resolved(host: string, ip: string | undefined, now: number): void {
     const sentinel = this.#handle.live;
     checkText(host, "host");
@@ -233,7 +225,7 @@ export class Sentinel {
   }
 
   /**
-   * A script ended.
+   * {@core}
    *
    * @throws {SentinelError} `unknown_script`
    */
@@ -252,7 +244,7 @@ export class Sentinel {
   }
 
   /**
-   * The lines of that ticket are durable.
+   * {@core}
    *
    * @throws {SentinelError} `unknown_ticket`
    */
@@ -263,8 +255,7 @@ export class Sentinel {
   }
 
   /**
-   * Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
-   * error; votes keep waiting.
+   * {@core}
    *
    * @throws {SentinelError} `unknown_ticket`
    */
@@ -276,48 +267,41 @@ export class Sentinel {
 
   // ---- questions
 
-  /** The run id. */
   get id(): string {
     const sentinel = this.#handle.live;
     return ask(() => sentinel.id());
   }
 
-  /** The epoch that all masters share. */
   get currentEpoch(): number {
     return this.#handle.live.current_epoch();
   }
 
-  /** Whether time is not believed at present, so that nothing is done. */
   get inTilt(): boolean {
     return this.#handle.live.in_tilt();
   }
 
-  /** How long to wait for the next tick, in milliseconds: 52 to 100, drawn anew at each. */
   get tickPeriod(): number {
     return this.#handle.live.tick_period();
   }
 
-  /** Where the master of that name is, as `SENTINEL GET-MASTER-ADDR-BY-NAME` says it; `undefined` if there is none of that name. */
   masterAddress(name: string): Address | undefined {
     const sentinel = this.#handle.live;
     checkText(name, "name");
     return shown<Address | null>(() => sentinel.master_address(toInbox(name))) ?? undefined;
   }
 
-  /** What the answers to that client are written in: 3 once it said `HELLO 3`. */
+  /** {@core} */
   protocol(client: number): 2 | 3 {
     const sentinel = this.#handle.live;
     checkCount(client, "client");
     return ask(() => sentinel.protocol(client)) as 2 | 3;
   }
 
-  /** What the sentinel knows and believes. */
   status(): Status {
     const sentinel = this.#handle.live;
     return withoutNever(shown<Status>(() => sentinel.status()));
   }
 
-  /** What would be persisted now. */
   lines(): string[] {
     const sentinel = this.#handle.live;
     return shown(() => sentinel.lines());
@@ -330,7 +314,6 @@ export class Sentinel {
     return fromOutbox();
   }
 
-  /** A hash of all that it knows, the same for the same state on every platform and in every language. */
   stateHash(): bigint {
     const sentinel = this.#handle.live;
     return ask(() => sentinel.state_hash());

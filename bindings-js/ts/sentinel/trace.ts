@@ -8,10 +8,10 @@ interface Silence {
   limit: number;
 }
 
-/** Why an instance is held for down. */
+/** {@core sentinel::DownReason} */
 export type DownReason = Kind<"silent" | "reports_replica" | "rebooted", Silence>;
 
-/** Why a replica is not promoted. */
+/** {@core sentinel::ReplicaRefusal} */
 export type ReplicaRefusal =
   | "down"
   | "disconnected"
@@ -19,7 +19,7 @@ export type ReplicaRefusal =
   | Kind<"silent" | "link_down_too_long", Silence>
   | Kind<"info_too_old", { elapsed: number | null; limit: number }>;
 
-/** One thing that happened inside a sentinel. Groups are named by their master's name, replicas by `host:port`, sentinels by their run id. */
+/** {@core sentinel::Trace} */
 export type Trace =
   | Of<"down", { instance: string; reason: DownReason }>
   | Of<"quorum_missing", { master: string; agree: number; quorum: number }>
@@ -53,7 +53,7 @@ export type Trace =
 
 type Fails<Code extends string, Fields = unknown> = { readonly code: Code } & Readonly<Fields>;
 
-/** Why a request was not answered with a server. */
+/** {@core sentinel::discovery::Failure} */
 export type FailureReason =
   | Fails<"no_sentinel_answers", { tried: number }>
   | Fails<"no_such_master", { name: string; answered: number; tried: number }>
@@ -64,13 +64,13 @@ export type FailureReason =
   | Fails<"no_replica", { known: number }>
   | Fails<"timed_out">;
 
-/** The same, with `text` in words. */
+/** {@core sentinel::discovery::Failure} `text` describes it in words. */
 export type Failure = FailureReason & { readonly text: string };
 
-/** The same, as traces tell it. */
+/** {@core sentinel::discovery::Failure} This is the form that traces use. */
 export type TracedFailure = "timed_out" | ({ readonly kind: string } & { readonly [field: string]: unknown });
 
-/** One thing that happened inside a discovery. */
+/** {@core sentinel::discovery::Trace} */
 export type DiscoveryTrace =
   | Of<
       "sentinel_skipped",
