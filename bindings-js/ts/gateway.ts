@@ -15,13 +15,22 @@ const instance = instanceOf(raw, "quorate/gateway");
 instance.startSync(module());
 const { ask, made, checkState } = callsOf(raw, instance);
 
-/** What a {@link Gateway} wants done: connect to a member (from 0 on), write, or close once all is written. */
+/**
+ * {@core revision::gateway::Output}
+ *
+ * `connect` opens a connection to a member, by index from 0. `close` takes effect after all pending bytes are written.
+ */
 export type GatewayOutput =
   | { readonly kind: "connect"; readonly link: number; readonly member: number }
   | { readonly kind: "send"; readonly link: number; readonly bytes: Uint8Array }
   | { readonly kind: "close"; readonly link: number };
 
-/** Say {@link accept} for each connection of a client, hand over what is read, {@link tick} at {@link nextTickMs}, and do what {@link drain} says. */
+/**
+ * {@summary revision::gateway::Gateway}
+ *
+ * Call {@link accept} for each client connection, pass incoming bytes to {@link received}, call {@link tick} at {@link nextTickMs},
+ * and carry out the outputs of {@link drain}.
+ */
 export class Gateway {
   readonly #handle: OwnedHandle<raw.RawGateway>;
 
@@ -29,7 +38,7 @@ export class Gateway {
     this.#handle = new OwnedHandle(instance, "Gateway", make);
   }
 
-  /** Answers from a copy of a `Store` of `quorate/revision`, as a cluster of one member that clients find at `url`. */
+  /** {@core} It uses a copy of `store`, a `Store` of `quorate/revision`. */
   static ofStore(store: { state(): Uint8Array }, url: string): Gateway {
     const state = store.state();
     checkState(state);
@@ -43,33 +52,33 @@ export class Gateway {
     return new Gateway(() => raw.gateway_of_proxy(members, timeoutMs, cacheMs));
   }
 
-  /** A client has connected. Returns what the connection is called. */
+  /** {@core} */
   accept(): number {
     return this.#tell({}, (gateway) => gateway.accept());
   }
 
-  /** A connection to a member stands. */
+  /** {@core} */
   connected(link: number): void {
     this.#tell({ link }, (gateway) => gateway.connected(link));
   }
 
-  /** Bytes came, in whatever pieces. */
+  /** {@core} */
   received(link: number, bytes: Uint8Array | string, now: number): void {
     checkData(bytes, "bytes");
     this.#tell({ link, now }, (gateway) => gateway.received(link, instance.toInbox(bytes), now));
   }
 
-  /** A connection is gone, or did not come about. */
+  /** {@core} */
   closed(link: number, now: number): void {
     this.#tell({ link, now }, (gateway) => gateway.closed(link, now));
   }
 
-  /** The clock reads `now`: milliseconds of any clock that does not go back. */
+  /** {@core} */
   tick(now: number): void {
     this.#tell({ now }, (gateway) => gateway.tick(now));
   }
 
-  /** When {@link tick} has something to do. */
+  /** {@core} */
   get nextTickMs(): number | undefined {
     return this.#handle.live.next_tick_ms();
   }

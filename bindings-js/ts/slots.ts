@@ -8,7 +8,7 @@ import { type Key, SLOTS, hashTag, plainSlot, tagForSlot } from "./cluster/short
 export { type Key, SLOTS, hashTag, tagForSlot };
 
 /**
- * The slot of a key, 0 to 16,383.
+ * {@core cluster::key_slot}
  *
  * @throws {ArgumentError} if the key is neither bytes nor text.
  */

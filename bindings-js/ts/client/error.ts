@@ -8,7 +8,7 @@ import { QuorateError } from "../error.js";
  * `code` is one of `unreachable`, `refused` (the server does not take who connects), `timed_out`, `unknown_outcome` (the connection was lost behind a
  * write), `protocol_error`, `changes_connection` (the message names what is right instead), `full`, `session_lost`, `unknown_session`, `invalid_url`,
  * `unknown_link`, `unknown_request`, `invalid_argument`, `closed`. Sentinels add `no_such_master`, `no_sentinel_answers` and their like, a cluster
- * those of `ClusterError`.
+ * those of `ClusterError`. {@members client::Error}
  */
 export class ClientError extends QuorateError {
   /** Whether the command may have been carried out all the same. If not, it can be given again without harm. */

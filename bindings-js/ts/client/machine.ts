@@ -10,10 +10,9 @@ import { ClientError, clientError } from "./error.js";
 import { checkCredential, checkOptions } from "./options.js";
 import { Handle, ask, call, made, memory, raw, refusal, toInbox } from "./wasm.js";
 
-/** Open a connection, then call {@link Client.connected} or {@link Client.closed}. */
+/** {@core client::Output::Connect} */
 export interface Connect {
   readonly kind: "connect";
-  /** What it is called. */
   readonly link: number;
   readonly host: string;
   readonly port: number;
@@ -21,45 +20,45 @@ export interface Connect {
   readonly tls: boolean;
 }
 
-/** Write these bytes to a connection, all of them, in order. */
+/** {@core client::Output::Send} */
 export interface Send {
   readonly kind: "send";
   readonly link: number;
   readonly bytes: Uint8Array;
 }
 
-/** Close a connection. Nothing needs to be said of it again. */
+/** {@core client::Output::Close} */
 export interface Close {
   readonly kind: "close";
   readonly link: number;
 }
 
-/** The server answered a request: with what was asked, or with an error of its own, a `ReplyError`. */
+/** {@core client::Output::Done} */
 export interface Done {
   readonly kind: "done";
   readonly request: number;
+  /** The server's reply. An error reply is a `ReplyError`. */
   readonly reply: Reply;
 }
 
-/** A request ended without a reply. */
+/** {@core client::Output::Failed} */
 export interface Failed {
   readonly kind: "failed";
   readonly request: number;
   readonly error: ClientError;
 }
 
-/** Something was published. Text where it is UTF-8, unless `strings` is `"bytes"`. */
+/** {@core client::Output::Message} Its parts are strings if they are UTF-8, unless `strings` is `"bytes"`. */
 export interface Message {
   readonly kind: "message";
   readonly channel: string | Uint8Array;
-  /** The pattern that matched the channel, if it was subscribed to by one. */
   readonly pattern: string | Uint8Array | undefined;
   readonly payload: string | Uint8Array;
-  /** Whether a cluster keeps the channel apart by its slot. */
+  /** {@core is_sharded} */
   readonly sharded: boolean;
 }
 
-/** The connection of the subscriptions was lost. They go on over the next; what is published until then is missed. */
+/** {@core client::Output::Interrupted} */
 export interface Interrupted {
   readonly kind: "interrupted";
 }
@@ -71,21 +70,20 @@ export interface Invalidated {
   readonly key: string | Uint8Array | undefined;
 }
 
-/** What a server was asked by anybody, in a session that said `MONITOR`. */
+/** {@core client::Output::Monitored} */
 export interface Monitored {
   readonly kind: "monitored";
   readonly session: number;
-  /** The time, the database, who asked, and what. */
   readonly line: string | Uint8Array;
 }
 
-/** The connection of a session was lost, and with it what was watched: it takes nothing more. */
+/** {@core client::Output::Ended} */
 export interface Ended {
   readonly kind: "ended";
   readonly session: number;
 }
 
-/** What a {@link Client} wants done, or tells: `kind` says which. */
+/** {@core client::Output} `kind` identifies the variant. */
 export type ClientOutput = Connect | Send | Close | Done | Failed | Message | Interrupted | Invalidated | Monitored | Ended;
 
 /** What an output is. Written by `src/client.rs`. */
@@ -108,7 +106,7 @@ const enum Kind {
  * Give it commands; after each method do what {@link drain} says, in order, and tell it what connections do. Call {@link tick} at
  * {@link nextTickMs}. Times are whole milliseconds of any clock that does not go back. `quorate/node` does all this.
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds memory of the WebAssembly until `free()`, or until it is collected. {@members client::Client}
  */
 export class Client {
   readonly #handle: Handle<raw.RawClient>;
@@ -148,7 +146,7 @@ export class Client {
   // ---- commands
 
   /**
-   * Takes a command, and returns the number that its `done` or `failed` will have. Its arguments are what `encodeCommand` takes.
+   * {@core} Arguments are of the types that `encodeCommand` takes.
    *
    * @throws {ClientError} `changes_connection` for one that changes the connection that it goes over, for others share it
    */
@@ -159,7 +157,7 @@ export class Client {
     return request(() => client.submit(toInbox(inbox), now));
   }
 
-  /** Takes commands that are wanted together, and returns their numbers. Either all are taken or none. */
+  /** {@core} */
   submitAll(commands: Iterable<Iterable<CommandArgument>>, now: number): number[] {
     const client = this.#handle.live;
     checkCount(now, "now");
@@ -169,7 +167,7 @@ export class Client {
     return all.map((_, place) => first + place);
   }
 
-  /** Takes the commands of a transaction, without `MULTI` and `EXEC`. The reply is that of `EXEC`. */
+  /** {@core} */
   submitTransaction(commands: Iterable<Iterable<CommandArgument>>, now: number): number {
     const client = this.#handle.live;
     checkCount(now, "now");
@@ -177,16 +175,13 @@ export class Client {
     return request(() => client.submit_transaction(toInbox(inbox), now));
   }
 
-  /**
-   * Begins a session, and returns its number: what is given to {@link submitIn} goes over a connection that nobody shares. If that is lost, so is what
-   * was watched: the session takes nothing more, and the caller begins another.
-   */
+  /** {@core} */
   session(): number {
     const client = this.#handle.live;
     return ask(() => client.session());
   }
 
-  /** Takes a command of a session. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD` are taken, too, and so is `MONITOR`, behind whose `done` come `monitored`. */
+  /** {@core} */
   submitIn(session: number, argv: Iterable<CommandArgument>, now: number): number {
     const client = this.#handle.live;
     checkCount(session, "session");
@@ -195,7 +190,7 @@ export class Client {
     return request(() => client.submit_in(session, toInbox(inbox), now));
   }
 
-  /** Ends a session. What was watched is forgotten, and what has no reply yet gets none. */
+  /** {@core} */
   endSession(session: number, now: number): void {
     const client = this.#handle.live;
     checkCount(session, "session");
@@ -203,24 +198,21 @@ export class Client {
     call(() => client.end_session(session, now), clientError);
   }
 
-  /**
-   * Subscribes to a channel, or with `kind` to those that a pattern matches, or to one that a cluster keeps apart by its slot. What is published comes as
-   * `message`.
-   */
+  /** {@core} `kind` selects a channel, a pattern or a shard channel. */
   subscribe(name: Data, now: number, kind: Channels = "channel"): number {
     const client = this.#handle.live;
     const data = named(name, now, kind);
     return ask(() => client.subscribe(toInbox(data), CHANNELS.indexOf(kind), now));
   }
 
-  /** Ends a subscription. */
+  /** {@core} */
   unsubscribe(name: Data, now: number, kind: Channels = "channel"): number {
     const client = this.#handle.live;
     const data = named(name, now, kind);
     return ask(() => client.unsubscribe(toInbox(data), CHANNELS.indexOf(kind), now));
   }
 
-  /** Who logs in, and with what, has changed: all connections that stand are told so, and those to come. Tokens that run out are renewed by this in time. */
+  /** {@core} */
   login(password: string, now: number, username = ""): void {
     const client = this.#handle.live;
     checkCredential(password, "password");
@@ -229,7 +221,7 @@ export class Client {
     ask(() => client.login(toInbox(`${password}\0${username}`), now));
   }
 
-  /** Nobody waits for a request any more: it has neither a `done` nor a `failed`. */
+  /** {@core} */
   cancel(request: number, now: number): void {
     const client = this.#handle.live;
     checkCount(request, "request");
@@ -240,7 +232,7 @@ export class Client {
   // ---- connections and the clock
 
   /**
-   * A connection stands.
+   * {@core}
    *
    * @throws {ClientError} `unknown_link`, here and below, for one that was given up meanwhile
    */
@@ -251,7 +243,7 @@ export class Client {
     call(() => client.connected(link, now), clientError);
   }
 
-  /** Bytes came over a connection. */
+  /** {@core} */
   received(link: number, bytes: Uint8Array, now: number): void {
     const client = this.#handle.live;
     checkCount(link, "link");
@@ -260,7 +252,7 @@ export class Client {
     call(() => client.received(link, toInbox(bytes), now), clientError);
   }
 
-  /** A connection could not be made, or is gone. `cause` is the system's or TLS's message, which errors then quote. */
+  /** {@core} `cause` is the system's or TLS library's message, which errors then quote. */
   closed(link: number, now: number, cause = ""): void {
     const client = this.#handle.live;
     checkCount(link, "link");
@@ -269,7 +261,7 @@ export class Client {
     call(() => client.closed(link, toInbox(cause), now), clientError);
   }
 
-  /** The clock reads `now`. */
+  /** {@core} */
   tick(now: number): void {
     const client = this.#handle.live;
     checkCount(now, "now");
@@ -278,7 +270,7 @@ export class Client {
 
   // ---- questions
 
-  /** Returns why a subscription cannot resume, such as `NOPERM` or a refused login. Ask after each `interrupted`. The client keeps retrying. */
+  /** {@core} */
   subscriptionError(name: Data, kind: Channels = "channel"): ClientError | undefined {
     const client = this.#handle.live;
     checkData(name, "name");
@@ -286,13 +278,13 @@ export class Client {
     return ask(() => client.subscription_error(toInbox(name), CHANNELS.indexOf(kind))) ? undefined : clientError(refusal());
   }
 
-  /** When {@link tick} has something to do, if nothing else comes before; `undefined` for nothing. */
+  /** {@core} */
   get nextTickMs(): number | undefined {
     const at = this.#handle.live.next_tick_ms();
     return Number.isNaN(at) ? undefined : at;
   }
 
-  /** How many bytes of commands wait for their replies. */
+  /** {@core} */
   get waiting(): number {
     return this.#handle.live.waiting();
   }
@@ -310,7 +302,7 @@ if (Symbol.dispose) Client.prototype[Symbol.dispose] = Client.prototype.free;
 /** In the order of `src/client.rs`. */
 const CHANNELS = ["channel", "pattern", "sharded"] as const;
 
-/** What a name stands for. */
+/** {@core client::Channels} */
 export type Channels = (typeof CHANNELS)[number];
 
 function named(name: Data, now: number, kind: Channels): Data {

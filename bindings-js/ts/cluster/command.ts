@@ -19,9 +19,8 @@ export type KeyAccess =
   | "incomplete"
   | "variable_flags";
 
-/** A key among the arguments. */
+/** {@core cluster::KeyPosition} */
 export interface KeyPosition {
-  /** Which argument, the command's name being 0. */
   readonly index: number;
   /** What is done to it. */
   readonly access: readonly KeyAccess[];
@@ -59,15 +58,12 @@ export interface KeySpec {
   readonly step?: number;
 }
 
-/** What a command is, as the server's `COMMAND` tells it. */
+/** What a command is, as the server's `COMMAND` tells it. {@members cluster::CommandInfo} */
 export interface CommandInfo {
-  /** Its name in small letters; a subcommand's behind a `|`. */
   readonly name: string;
-  /** How many arguments it has, its name included; at least so many if it is negative. */
   readonly arity: number;
   /** What it is, by the names that the server gives it: `readonly`, `write`, `movablekeys`. */
   readonly flags: readonly string[];
-  /** Where its keys are. */
   readonly keys: readonly KeySpec[];
   readonly requestPolicy: RequestPolicy;
   readonly responsePolicy: ResponsePolicy;
@@ -102,10 +98,7 @@ export function keysOf(argv: Iterable<CommandArgument>): KeyPosition[] {
   return Array.from({ length: found.length / 2 }, (_, nth) => ({ index: found[2 * nth]!, access: accessOf(found[2 * nth + 1]!) }));
 }
 
-/**
- * What is known of the command that begins so, in any case; if it has subcommands, of the one that is named. `undefined` if neither
- * Redis 8.2 nor Valkey 9.1 has such a command.
- */
+/** {@core cluster::CommandInfo::find} */
 export function commandInfo(argv: Iterable<CommandArgument>): CommandInfo | undefined {
   const inbox = packedCommand(argv, "argv");
   const all = outputs<Record<string, unknown>>(() => (raw.command_info(toInbox(inbox)) ? 1 : 0));

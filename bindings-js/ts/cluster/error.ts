@@ -4,11 +4,9 @@ import { ProtocolError, QuorateError } from "../error.js";
 import { ReplyError } from "../resp/value.js";
 import { raw } from "./wasm.js";
 
-/** A part of a command that failed. */
+/** {@core cluster::PartFailure} */
 export interface PartFailure {
-  /** Which part of the plan. */
   readonly part: number;
-  /** The error that the node answered; `undefined` if it did not answer. */
   readonly error: ReplyError | undefined;
 }
 

@@ -33,21 +33,15 @@ const enum Answer {
  */
 export let rawMap: (map: SlotMap, what?: string) => raw.RawSlotMap;
 
-/** Several views as one. */
+/** {@core cluster::Merged} */
 export interface Merged {
-  /** What they say together. */
   readonly map: SlotMap;
-  /**
-   * Slots that two nodes claim at one epoch, in order. The cluster settles this by itself; until then the node of the lower name is
-   * believed.
-   */
   readonly disputed: readonly number[];
-  /** Slots about which an older view said something else, in order. */
   readonly outdated: readonly number[];
 }
 
 /**
- * Which node serves which slot, as one node told it or as several were merged. To look a slot up costs no crossing to WebAssembly.
+ * {@core cluster::SlotMap} A lookup does not call into WebAssembly.
  *
  * ```js
  * const map = SlotMap.fromSlots(await client.call("CLUSTER", "SLOTS"), { host: "10.0.0.1", port: 6379 });
@@ -72,7 +66,7 @@ export class SlotMap {
     };
   }
 
-  /** A map of no nodes. */
+  /** {@core new} */
   constructor();
   /** @internal */
   constructor(made: Handle<raw.RawSlotMap>);
@@ -81,32 +75,36 @@ export class SlotMap {
   }
 
   /**
-   * Reads the answer to `CLUSTER SLOTS`. Replicas that failed are not in it.
+   * {@core}
    *
-   * @param reply What a decoder, of this package or another, made of it; or the reply's bytes as they came, which is fastest.
-   * @param asked The address of the node that gave it, which it may leave out.
+   * @param reply The reply from any decoder, or its raw bytes, which is fastest.
    * @throws {ClusterError} `refused`, `unexpected_answer`, `slot_claimed_twice`, `too_many_nodes`
    */
   static fromSlots(reply: Reply, asked: Address): SlotMap {
     return read(Answer.Slots, reply, asked);
   }
 
-  /** Reads the answer to `CLUSTER SHARDS` (Redis 7.0), as {@link fromSlots} does. Failed nodes and shards without slots are in it. */
+  /**
+   * {@core}
+   *
+   * `reply` is decoded or raw, as in {@link fromSlots}.
+   */
   static fromShards(reply: Reply, asked: Address): SlotMap {
     return read(Answer.Shards, reply, asked);
   }
 
-  /** Reads the answer to `CLUSTER NODES`, which tells most: its text, not the bytes around it. */
+  /**
+   * {@core}
+   *
+   * Pass the text itself, without RESP framing.
+   */
   static fromNodes(text: Data | Verbatim, asked: Address): SlotMap {
     const content = text instanceof Verbatim ? text.content : text;
     checkData(content, "text");
     return read(Answer.Nodes, content, asked);
   }
 
-  /**
-   * Merges what several nodes say in `CLUSTER NODES`, slot by slot, as nodes themselves do: a slot belongs to whoever claims it at the
-   * highest config epoch. How many say something is of no account, for one that was cut off may have company.
-   */
+  /** {@core} */
   static merge(views: Iterable<SlotMap>): Merged {
     return withViews(views, (all) => {
       const map = new SlotMap(new Handle("SlotMap", () => all.merge()));
@@ -116,11 +114,8 @@ export class SlotMap {
   }
 
   /**
-   * Which of several views clients of Valkey GLIDE's kind would take: the one that came most often, if it came in a fifth of the answers.
-   * It looks at no epoch; {@link merge} does.
+   * {@core}
    *
-   * @param lastTry Whether one is to be chosen even if several came equally often; otherwise one asks again.
-   * @returns The view's place.
    * @throws {ClusterError} `no_views`, `views_tied`, `views_too_rare`
    */
   static plurality(views: Iterable<SlotMap>, lastTry = false): number {
@@ -130,12 +125,12 @@ export class SlotMap {
 
   // ---- looking up
 
-  /** The node that serves the slot of `key`. */
+  /** {@core} */
   nodeForKey(key: Key): ClusterNode | undefined {
     return this.nodeForSlot(slotOf(key, crossed));
   }
 
-  /** The node that serves `slot`. */
+  /** {@core} */
   nodeForSlot(slot: number): ClusterNode | undefined {
     const map = this.#handle.live;
     const index = (this.#table ??= tableOf(map))[slot];
@@ -148,13 +143,13 @@ export class SlotMap {
     return primary == null ? undefined : (this.#primaries[index] = this.node(primary));
   }
 
-  /** The shard that serves `slot`. */
+  /** {@core} */
   shardForSlot(slot: number): Shard | undefined {
     const index = this.shardIndex(slot);
     return index === undefined ? undefined : this.#shard(index);
   }
 
-  /** The place of the shard that serves `slot`. */
+  /** {@core} */
   shardIndex(slot: number): number | undefined {
     const map = this.#handle.live;
     const shard = (this.#table ??= tableOf(map))[slot];
@@ -166,7 +161,7 @@ export class SlotMap {
     return (this.#shards[place] ??= shown<Shard | null>(() => map.shard(place)) ?? undefined);
   }
 
-  /** The node at that place. */
+  /** {@core} */
   node(place: number): ClusterNode | undefined {
     const map = this.#handle.live;
     const known = this.#nodes[place];
@@ -175,40 +170,40 @@ export class SlotMap {
     return (this.#nodes[place] = shown<ClusterNode | null>(() => map.node(place)) ?? undefined);
   }
 
-  /** The place of the node that clients reach at `address`. */
+  /** {@core} */
   findAddress(address: Address): number | undefined {
     const map = this.#handle.live;
     checkAddress(address, "address");
     return placeOf(ask(() => map.find_address(toInbox(address.host), address.port)));
   }
 
-  /** The place of the node of that name. */
+  /** {@core} */
   findId(id: string): number | undefined {
     const map = this.#handle.live;
     checkData(id, "id");
     return placeOf(ask(() => map.find_id(toInbox(id))));
   }
 
-  /** The place of the shard that a node belongs to. */
+  /** {@core} */
   shardOfNode(node: number): number | undefined {
     const map = this.#handle.live;
     checkCount(node, "node", NONE);
     return placeOf(ask(() => map.shard_of_node(node)));
   }
 
-  /** The nodes, in the order in which they were told. */
+  /** {@core} */
   nodes(): ClusterNode[] {
     const map = this.#handle.live;
     return Array.from({ length: map.nodes() }, (_, place) => this.node(place)!);
   }
 
-  /** The shards, those without slots too. */
+  /** {@core} */
   shards(): Shard[] {
     const map = this.#handle.live;
     return Array.from({ length: map.shards() }, (_, place) => this.#shard(place)!);
   }
 
-  /** The slots on their way, as the node that was asked told of itself. Only `CLUSTER NODES` tells them. */
+  /** {@core} */
   openSlots(): OpenSlot[] {
     const map = this.#handle.live;
     return shown(() => map.open_slots());
@@ -219,13 +214,13 @@ export class SlotMap {
     return tableOf(this.#handle.live);
   }
 
-  /** The slots in order, in as few ranges as there are. */
+  /** {@core} */
   ranges(): SlotRange[] {
     const map = this.#handle.live;
     return shown(() => map.ranges());
   }
 
-  /** Which slots are served, and which are not. */
+  /** {@core} */
   coverage(): Coverage {
     const map = this.#handle.live;
     return shown(() => map.coverage());
@@ -246,7 +241,7 @@ export class SlotMap {
     return moved;
   }
 
-  /** What changed since `old`: slots in order, then nodes in the order of this map, then those that left. */
+  /** {@core} */
   diff(old: SlotMap): Change[] {
     const map = this.#handle.live;
     const before = rawMap(old, "old");

@@ -48,7 +48,7 @@ export const policy: Setting = (value, what) => {
 let rawReads: (reads: ReadRouter) => raw.RawReadRouter;
 
 /**
- * Chooses nodes for reads, by one policy. The same seed and questions give the same choices.
+ * {@core cluster::ReadRouter}
  *
  * It holds memory of the WebAssembly until `free()`, or until it is collected.
  */
@@ -62,7 +62,7 @@ export class ReadRouter {
     };
   }
 
-  /** @param seed For what is random, from 0 to 2^64 - 1. */
+  /** {@core new} It is from 0 to 2^64 - 1. */
   constructor(reads: ReadPolicy, seed?: number | bigint);
   /** @internal */
   constructor(made: Handle<raw.RawReadRouter>);
@@ -76,7 +76,7 @@ export class ReadRouter {
     this.#handle = new Handle("ReadRouter", () => made(raw.read_router_of(toInbox(json), start), clusterError));
   }
 
-  /** Takes in how long the node of that name took to answer, in microseconds, for `lowest_latency`. */
+  /** {@core} */
   measured(node: string, microseconds: number): void {
     const reads = this.#handle.live;
     checkText(node, "node");
@@ -114,38 +114,31 @@ export class ReadRouter {
 export interface ReadRouter extends Disposable {}
 if (Symbol.dispose) ReadRouter.prototype[Symbol.dispose] = ReadRouter.prototype.free;
 
-/** What a command is about: no keys, so that any node will do; keys of one slot; keys of several, a command for each; or the whole. */
+/** {@core cluster::Scope} `slot` means keys of one slot, and `slots` keys of several, with one command for each. */
 export type Scope = "any_node" | "slot" | "slots" | "all_shards" | "all_nodes";
 const SCOPES: readonly Scope[] = ["any_node", "slot", "slots", "all_shards", "all_nodes"];
 
-/** What one node gets of a command. */
+/** {@core cluster::Part} */
 export interface Part {
-  /** The slot of its keys, if it has any. */
   readonly slot: number | undefined;
-  /** Which node, as a place in the map. */
   readonly node: number;
-  /** Which arguments, by their places in the whole command, in order; its name is the first. */
   readonly arguments: readonly number[];
-  /** Which of the command's keys these are, counted from 0. */
   readonly keys: readonly number[];
 }
 
-/** Where a command goes. */
+/** {@core cluster::Plan} */
 export interface Plan {
   /** The command's name, as {@link commandInfo} has it. */
   readonly command: string;
   readonly scope: Scope;
-  /** Who gets what. Parts for one node stand together, so that they leave in one write. */
   readonly parts: readonly Part[];
-  /** How many keys the command has. */
   readonly keys: number;
 }
 
 /**
- * Plans where a command goes: its keys' slots, its tips and the map decide. Reads go where `reads` says; by default to primaries.
+ * {@core cluster::plan}
  *
- * A command whose tips allow it is split by slot, even where one node serves several of them, because the server takes keys of one slot
- * only. What is split is not atomic any more.
+ * Without `reads`, reads go to primaries.
  *
  * ```js
  * const { parts } = plan(argv, map);
@@ -180,10 +173,7 @@ function numbers(words: Uint32Array, from: number, to: number): number[] {
 }
 
 /**
- * Makes one reply of those of a plan's parts, in their order; `undefined` stands for a node that did not answer.
- *
- * The command's tips say how. Where they say nothing, values of keys go where their keys stand, arrays of whole nodes are joined, and of
- * single values the first that is something is taken.
+ * {@core cluster::merge}
  *
  * @throws {ClusterError} `parts_failed`, with `failed`; `wrong_reply_count`, `unexpected_reply`
  */

@@ -11,42 +11,28 @@ import { type SlotMap, rawMap, withViews } from "./map.js";
 import type { Address, Slots } from "./types.js";
 import { raw, toInbox } from "./wasm.js";
 
-/** One step of a plan. Steps are carried out in order; each is over when its reply is there. */
+/** {@core cluster::planning::Step} */
 export type Step =
   | {
-      /**
-       * Send a command to a node. Its reply must be no error.
-       *
-       * One error is harmless: `Please use SETSLOT only with …` to `SETSLOT … NODE id`, if the node is now a replica of that very `id`. It gave
-       * away its last slot. From any other replica it means a failover, and going on deletes keys. {@link moveSlots} needs no exception.
-       */
+      /** {@core cluster::planning::Step::Command} */
       readonly kind: "command";
       readonly node: Address;
       readonly argv: readonly string[];
     }
   | {
-      /**
-       * Move all keys of a slot, in database 0: ask `from` for `CLUSTER GETKEYSINSLOT slot 10`, send it `MIGRATE` with them, until it has none left.
-       *
-       * `BUSYKEY` means that an earlier `MIGRATE` timed out and left a key on both nodes. Keep the copy that clients see. Ask the
-       * sender `EXISTS key`. On 1, migrate that key with `REPLACE`. On `MOVED`, send it `ASKING` and `DEL key`.
-       */
+      /** {@core cluster::planning::Step::MigrateKeys} */
       readonly kind: "migrate_keys";
       readonly slot: number;
       readonly from: Address;
       readonly to: Address;
     }
   | {
-      /** Wait until all these nodes tell the same of who serves which slot. */
+      /** {@core cluster::planning::Step::AwaitAgreement} */
       readonly kind: "await_agreement";
       readonly nodes: readonly Address[];
     }
   | {
-      /**
-       * Wait until each of these primaries has heard which config epochs the others have, and no two have the same (`CLUSTER NODES`, the seventh
-       * field). That takes at most about half of `cluster-node-timeout`. Without it a node may lose a slot that it has just been given, and the
-       * keys with it.
-       */
+      /** {@core cluster::planning::Step::AwaitEpochs} */
       readonly kind: "await_epochs";
       readonly nodes: readonly Address[];
     };
@@ -76,63 +62,52 @@ export type StepOfMigration =
       readonly argv: readonly string[];
     };
 
-/** Who does what in a new cluster. Nodes are places in the list that was given. */
+/** {@core cluster::planning::Creation} */
 export interface Creation {
-  /** The primaries, and the slots of each. */
   readonly primaries: readonly { readonly node: number; readonly slots: Slots }[];
-  /** The replicas, and the primary of each. */
   readonly replicas: readonly { readonly node: number; readonly primary: number }[];
-  /** How bad it is that hosts hold more than one node of a shard: 0 is best, and every 10,000 is a replica beside its primary. */
   readonly affinity: number;
 }
 
-/** A slot and where it goes. Nodes go by their names. */
+/** {@core cluster::planning::SlotMove} */
 export interface SlotMove {
   readonly slot: number;
   readonly from: string;
   readonly to: string;
 }
 
-/** How slots are balanced. */
+/** {@core cluster::planning::Balance} */
 export interface Balance {
-  /** The weight of nodes by name; 1 where nothing is said. A node of weight 0 gives all that it has. */
   readonly weights?: { readonly [name: string]: number } | undefined;
-  /** Whether primaries without slots get some, whatever their weight. Dead ones never do. Default false. */
   readonly useEmpty?: boolean | undefined;
-  /** By more than how many percent a node must be off for anything to be done. Default 2; with 0 nothing ever is, as `redis-cli` has it. */
   readonly threshold?: number | undefined;
 }
 
-/** What one primary says of its slots. Slots that go or come have the name of the other node. */
+/** {@core cluster::planning::NodeSlots} */
 export interface NodeSlots {
   readonly address: Address;
   readonly name: string;
-  /** The slots that it says are its own. */
   readonly owned: Iterable<number>;
-  /** The slots that it gives away, and who gets them. */
   readonly migrating?: Iterable<readonly [slot: number, name: string]> | undefined;
-  /** The slots that it takes over, and who gives them. */
   readonly importing?: Iterable<readonly [slot: number, name: string]> | undefined;
-  /** How many keys it has of slots that are nobody's, open, or claimed twice (`CLUSTER COUNTKEYSINSLOT`), in all databases together. With `maps`, keys of any other slot go back to its owner. Default none. */
+  /** {@core} Default: none. */
   readonly keys?: Iterable<readonly [slot: number, keys: number]> | undefined;
 }
 
-/** Where the other nodes reach the first node of a new cluster. */
+/** {@core cluster::planning::Meeting} */
 export interface Meeting {
-  /** The first node's IP address. Required if its host is a name. */
   readonly ip?: string | undefined;
-  /** The first node's bus port: the number after `@` in its `CLUSTER NODES`. Required if the server sets `cluster-port`. */
   readonly busPort?: number | undefined;
 }
 
-/** The options of {@link fix}. */
+/** {@core cluster::planning::FixOptions} */
 export interface FixOptions {
   /**
-   * The `CLUSTER NODES` of every node in the input. They show which primaries are missing. Without them, a primary that is down keeps its slots
-   * only if it has more than 64, or an open slot names it: the plan then stops with `Slot … is already busy`.
+   * {@core} Without them, a primary that is down keeps its slots only if it has more than 64, or an open slot names it: the plan then
+   * stops with `Slot … is already busy`.
    */
   readonly maps?: Iterable<SlotMap> | undefined;
-  /** Whether to give up the keys of missing primaries. Default false. */
+  /** {@core} Default false. */
   readonly force?: boolean | undefined;
 }
 
@@ -153,11 +128,11 @@ const toldSlots = list(object({ address, name: text, owned: list(slotOf), migrat
 const addresses = list(address);
 
 /**
- * Plans a cluster of these nodes, as `redis-cli --cluster create` would: hosts take turns in being given primaries, slots are dealt out in
- * order, and replicas go to other hosts than their primary's and each other's, as far as there are some. {@link creationSteps} makes it so.
+ * {@core cluster::planning::create}
  *
- * @param replicas How many replicas each primary has.
- * @param seed Decides which replicas are exchanged where that is not had at once, from 0 to 2^64 - 1.
+ * {@link creationSteps} returns the steps.
+ *
+ * @param seed From 0 to 2^64 - 1.
  * @throws {ClusterError} `too_few_primaries`, `node_twice`
  */
 export function createCluster(nodes: Iterable<Address>, replicas = 0, seed: number | bigint = 0): Creation {
@@ -175,10 +150,8 @@ export function createCluster(nodes: Iterable<Address>, replicas = 0, seed: numb
 const range = object({ start: slotOf, end: slotOf }, ["start", "end"]);
 
 /**
- * The steps that make a cluster as it was planned, in the order that is safe.
+ * {@summary cluster::planning::Creation::steps}
  *
- * @param nodes Those that it was planned for.
- * @param names Their ids (`CLUSTER MYID`).
  * @throws {ClusterError} `invalid_nodes`, `node_twice`
  */
 export function creationSteps(creation: Creation, nodes: Iterable<Address>, names: Iterable<string>, meeting: Meeting = {}): Step[] {
@@ -192,11 +165,10 @@ export function creationSteps(creation: Creation, nodes: Iterable<Address>, name
 }
 
 /**
- * Plans which slots move to a primary, as `redis-cli --cluster reshard` would: each source gives in proportion to what it has, its lowest
- * slots first. Exactly `slots` slots move if the sources have that many. {@link moveSlots} returns the steps.
+ * {@core cluster::planning::reshard}
  *
- * @param to The name of the node that gets them.
- * @param from The names of those that give them; default all other primaries.
+ * {@link moveSlots} returns the steps.
+ *
  * @throws {ClusterError} `no_such_primary`, `to_itself`, `no_slots`, `primary_unreachable`, `slot_open`, `slot_unassigned`
  */
 export function reshard(map: SlotMap, slots: number, to: string, from: Iterable<string> = []): SlotMove[] {
@@ -208,8 +180,7 @@ export function reshard(map: SlotMap, slots: number, to: string, from: Iterable<
 }
 
 /**
- * Plans which slots move so that each primary has its share, as `redis-cli --cluster rebalance` would. Nothing moves if everybody is within the
- * threshold.
+ * {@core cluster::planning::rebalance}
  *
  * @throws {ClusterError} `no_such_primary`, `invalid_weight`, `no_slots`, `primary_unreachable`, `slot_open`, `slot_unassigned`
  */
@@ -225,7 +196,7 @@ export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
 
 /**
  * Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them, from what
- * each primary says of itself, as `redis-cli --cluster fix` does. No step loses a key. A migration that both sides know of is always completed.
+ * each primary says of itself, as `redis-cli --cluster fix` does. No step loses a key. A migration that both sides know of is always completed. {@members cluster::planning::try_fix}
  *
  * @param databases As in {@link moveSlot}.
  * @param options Pass `maps`, so that a primary that is down is noticed.
@@ -247,7 +218,7 @@ export function fix(nodes: Iterable<NodeSlots>, databases = 0, options: FixOptio
 const named = object({ address, name: text }, ["address", "name"]);
 
 /**
- * The steps by which a slot moves while clients go on. Prefer {@link moveSlots}, which checks the move and handles a primary's last slot.
+ * {@summary cluster::planning::move_slot} Prefer {@link moveSlots}, which checks the move and handles a primary's last slot.
  *
  * @param others The remaining primaries.
  * @param databases How many the cluster has: what `CONFIG GET cluster-databases` says, and 1 where that says nothing. Without it, the steps move
@@ -282,8 +253,7 @@ export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases = 0
 }
 
 /**
- * The steps by which slots move as a whole, with all their keys in all databases: no client meets a slot that is half here and half there.
- * The last steps send each new owner an `EXISTS`, which it answers with `MOVED` if the slots did not arrive.
+ * {@core cluster::planning::migrate}
  *
  * @param servers Whose command it is: servers do it by themselves, `"valkey"` since version 9, `"redis"` since 8.4.
  * @throws {ClusterError} `no_slots`, and those of {@link moveSlots}
@@ -296,8 +266,7 @@ export function migrateSlots(map: SlotMap, moves: Iterable<SlotMove>, servers: "
 }
 
 /**
- * Reads what a node answered in an `await_migration`: whether its latest migration has succeeded and none is in progress. Redis retries a
- * failed import without limit, so that is not an end.
+ * {@core cluster::planning::migration_over}
  *
  * @throws {ClusterError} `migration_failed` if the latest migration failed or was cancelled, or if the node lists none, as after a restart.
  */

@@ -14,7 +14,7 @@ import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 /** A channel or a payload: text, or its bytes where they are not UTF-8. */
 export type Word = string | Uint8Array;
 
-/** What {@link ShardSubscriptions} wants done, or tells: `kind` says which. */
+/** {@core cluster::SubscriptionOutput} `kind` identifies the variant. */
 export type SubscriptionOutput =
   | {
       /** Send `SSUBSCRIBE`, or `SUNSUBSCRIBE`, with these channels, all of one slot, to a node. */
@@ -23,11 +23,11 @@ export type SubscriptionOutput =
       readonly channels: readonly Word[];
     }
   | {
-      /** Ask for a new map, and hand it to {@link ShardSubscriptions.topology}. */
+      /** {@core cluster::SubscriptionOutput::Refresh} */
       readonly kind: "refresh";
     }
   | {
-      /** A message came. */
+      /** {@core cluster::SubscriptionOutput::Message} */
       readonly kind: "message";
       readonly channel: Word;
       readonly payload: Word;
@@ -42,17 +42,16 @@ export type SubscriptionOutput =
     };
 
 /**
- * Keeps subscriptions to sharded channels where their slots are.
+ * {@core cluster::ShardSubscriptions}
  *
- * A server whose slot leaves sends `sunsubscribe` unasked, which looks like the answer to a question; what tells them apart is whether there
- * was one. After each method do what {@link drain} or {@link poll} say, in order.
+ * After each method, carry out the outputs of {@link drain} or {@link poll}, in order.
  *
  * It holds memory of the WebAssembly until `free()`, or until it is collected.
  */
 export class ShardSubscriptions {
   readonly #handle: Handle<raw.RawShardSubscriptions>;
 
-  /** No subscriptions, and no map. */
+  /** {@core new} */
   constructor();
   /** @internal */
   constructor(made: Handle<raw.RawShardSubscriptions>);
@@ -70,28 +69,28 @@ export class ShardSubscriptions {
     return new ShardSubscriptions(new Handle("ShardSubscriptions", () => made(raw.subscriptions_from_state(toInbox(state)), clusterError)));
   }
 
-  /** Subscribes to channels. Those that are subscribed to already stay so. */
+  /** {@core} */
   subscribe(channels: Iterable<Data>): void {
     const subscriptions = this.#handle.live;
     const inbox = packedArguments(channels, "channels");
     ask(() => subscriptions.subscribe(toInbox(inbox)));
   }
 
-  /** Ends subscriptions. */
+  /** {@core} */
   unsubscribe(channels: Iterable<Data>): void {
     const subscriptions = this.#handle.live;
     const inbox = packedArguments(channels, "channels");
     ask(() => subscriptions.unsubscribe(toInbox(inbox)));
   }
 
-  /** Takes a new map: what is subscribed to at the wrong node goes to the right one. */
+  /** {@core} */
   topology(map: SlotMap): void {
     const subscriptions = this.#handle.live;
     const known = rawMap(map);
     ask(() => subscriptions.topology(known));
   }
 
-  /** A push from a node: `ssubscribe`, `sunsubscribe` or `smessage`. Others are not looked at. In RESP2 it is an array. */
+  /** {@core} */
   push(node: Address, push: Reply): void {
     const subscriptions = this.#handle.live;
     checkAddress(node, "node");
@@ -102,7 +101,7 @@ export class ShardSubscriptions {
     ask(() => subscriptions.push(toInbox(inbox), node.port));
   }
 
-  /** A node refused `SSUBSCRIBE` for these channels (`MOVED`, `CLUSTERDOWN`): it is asked again when there is a new map. */
+  /** {@core} */
   refused(node: Address, channels: Iterable<Data>): void {
     const subscriptions = this.#handle.live;
     checkAddress(node, "node");
@@ -110,14 +109,14 @@ export class ShardSubscriptions {
     ask(() => subscriptions.refused(toInbox(inbox), node.port));
   }
 
-  /** The connection to a node was lost, and its subscriptions with it. */
+  /** {@core} */
   lost(node: Address): void {
     const subscriptions = this.#handle.live;
     checkAddress(node, "node");
     ask(() => subscriptions.lost(toInbox(node.host), node.port));
   }
 
-  /** The next thing to do; `undefined` when there is nothing. */
+  /** {@core} */
   poll(): SubscriptionOutput | undefined {
     const subscriptions = this.#handle.live;
     return outputs<SubscriptionOutput>(() => subscriptions.drain(1))[0];
@@ -129,7 +128,7 @@ export class ShardSubscriptions {
     return outputs<SubscriptionOutput>(() => subscriptions.drain(ALL));
   }
 
-  /** The channels that messages come from now. */
+  /** {@core} */
   standing(): Word[] {
     const subscriptions = this.#handle.live;
     return outputs<{ channels: Word[] }>(() => subscriptions.standing())[0]!.channels;
@@ -142,7 +141,7 @@ export class ShardSubscriptions {
     return fromOutbox();
   }
 
-  /** Returns a hash of the state, the same on every platform and in every language. */
+  /** {@core} */
   stateHash(): bigint {
     const subscriptions = this.#handle.live;
     return ask(() => subscriptions.state_hash());

@@ -16,44 +16,22 @@ import { type ReadPolicy, policy } from "./plan.js";
 import type { Address, Change } from "./types.js";
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 
-/** Settings of a {@link Router}. */
+/** Settings of a {@link Router}. {@members cluster::RouterConfig} */
 export interface RouterConfig {
-  /** Where the first map is asked for. At least one. */
   readonly seeds: Iterable<Address>;
-  /** Where reads go. Default `primary`. */
   readonly reads?: ReadPolicy | undefined;
-  /** How often a command is sent elsewhere before it is given up. Default 16. */
   readonly maxRedirects?: number | undefined;
-  /**
-   * How often a command is tried again for another reason before it is given up. Default 100: some 36 seconds, for a cluster replaces a primary
-   * after 15 at the earliest (`cluster-node-timeout`).
-   */
   readonly maxRetries?: number | undefined;
-  /** Milliseconds of the first wait; each is up to twice as long as the one before. Default 8. */
   readonly backoffMs?: number | undefined;
-  /** The most that it doubles to. Default 512. */
   readonly maxBackoffMs?: number | undefined;
-  /** The least time between two questions for the map, unless there is none. Default 1,000. */
   readonly refreshEveryMs?: number | undefined;
-  /** How long a node that could not be reached is passed over where another will do. Default 15,000. */
   readonly avoidForMs?: number | undefined;
-  /**
-   * Whether a write is sent again that may have been done already, because the connection was lost behind it. Default false: its fate is
-   * unknown, and the caller is told so.
-   */
   readonly retryWrites?: boolean | undefined;
-  /** For what is random, from 0 to 2^64 - 1. Default 0. */
+  /** {@core} From 0 to 2^64 - 1. */
   readonly seed?: number | bigint | undefined;
-  /**
-   * How long a node that owes replies may be silent. Then it counts as hanging: its reads go elsewhere, the outcome of its writes is unknown, and
-   * what comes after them waits until it answers or another takes its place. A command that waits by itself, as `BLPOP` does, has its own time on
-   * top. 0 for as long as it likes. Default 10,000.
-   */
+  /** {@core cluster::Router::set_answer_timeout_ms} */
   readonly answerTimeoutMs?: number | undefined;
-  /**
-   * Whether nodes are asked what neither the table of commands nor the map says: what the commands of modules are, before they are sent, and which
-   * zones nodes are in, if reads go by them. Default false: such commands are refused.
-   */
+  /** {@core cluster::Router::learn} Default false. */
   readonly learn?: boolean | undefined;
 }
 
@@ -77,27 +55,21 @@ const settings = object(
   ["seeds"],
 );
 
-/** Write these bytes to a node in one go, and hand each of so many replies to {@link Router.reply}; or call {@link Router.lost}. */
+/**
+ * Write these bytes to a node in one go, and hand each of so many replies to {@link Router.reply}; or call {@link Router.lost}. {@members cluster::RouterOutput::Send}
+ */
 export interface SendCommand {
   readonly kind: "send";
-  /** What to answer with. */
   readonly id: number;
-  /** Who gets it. */
   readonly node: Address;
-  /** Encoded commands. */
   readonly bytes: Uint8Array;
-  /** How many replies come. */
   readonly replies: number;
-  /** Whether the connection must have said `READONLY`: the node is a replica. */
   readonly readonly: boolean;
-  /** Whether it waits for something that others do, as `BLPOP` and `XREAD BLOCK` may, and so wants a connection of its own. */
+  /** {@core cluster::Router::is_blocking} */
   readonly blocking: boolean;
 }
 
-/**
- * Ask one of these, best first, for `CLUSTER SLOTS`, `SHARDS` or `NODES`, and hand the map to {@link Router.topology}; or call
- * {@link Router.topologyFailed}.
- */
+/** {@core cluster::RouterOutput::Refresh} */
 export interface RefreshMap {
   readonly kind: "refresh";
   readonly nodes: readonly Address[];
@@ -114,25 +86,19 @@ export interface MapChanged {
   readonly changes: readonly Change[];
 }
 
-/**
- * The connections to a node lead to a server that is another by now: behind a name or a proxy, only a new one reaches the new server. What is sent
- * there from now on goes over new ones. The old ones are closed once all that is under way on them is answered.
- */
+/** {@core cluster::RouterOutput::Reconnect} */
 export interface ReconnectNode {
   readonly kind: "reconnect";
   readonly node: Address;
 }
 
-/**
- * Nobody waits for a send any more, and its connection is of no use: close it, and call {@link Router.lost} for all that is under way on it.
- */
+/** {@core cluster::RouterOutput::Close} */
 export interface CloseConnection {
   readonly kind: "close";
-  /** Which send. */
   readonly id: number;
 }
 
-/** What a {@link Router} wants done, or tells: `kind` says which. */
+/** {@core cluster::RouterOutput} `kind` identifies the variant. */
 export type RouterOutput = SendCommand | RefreshMap | Done | MapChanged;
 
 /** What is to become of connections. It is given out to those who ask for it, see {@link Drained}. */
@@ -153,7 +119,7 @@ const enum Kind {
 }
 
 /**
- * The client of a cluster, without its sockets: it knows where commands go, follows redirects, tries again and asks for maps.
+ * {@summary cluster::Router}
  *
  * Give it commands; after each method do what {@link drain} or {@link poll} say, in order, and tell it what came of it. Call {@link tick} at
  * {@link nextTickMs}. Times are whole milliseconds of any clock that does not go back.
@@ -177,6 +143,8 @@ export class Router {
   readonly #replies: ReplyShape;
 
   /**
+   * {@core new}
+   *
    * @param replies What strings, maps and sets of replies are given out as: options of a `Decoder`.
    * @throws {ClusterError} `no_seeds`
    */
@@ -202,7 +170,7 @@ export class Router {
     return new Router(new Handle("Router", () => made(raw.router_from_state(toInbox(state)), clusterError)) as never, replies);
   }
 
-  /** The next thing to do; `undefined` when there is nothing. */
+  /** {@core} */
   poll(what: Drained): RouterOutput | ConnectionOutput | undefined;
   poll(): RouterOutput | undefined;
   poll(what?: Drained): RouterOutput | ConnectionOutput | undefined {
@@ -231,10 +199,9 @@ export class Router {
   // ---- inputs
 
   /**
-   * Takes a command, and returns the number that its `done` will have. Its arguments are what `encodeCommand` takes.
+   * {@core}
    *
-   * `SCAN` goes through the whole cluster, node after node: begin with the cursor 0, go on with that of each reply, and end when that is 0. Keys whose
-   * slots move meanwhile may be missed.
+   * Arguments are of the types that `encodeCommand` takes.
    *
    * @throws {ClusterError} for one that no map can make right: `unknown_command`, `wrong_arity`, `invalid_arguments`, `cross_slot`; and
    * `changes_connection` for one that changes the connection that it goes over, as `MULTI` and `SUBSCRIBE` do, for others share it
@@ -246,10 +213,7 @@ export class Router {
     return request(() => router.submit(toInbox(inbox), now));
   }
 
-  /**
-   * Takes a command that goes to whoever serves `slot`, whatever it is: one of a module, or of a later version than {@link commandInfo} knows.
-   * It is taken for one that writes.
-   */
+  /** {@core} */
   submitToSlot(argv: Iterable<CommandArgument>, slot: number, now: number): number {
     const router = this.#handle.live;
     checkCount(slot, "slot", 0xffff);
@@ -259,8 +223,7 @@ export class Router {
   }
 
   /**
-   * Takes the commands of a transaction, without `MULTI` and `EXEC`, whose keys must be of one slot. The reply is that of `EXEC`. If the slot
-   * moved, all of it is sent again.
+   * {@core}
    *
    * @throws {ClusterError} as {@link submit}
    */
@@ -272,8 +235,7 @@ export class Router {
   }
 
   /**
-   * Gives a request a deadline, in place of any that it had. What is not served by then ends with `timed_out`, and nothing of it was done, unless
-   * `retryWrites` let it be tried again; a write that is under way then ends with `unknown_outcome`.
+   * {@core}
    *
    * @throws {ClusterError} `unknown_request` for one that is over
    */
@@ -285,7 +247,7 @@ export class Router {
   }
 
   /**
-   * Nobody waits for a request any more. What was not sent yet never is, and there is no `done`.
+   * {@core}
    *
    * @throws {ClusterError} `unknown_request` for one that is over
    */
@@ -296,7 +258,7 @@ export class Router {
   }
 
   /**
-   * Takes a reply to a send, as `quorate/resp` or any other decoder gives it. Replies to one send come in order.
+   * {@core} The reply may come from `quorate/resp` or any other decoder.
    *
    * @throws {ClusterError} `unknown_send`
    */
@@ -309,9 +271,8 @@ export class Router {
   }
 
   /**
-   * The send's connection could not be made, or was lost before all replies came.
+   * {@core}
    *
-   * @param sent Whether any of its bytes may have reached the node.
    * @throws {ClusterError} `unknown_send`
    */
   lost(id: number, sent: boolean, now: number): void {
@@ -322,7 +283,7 @@ export class Router {
     call(() => router.lost(id, sent, now), clusterError);
   }
 
-  /** Takes a new map. It is copied. */
+  /** {@core} The map is copied. */
   topology(map: SlotMap, now: number): void {
     const router = this.#handle.live;
     const known = rawMap(map);
@@ -330,21 +291,21 @@ export class Router {
     ask(() => router.topology(known, now));
   }
 
-  /** Nobody gave a map. It is asked for again after a while. */
+  /** {@core} */
   topologyFailed(now: number): void {
     const router = this.#handle.live;
     checkCount(now, "now");
     ask(() => router.topology_failed(now));
   }
 
-  /** The clock reads `now`. */
+  /** {@core} */
   tick(now: number): void {
     const router = this.#handle.live;
     checkCount(now, "now");
     ask(() => router.tick(now));
   }
 
-  /** Takes in how long a node took to answer, in microseconds, for reads by `lowest_latency`. */
+  /** {@core} */
   measured(node: Address, microseconds: number): void {
     const router = this.#handle.live;
     checkAddress(node, "node");
@@ -354,19 +315,19 @@ export class Router {
 
   // ---- questions
 
-  /** When {@link tick} has something to do, if nothing else comes before; `undefined` for nothing. */
+  /** {@core} */
   get nextTickMs(): number | undefined {
     const at = this.#handle.live.next_tick_ms();
     return Number.isNaN(at) ? undefined : at;
   }
 
-  /** A copy of the map, as far as it is known. */
+  /** {@core} The result is a copy. */
   map(): SlotMap {
     const router = this.#handle.live;
     return new SlotMap(new Handle("SlotMap", () => router.map()));
   }
 
-  /** How many requests are not over. */
+  /** {@core} */
   get pending(): number {
     return this.#handle.live.pending();
   }
@@ -378,7 +339,7 @@ export class Router {
     return fromOutbox();
   }
 
-  /** A hash of all that it knows, the same for the same state on every platform and in every language. */
+  /** {@core} */
   stateHash(): bigint {
     const router = this.#handle.live;
     return ask(() => router.state_hash());

@@ -7,47 +7,36 @@ import { clusterError } from "./error.js";
 import type { Address } from "./types.js";
 import { raw, toInbox } from "./wasm.js";
 
-/** Whose a slot is, to a node: nobody's, its own, its primary's (the node is a replica), or another's. */
+/** {@core cluster::Owner} */
 export type Owner = "nobody" | "me" | { readonly kind: "my_primary" | "other"; readonly address: Address };
 
-/** What a node knows of the slot that a command is about. */
+/** {@core cluster::SlotServing} */
 export interface SlotServing {
   readonly owner: Owner;
-  /** Where it is going, if the node gives it away. */
   readonly migratingTo?: Address | null | undefined;
-  /** Whether the node is taking it over. Default false. */
+  /** {@core} Default false. */
   readonly importing?: boolean | undefined;
 }
 
-/** What a node is asked, and how it stands. What is left out is 0 or false, unless something else is said. */
+/** {@core cluster::Asked} Omitted fields are 0 or false, unless they state another default. */
 export interface Asked {
-  /** How many keys the command has, or all commands of a transaction. */
   readonly keys: number;
-  /** How many of them differ from each other. Default: all. */
+  /** {@core} Default: `keys`. */
   readonly distinctKeys?: number | undefined;
-  /** How many of them the node does not hold. */
   readonly missingKeys?: number | undefined;
-  /** Whether they belong to several slots. */
   readonly severalSlots?: boolean | undefined;
-  /** Whether it writes. */
   readonly write?: boolean | undefined;
-  /** Whether it is about sharded pub/sub. */
   readonly pubsubShard?: boolean | undefined;
-  /** Whether it is `MIGRATE`. */
   readonly migrate?: boolean | undefined;
-  /** Whether `ASKING` came right before it. */
   readonly asking?: boolean | undefined;
-  /** Whether the connection said `READONLY`. */
   readonly readonly?: boolean | undefined;
-  /** Whether the node takes the cluster to be down. */
   readonly clusterDown?: boolean | undefined;
-  /** `cluster-allow-reads-when-down`. */
   readonly allowReadsWhenDown?: boolean | undefined;
-  /** `cluster-allow-pubsubshard-when-down`. Default true, as the server's is yes. */
+  /** {@core} Default true. */
   readonly allowPubsubWhenDown?: boolean | undefined;
 }
 
-/** What a node does with a command. `text` is the error that it answers, as the server writes it; `OK` if it serves it. */
+/** {@summary cluster::Decision} `text` is the server's error reply, or `OK` if the node serves the command. */
 export type Decision = { readonly text: string } & (
   | { readonly kind: "moved" | "ask"; readonly slot: number; readonly address: Address }
   | { readonly kind: "serve" | "try_again" | "cross_slot" | "slot_unserved" | "cluster_down" | "cluster_down_read_only" }
@@ -78,7 +67,7 @@ const flags = {
 const askedOf = object({ ...counts, ...flags }, ["keys"]);
 const NOT_ASKED = Object.fromEntries([...Object.keys(counts).map((name) => [name, 0]), ...Object.keys(flags).map((name) => [name, false])]) as object;
 
-/** What a node does with a command whose first key belongs to `slot`, as the server's `getNodeByQuery` decides it. */
+/** {@core cluster::decide} */
 export function decide(slot: number, serving: SlotServing, asked: Asked): Decision {
   checkCount(slot, "slot", 0x3fff);
   const defaults = { ...NOT_ASKED, distinctKeys: asked?.keys, allowPubsubWhenDown: true };

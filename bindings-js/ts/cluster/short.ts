@@ -2,7 +2,7 @@
 import { SlotError, checkData, describe } from "../error.js";
 import { ofBytes, ofPlainText, ofText } from "./crc16.js";
 
-/** How many slots there are. */
+/** {@core cluster::SLOTS} */
 export const SLOTS = 16384;
 
 /** A key: bytes, or text, which hashes as the UTF-8 that is sent for it (lone surrogates as U+FFFD). */
@@ -58,8 +58,9 @@ function find(key: Uint8Array, byte: number, from: number): number {
 }
 
 /**
- * The part of a key that is hashed: what is between the first `{` and the first `}` after it, or all of the key where there is
- * no such pair or nothing in it. Of bytes it is a view.
+ * {@core cluster::hash_tag}
+ *
+ * For bytes, the result is a view of `key`.
  *
  * @throws {ArgumentError} if the key is neither bytes nor text.
  */
@@ -77,8 +78,9 @@ export function hashTag(key: Key): Key {
 const LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
 /**
- * A short text that hashes to `slot`: the shortest of digits and letters, and of these the first in the order `0-9A-Za-z`. In
- * braces it makes any key fall into that slot: `{${tagForSlot(5)}}:key`.
+ * {@summary cluster::tag_for_slot}
+ *
+ * In braces, it puts any key in that slot: `{${tagForSlot(5)}}:key`.
  *
  * @throws {SlotError} if `slot` is not a whole number from 0 to 16,383.
  */

@@ -7,7 +7,7 @@ export { type Key, SLOTS };
 export { hashTag, tagForSlot } from "./short.js";
 
 /**
- * The slot of a key, 0 to 16,383.
+ * {@core cluster::key_slot}
  *
  * @throws {ArgumentError} if the key is neither bytes nor text.
  */
@@ -75,8 +75,7 @@ function crossedAll(keys: readonly Key[], indices: readonly number[], room: numb
 }
 
 /**
- * The indices of the keys by their slot: slots in ascending order, indices in the order of the keys. For splitting a command
- * of many keys into one for each slot.
+ * {@summary cluster::group_by_slot} Slots and indices are in ascending order. Use it to split a multi-key command into one per slot.
  *
  * @throws {ArgumentError} if a key is neither bytes nor text.
  */

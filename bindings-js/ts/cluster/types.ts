@@ -1,10 +1,8 @@
 /** What the cluster's map, plans and machines speak of. */
 
-/** A host and a port. */
+/** {@core cluster::Address} */
 export interface Address {
-  /** An IP address or a name, without brackets. */
   readonly host: string;
-  /** The port for clients. */
   readonly port: number;
 }
 
@@ -14,71 +12,52 @@ export interface Slots {
   readonly end: number;
 }
 
-/** What a node is for its shard. */
+/** {@core cluster::NodeRole} */
 export type NodeRole = "primary" | "replica";
 
-/** How a node does, as the one that was asked sees it: `suspected` is `fail?`, `failed` is `fail`. */
+/** {@core cluster::Health} `suspected` is `fail?`, and `failed` is `fail`. */
 export type Health = "online" | "loading" | "suspected" | "failed";
 
-/** A node of a cluster, as far as the answer told. `CLUSTER NODES` tells most; what was not told is `null`. */
+/** {@core cluster::ClusterNode} Absent values are `null`. */
 export interface ClusterNode {
-  /** Its name of 40 hex digits; empty where a server of before 4.0 did not say it. */
   readonly id: string;
-  /** Where clients reach it; `null` where the server does not know. */
   readonly address: Address | null;
-  /** Its IP address, where it was told apart from the address. */
   readonly ip: string | null;
-  /** Its name in the network, where it was told apart from the address. */
   readonly hostname: string | null;
-  /** Its availability zone. */
   readonly zone: string | null;
-  /** The port for clients over TLS, where there is one beside the plain one. */
   readonly tlsPort: number | null;
-  /** The port of the cluster bus. */
   readonly busPort: number | null;
   readonly role: NodeRole;
   readonly health: Health;
-  /** Its config epoch; a replica's is its primary's. Only `CLUSTER NODES` tells it. */
   readonly configEpoch: number | bigint | null;
-  /** How far its replication is. Only `CLUSTER SHARDS` tells it. */
   readonly replicationOffset: number | bigint | null;
-  /** Whether it is the node that was asked. Only `CLUSTER NODES` tells it. */
   readonly myself: boolean;
-  /** Whether the one that was asked is linked to it. Only `CLUSTER NODES` tells it. */
   readonly linked: boolean | null;
 }
 
-/** A primary and its replicas, as places among the map's nodes. */
+/** {@core cluster::Shard} */
 export interface Shard {
-  /** Who serves its slots; `null` if nobody is known to. */
   readonly primary: number | null;
-  /** Who copies the primary. */
   readonly replicas: readonly number[];
 }
 
-/** Slots that one shard serves. */
+/** {@core cluster::SlotRange} */
 export interface SlotRange {
   readonly slots: Slots;
-  /** Whose they are: a place among the map's shards. */
   readonly shard: number;
 }
 
-/** A slot on its way from one node to another. */
+/** {@core cluster::OpenSlot} */
 export interface OpenSlot {
   readonly slot: number;
-  /** Away from the node that was asked, or to it. */
   readonly way: "migrating" | "importing";
-  /** The name of the other node. */
   readonly peer: string;
 }
 
-/** Which slots are served. */
+/** {@core cluster::Coverage} */
 export interface Coverage {
-  /** How many slots have a shard: 16,384 if all have. */
   readonly assigned: number;
-  /** Those that have none. */
   readonly missing: readonly Slots[];
-  /** How many have a shard whose primary failed or is unknown. */
   readonly unserved: number;
 }
 
@@ -89,15 +68,15 @@ export interface Coverage {
  */
 export type Moved = "known" | "failover" | "migrated" | "replica_left" | "new_node" | "ignored";
 
-/** Something that differs between two maps. Nodes go by their names, or by their addresses where they have none. */
+/** {@core cluster::Change} */
 export type Change =
   | {
-      /** Slots have another primary. */
+      /** {@core cluster::Change::Slots} */
       readonly kind: "slots";
       readonly slots: Slots;
-      /** Whose they were. */
+      /** {@core cluster::Change::Slots::from} */
       readonly from: string | null;
-      /** Whose they are. */
+      /** {@core cluster::Change::Slots::to} */
       readonly to: string | null;
       readonly why: "failover" | "migration" | "assigned" | "unassigned";
     }

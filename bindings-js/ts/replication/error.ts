@@ -3,7 +3,7 @@ import { QuorateError } from "../error.js";
 import type { Refusal } from "../sentinel/call.js";
 
 /**
- * What a server or a ledger refused. It is as it was before the call.
+ * {@core replication::Error}
  *
  * `code` is one of `invalid_config`, `invalid_stored`, `invalid_replication_id`, `duplicate_replica`, `unknown_replica`,
  * `too_many_replicas`, `not_replication`, `no_snapshot_wanted`, `not_sending`, `stale_attempt`, `not_loading`, `wait_on_replica`,
@@ -14,7 +14,7 @@ export class ReplicationError extends QuorateError {}
 
 /** A client's command is not let through. `code` is `no_replicas`, `read_only` or `master_down`. */
 export class Refused extends ReplicationError {
-  /** What the server answers, as it stands on the wire behind the `-`. */
+  /** {@core replication::Refusal::reply} */
   declare readonly reply: string;
 }
 

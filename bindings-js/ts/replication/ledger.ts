@@ -7,10 +7,7 @@ import { replicationError } from "./error.js";
 import { CAUSES, type Counts, type History, type HistoryCause, type Loss, type WriteStatus } from "./types.js";
 
 /**
- * Says of every acknowledged write whether it is replicated, at risk or lost.
- *
- * It stands outside of the servers, and is told what clients were promised ({@link acknowledged}) and where each server's data is
- * ({@link at}, {@link changed}, {@link gone}). Servers and writes are called what you like; times are of one clock, yours.
+ * {@core replication::Ledger} Times are milliseconds.
  *
  * ```js
  * const [id, second] = ["a".repeat(40), "b".repeat(40)];
@@ -48,7 +45,7 @@ export class Ledger {
   // ---- inputs
 
   /**
-   * A client was told that its write is done: by `server`, in the history `id`, at `offset`, which is what `Server.write` returned.
+   * {@core}
    *
    * @throws {ReplicationError} `duplicate_write`, `invalid_replication_id`
    */
@@ -60,12 +57,12 @@ export class Ledger {
     call(() => ledger.acknowledged(toInbox(inbox), write, server, offset, at), replicationError);
   }
 
-  /** A server's data is the result of that history now. What it had and has no more may be lost. */
+  /** {@core} */
   at(server: number, history: History, at: number): void {
     this.#at(server, history, undefined, at);
   }
 
-  /** A server's history has another name, for that reason: what `history_changed` says. */
+  /** {@core} */
   changed(server: number, history: History, cause: HistoryCause, at: number): void {
     checkWord(cause, CAUSES, "cause");
     this.#at(server, history, cause, at);
@@ -79,7 +76,7 @@ export class Ledger {
     call(() => ledger.at(toInbox(inbox), server, at), replicationError);
   }
 
-  /** A server's data is gone: it started again without any, or threw it away for its primary's (`load_snapshot`). */
+  /** {@core} */
   gone(server: number, at: number): void {
     const ledger = this.#handle.live;
     checkCount(server, "server");
@@ -89,7 +86,7 @@ export class Ledger {
 
   // ---- questions
 
-  /** How a write stands; `undefined` if it was never told of. */
+  /** {@core} */
   status(write: number): WriteStatus | undefined {
     const ledger = this.#handle.live;
     checkCount(write, "write");
@@ -105,13 +102,13 @@ export class Ledger {
     return undefined;
   }
 
-  /** How many writes stand how. */
+  /** {@core} */
   counts(): Counts {
     const ledger = this.#handle.live;
     return shown(() => ledger.counts());
   }
 
-  /** What was lost, in the order in which it was. */
+  /** {@core} */
   losses(): Loss[] {
     const ledger = this.#handle.live;
     return shown(() => ledger.losses());
@@ -123,7 +120,7 @@ export class Ledger {
     return shown(() => ledger.lost());
   }
 
-  /** How many servers have what is at `offset` of that history. */
+  /** {@core} */
   copies(id: string, offset: number): number {
     const ledger = this.#handle.live;
     checkText(id, "id");
@@ -141,7 +138,7 @@ export class Ledger {
     return fromOutbox();
   }
 
-  /** A hash of all that it knows, the same for the same state on every platform and in every language. */
+  /** {@core} */
   stateHash(): bigint {
     const ledger = this.#handle.live;
     return ask(() => ledger.state_hash());

@@ -8,51 +8,51 @@ type Kind<Name extends string, Fields = unknown> = { readonly kind: Name } & Rea
 
 // ---- towards this server's replicas
 
-/** Send these bytes on the replica's connection, behind what was sent before. */
+/** {@core replication::Output::Send} */
 export type Send = Kind<"send", { replica: number; bytes: Uint8Array }>;
-/** Close the replica's connection. It is forgotten already. */
+/** {@core replication::Output::Close} */
 export type Close = Kind<"close", { replica: number }>;
-/** Freeze the data as it is now, then call `snapshotTaken`. `offset` bytes of the stream are behind it. */
+/** {@core replication::Output::TakeSnapshot} */
 export type TakeSnapshot = Kind<"take_snapshot", { offset: number }>;
 /**
  * Send the frozen data on the replica's connection, as {@link frameSnapshot} frames it, then call `snapshotSent`. Nothing else is to be
- * sent there meanwhile. `mark` is what stands around data whose length is not known ahead; `null` where its length goes before.
+ * sent there meanwhile. `mark` is what stands around data whose length is not known ahead; `null` where its length goes before. {@members replication::Output::SendSnapshot}
  */
 export type SendSnapshot = Kind<"send_snapshot", { replica: number; mark: string | null }>;
 
 // ---- towards this server's primary
 
-/** Open a connection to the primary, then call `connected` or `closed`. Any earlier one is closed already. */
+/** {@core replication::Output::Connect} */
 export type Connect = Kind<"connect", { attempt: number; host: string; port: number }>;
-/** Close that connection. */
+/** {@core replication::Output::Disconnect} */
 export type Disconnect = Kind<"disconnect", { attempt: number }>;
-/** Send these bytes on that connection. */
+/** {@core replication::Output::SendToPrimary} */
 export type SendToPrimary = Kind<"send_to_primary", { attempt: number; bytes: Uint8Array }>;
-/** A snapshot begins: keep the pieces that follow, apart from the data. `size` is what the primary says. */
+/** {@core replication::Output::SnapshotBegins} */
 export type SnapshotBegins = Kind<"snapshot_begins", { size: number | null }>;
-/** The next piece of the snapshot. */
+/** {@core replication::Output::SnapshotBytes} */
 export type SnapshotBytes = Kind<"snapshot_bytes", { bytes: Uint8Array }>;
-/** The snapshot is whole: throw away all data, load it in its place, then call `snapshotLoaded`. */
+/** {@core replication::Output::LoadSnapshot} */
 export type LoadSnapshot = Kind<"load_snapshot">;
-/** The snapshot that began will not come to its end: throw its pieces away. */
+/** {@core replication::Output::SnapshotAborted} */
 export type SnapshotAborted = Kind<"snapshot_aborted">;
-/** Apply this command of the primary's to the data; `offset` bytes of the stream are behind it then. */
+/** {@core replication::Output::Apply} */
 export type Apply = Kind<"apply", { argv: readonly Word[]; offset: number }>;
 
 // ---- towards clients and observers
 
-/** `WAIT` is over for that client: answer it with the number of replicas that have what it wrote. */
+/** {@core replication::Output::Waited} */
 export type Waited = Kind<"waited", { client: number; replicas: number; timedOut: boolean }>;
-/** The server became a replica while that client waited: answer with the error `UNBLOCKED` and close its connection. */
+/** {@core replication::Output::WaitBroken} */
 export type WaitBroken = Kind<"wait_broken", { client: number }>;
-/** The server's history has another name, or is another one. */
+/** {@core replication::Output::HistoryChanged} */
 export type HistoryChanged = Kind<"history_changed", { history: History; cause: HistoryCause }>;
-/** The link to the primary came up or went down. */
+/** {@core replication::Output::LinkChanged} */
 export type LinkChanged = Kind<"link_changed", { up: boolean }>;
-/** Why something happened, or did not. Only with `trace`. */
+/** {@core replication::Output::Trace} */
 export type Traced = Kind<"trace", { trace: Trace }>;
 
-/** What the driver of a {@link Server} must do, or may want to know: `kind` says which. */
+/** {@core replication::Output} `kind` identifies the variant. */
 export type Output =
   | Send
   | Close
@@ -72,7 +72,7 @@ export type Output =
   | LinkChanged
   | Traced;
 
-/** Why a replica cannot go on where it was. */
+/** {@core replication::FullReason} */
 export type FullReason =
   | "requested"
   | "no_backlog"
@@ -84,12 +84,12 @@ export type FullReason =
 /** What of a replica's data nobody sends it again. */
 export type Discarded = "nothing" | Kind<"tail", { after: number; bytes: number }> | Kind<"all", { bytes: number }>;
 
-/** Whether a replica may go on, or is sent everything. */
+/** {@core replication::Resync} */
 export type Resync = Kind<"partial", { from: number; bytes: number }> | Kind<"full", { reason: FullReason; discards: Discarded }>;
 
 type Of<Event extends string, Fields = unknown> = { readonly event: Event } & Readonly<Fields>;
 
-/** One thing that happened inside a server. */
+/** {@core replication::Trace} */
 export type Trace =
   | Of<"backlog_created", { history: History }>
   | Of<"backlog_freed", { idleS: number; history: History }>

@@ -59,7 +59,7 @@ const settings = object({
  * in order. A method that is refused throws a `ReplicationError` and changes nothing. Times are whole milliseconds of Unix time, of the
  * server's own clock, which may jump.
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds memory of the WebAssembly until `free()`, or until it is collected. {@members replication::Server}
  */
 export class Server {
   readonly #handle: Handle<raw.RawServer>;
@@ -81,7 +81,7 @@ export class Server {
   }
 
   /**
-   * Makes a server that starts again from data on its disk: as a primary, or as a replica of `primary`. Its data is at `stored`.
+   * {@core}
    *
    * @throws {ReplicationError} `invalid_config`, `invalid_stored`, `invalid_replication_id`
    */
@@ -114,7 +114,7 @@ export class Server {
     return new Server(new Handle("Server", () => made(raw.server_from_state(toInbox(state)), replicationError)) as never);
   }
 
-  /** The next thing to do; `undefined` when there is nothing. */
+  /** {@core} */
   poll(): Output | undefined {
     const server = this.#handle.live;
     return outputs<Output>(() => server.drain(1))[0];
@@ -138,7 +138,7 @@ export class Server {
   // As a primary.
 
   /**
-   * A connection was opened that comes from `ip` and speaks of replication, or is about to with its first `REPLCONF` or `PSYNC`.
+   * {@core}
    *
    * @throws {ReplicationError} `duplicate_replica`, `too_many_replicas`
    */
@@ -151,8 +151,7 @@ export class Server {
   }
 
   /**
-   * A command came on a replica's connection. `PING`, `REPLCONF`, `PSYNC` and `SYNC` are answered here; every other command is the
-   * server's matter.
+   * {@summary}
    *
    * Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
    *
@@ -167,7 +166,7 @@ export class Server {
   }
 
   /**
-   * A replica's connection closed.
+   * {@core}
    *
    * @throws {ReplicationError} `unknown_replica`
    */
@@ -179,7 +178,7 @@ export class Server {
   }
 
   /**
-   * The data is frozen as `take_snapshot` asked, or could not be.
+   * {@core}
    *
    * @throws {ReplicationError} `no_snapshot_wanted`
    */
@@ -191,7 +190,7 @@ export class Server {
   }
 
   /**
-   * The snapshot was sent to that replica, to its last byte, or could not be.
+   * {@core}
    *
    * @throws {ReplicationError} `unknown_replica`, `not_sending`
    */
@@ -212,8 +211,7 @@ export class Server {
   }
 
   /**
-   * A client's write is to be executed: sends it to the replicas, and returns the offset behind it, which is what the client waits for
-   * with {@link wait}, and what a `Ledger` takes. While no replica ever came, no offset is counted.
+   * {@core}
    *
    * @throws {Refused} and then the write must not be executed.
    */
@@ -227,7 +225,7 @@ export class Server {
     return offset;
   }
 
-  /** Sends a command to the replicas that is no write, so that no rule refuses it: `PUBLISH`. Returns the offset behind it. */
+  /** {@core} */
   propagate(argv: Iterable<Data>, now: number, database = 0): number {
     const server = this.#handle.live;
     checkCount(database, "database", 0xffff_ffff);
@@ -249,7 +247,7 @@ export class Server {
   }
 
   /**
-   * The client that waited is gone.
+   * {@core}
    *
    * @throws {ReplicationError} `unknown_wait`
    */
@@ -272,7 +270,7 @@ export class Server {
     call(() => server.failover(toInbox(inbox), now), replicationError);
   }
 
-  /** Whether a {@link failover} is under way. */
+  /** {@core} */
   get isFailingOver(): boolean {
     const server = this.#handle.live;
     return ask(() => server.is_failing_over());
@@ -280,7 +278,7 @@ export class Server {
 
   // As a replica.
 
-  /** `REPLICAOF host port`. Says whether anything changed: it does not if that is the primary already. */
+  /** {@core} */
   replicateFrom(host: string, port: number, now: number): boolean {
     const server = this.#handle.live;
     checkText(host, "host");
@@ -289,7 +287,7 @@ export class Server {
     return ask(() => server.replicate_from(toInbox(host), port, now));
   }
 
-  /** `REPLICAOF NO ONE`. Says whether anything changed: it does not for a primary. */
+  /** {@core} */
   promote(now: number): boolean {
     const server = this.#handle.live;
     checkCount(now, "now");
@@ -297,7 +295,7 @@ export class Server {
   }
 
   /**
-   * The connection to the primary is open.
+   * {@core}
    *
    * @throws {ReplicationError} `stale_attempt`
    */
@@ -309,7 +307,7 @@ export class Server {
   }
 
   /**
-   * The connection to the primary could not be opened, or closed.
+   * {@core}
    *
    * @throws {ReplicationError} `stale_attempt`
    */
@@ -321,7 +319,7 @@ export class Server {
   }
 
   /**
-   * Bytes came from the primary, in pieces of any size. What cannot be read ends the connection (`disconnect`).
+   * {@core}
    *
    * @throws {ReplicationError} `stale_attempt`
    */
@@ -333,7 +331,7 @@ export class Server {
     call(() => server.received(attempt, toInbox(bytes), now), replicationError);
   }
 
-  /** Sets the database in which the primary's stream goes on, from a snapshot's `repl-stream-db`. Call it before {@link snapshotLoaded}, or after `restore`. */
+  /** {@core} */
   setStreamDatabase(database: number): void {
     const server = this.#handle.live;
     checkCount(database, "database", 0xffff_ffff);
@@ -341,7 +339,7 @@ export class Server {
   }
 
   /**
-   * The snapshot is loaded as `load_snapshot` asked, or could not be: then there is no data, and everything begins again.
+   * {@core}
    *
    * @throws {ReplicationError} `not_loading`
    */
@@ -366,27 +364,27 @@ export class Server {
 
   // ---- questions
 
-  /** Whether it is a primary. */
+  /** {@core} */
   get isPrimary(): boolean {
     return this.#handle.live.is_primary();
   }
 
-  /** The database that the stream has selected. Store it in each snapshot, as `repl-stream-db`: a replica's own replicas get no `SELECT`. */
+  /** {@core} */
   get streamDatabase(): number {
     return this.#handle.live.stream_database();
   }
 
-  /** Whether the stream of the primary comes in. */
+  /** {@core} */
   get linkIsUp(): boolean {
     return this.#handle.live.link_is_up();
   }
 
-  /** When {@link tick} has something to do next. */
+  /** {@core} */
   get nextTickMs(): number {
     return this.#handle.live.next_tick_ms();
   }
 
-  /** What the data is the result of. Its `id` and `offset` are what a snapshot on the disk holds, for {@link Server.restore}. */
+  /** {@core} Store `id` and `offset` in each snapshot, for {@link Server.restore}. */
   history(): History {
     const server = this.#handle.live;
     return shown(() => server.history());
@@ -398,21 +396,21 @@ export class Server {
     return shown(() => server.status());
   }
 
-  /** How many online replicas have said that they have everything up to `offset`. */
+  /** {@core} */
   countAcknowledged(offset: number): number {
     const server = this.#handle.live;
     checkCount(offset, "offset");
     return ask(() => server.count_acknowledged(offset));
   }
 
-  /** What `ROLE` answers: bytes for the client's socket, the same in RESP2 and RESP3. */
+  /** {@core} It is encoded for the client's socket, the same in RESP2 and RESP3. */
   role(): Uint8Array {
     const server = this.#handle.live;
     ask(() => server.role());
     return fromOutbox();
   }
 
-  /** The lines of `INFO replication`, in the order and with the names of version 7.0, each ended by CR LF. */
+  /** {@core} */
   info(): string {
     const server = this.#handle.live;
     ask(() => server.info());
@@ -426,7 +424,7 @@ export class Server {
     return fromOutbox();
   }
 
-  /** A hash of all that it knows, the same for the same state on every platform and in every language. */
+  /** {@core} */
   stateHash(): bigint {
     const server = this.#handle.live;
     return ask(() => server.state_hash());

@@ -1,19 +1,16 @@
 /** What a world tells of its guests. */
 
-/** What comes to a program that has connected to a machine. */
+/** {@core quorate_simulator::GuestOutput} */
 export type GuestOutput =
   | { readonly kind: "connected" | "closed"; readonly link: number }
   | { readonly kind: "data"; readonly link: number; readonly data: Uint8Array };
 
-/** Something goes wrong and is mended: actions, each after so many microseconds. */
+/** {@core quorate_simulator::Fault} */
 export type Fault = readonly (readonly [after: number, action: string])[];
 
-/** What became of guests' commands to Redis, as sentences. */
+/** {@core quorate_simulator::Findings} */
 export interface Findings {
-  /** Writes that were acknowledged, and that no master has. */
   readonly lost: string[];
-  /** Writes whose reply did not come, and that were done again. */
   readonly repeated: string[];
-  /** Commands that were answered with `MOVED` or `ASK`. */
   readonly redirected: string[];
 }

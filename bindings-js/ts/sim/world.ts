@@ -209,7 +209,7 @@ export type Settings = RaftSettings | SentinelSettings | ClusterSettings | Revis
 /**
  * A seeded world of machines, clients and a network. See the module for an example.
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds memory of the WebAssembly until `free()`, or until it is collected. {@members quorate_simulator::World}
  */
 export class World {
   readonly #handle: Handle<raw.RawWorld>;
@@ -246,41 +246,38 @@ export class World {
     return of(() => made(raw.world_from_script(toInbox(script))));
   }
 
-  /** Carries out the script that the world was made from, to its end. */
+  /** {@core} */
   run(): Report {
     const world = this.#handle.live;
     return reported(() => world.run());
   }
 
-  /**
-   * Carries out the next line of the script that the world was made from. Returns its number, or `undefined` at the end. What is not as
-   * expected stands in the {@link report}, and the script goes on.
-   */
+  /** {@core} */
   runLine(): number | undefined {
     const world = this.#handle.live;
     return ask(() => world.run_line()) || undefined;
   }
 
-  /** How the script went, as far as it was carried out. */
+  /** {@core} */
   report(): Report {
     const world = this.#handle.live;
     return reported(() => world.report());
   }
 
-  /** Lets the next thing happen. Says whether there was one. */
+  /** {@core} */
   step(): boolean {
     const world = this.#handle.live;
     return ask(() => world.step());
   }
 
-  /** Goes on until that time: everything that is due by then happens. Does nothing if it is past. */
+  /** {@core} */
   runUntil(at: number): void {
     const world = this.#handle.live;
     checkCount(at, "at");
     ask(() => world.run_until(at));
   }
 
-  /** Goes on for so many microseconds. */
+  /** {@core} */
   runFor(duration: number): void {
     const world = this.#handle.live;
     checkCount(duration, "duration");
@@ -288,9 +285,8 @@ export class World {
   }
 
   /**
-   * Goes on until something holds, for so many microseconds at the most; default 10 seconds. Says whether it holds.
+   * {@core} `within` defaults to 10 seconds.
    *
-   * @param predicate What a script would expect: `leader != none`, `commit 1 >= 3`.
    * @throws {SimError} `invalid_question`
    */
   until(predicate: string, within: number = 10 * SECOND): boolean {
@@ -303,9 +299,7 @@ export class World {
   }
 
   /**
-   * Does something to the world, now: `crash 3`, `partition 1 2 | 3 4 5`, `ask c1 x=1`.
-   *
-   * If the world went back in time, the future that it came from is gone; a {@link branch} keeps it.
+   * {@core apply} `action` is written as in a script: `crash 3`, `partition 1 2 | 3 4 5`, `ask c1 x=1`.
    *
    * @throws {SimError} `refused` where a machine refused, which is part of the run.
    */
@@ -327,28 +321,28 @@ export class World {
     return text();
   }
 
-  /** Goes to a time, back or on: everything that was due by then has happened, and every action until then was done. */
+  /** {@core} */
   seek(at: number): void {
     const world = this.#handle.live;
     checkCount(at, "at");
     ask(() => world.seek(at));
   }
 
-  /** Goes to where so many events were processed, back or on, and every action until then was done. */
+  /** {@core} */
   seekEvent(events: number): void {
     const world = this.#handle.live;
     checkCount(events, "events");
     ask(() => world.seek_event(events));
   }
 
-  /** This moment, for {@link seekMoment}. Several may share a time. */
+  /** {@core} */
   moment(): Moment {
     const world = this.#handle.live;
     return shown(() => world.moment());
   }
 
   /**
-   * Goes to a moment that was, as {@link moment} named it.
+   * {@core}
    *
    * @throws {SimError} `no_such_moment` for one of another branch.
    */
@@ -362,7 +356,7 @@ export class World {
     if (!ask(() => world.seek_moment(at, events, actions))) throw simError();
   }
 
-  /** Another world that is the same up to here and knows of no future. */
+  /** {@core} */
   branch(): World {
     const world = this.#handle.live;
     return of(() => world.branch());
@@ -374,17 +368,17 @@ export class World {
     return of(() => world.copy());
   }
 
-  /** Microseconds since the world began. */
+  /** {@core} */
   get now(): number {
     return this.#handle.live.now();
   }
 
-  /** How many events were processed. */
+  /** {@core} */
   get eventCount(): number {
     return this.#handle.live.event_count();
   }
 
-  /** All that a drawing of this moment needs: machines, logs, timers, messages in flight, clients. */
+  /** {@core} */
   view(): View {
     const world = this.#handle.live;
     const view = shown<View>(() => world.view());
@@ -399,13 +393,13 @@ export class World {
     return shown(() => world.events(start));
   }
 
-  /** What clients asked, and how it ended. */
+  /** {@core} */
   history(): Operation[] {
     const world = this.#handle.live;
     return shown(() => world.history());
   }
 
-  /** What does not hold: the first violation of each invariant. */
+  /** {@core} */
   violations(): Violation[] {
     const world = this.#handle.live;
     return shown(() => world.violations());
@@ -424,24 +418,23 @@ export class World {
     return text();
   }
 
-  /** The script that leads to this moment in any world of this version. */
+  /** {@summary} */
   toScript(): string {
     const world = this.#handle.live;
     ask(() => world.to_script());
     return text();
   }
 
-  /**
-   * A hash of all that can be seen of the world, as 16 hexadecimal digits, as scripts write it; the same on every platform and in
-   * every language.
-   */
+  /** {@core} It is 16 hexadecimal digits, as in scripts. */
   stateHash(): string {
     const world = this.#handle.live;
     return ask(() => world.state_hash());
   }
 
   /**
-   * Connects a program of yours to a machine, `"1"` or `"10.0.0.1:6379"`, and returns the number of the connection. `quorate/testing` does this for sockets.
+   * {@core}
+   *
+   * `address` is, for example, `"1"` or `"10.0.0.1:6379"`. `quorate/testing` does this for sockets.
    *
    * @throws {SimError} `unknown_node`, `invalid_action`
    */
@@ -453,7 +446,7 @@ export class World {
     return link;
   }
 
-  /** Writes to a connection: RESP, or HTTP to etcd. */
+  /** {@core} */
   write(link: number, data: Uint8Array | string): void {
     const world = this.#handle.live;
     checkCount(link, "link");
@@ -461,14 +454,14 @@ export class World {
     if (!ask(() => world.write(link, toInbox(data)))) throw simError();
   }
 
-  /** Closes a connection. */
+  /** {@core} */
   disconnect(link: number): void {
     const world = this.#handle.live;
     checkCount(link, "link");
     if (!ask(() => world.disconnect(link))) throw simError();
   }
 
-  /** The next thing that has come to a guest. */
+  /** {@core} */
   pollGuests(): GuestOutput | undefined {
     const world = this.#handle.live;
     const link = ask(() => world.poll_guests());
@@ -477,7 +470,7 @@ export class World {
     return data.length > 0 ? { kind: "data", link, data } : { kind: "connected", link };
   }
 
-  /** Lets `least` microseconds pass, and up to `most` more while guests wait for the world. Says whether they still wait. */
+  /** {@core} */
   serveGuests(least = 0, most: number = SECOND): boolean {
     const world = this.#handle.live;
     checkCount(least, "least");
@@ -485,14 +478,14 @@ export class World {
     return ask(() => world.serve_guests(least, most));
   }
 
-  /** From now on guests are told that the machines are at these ports of 127.0.0.1. */
+  /** {@core} */
   announce(ports: readonly number[]): void {
     const world = this.#handle.live;
     for (const port of ports) checkCount(port, "port", 0xffff);
     ask(() => world.announce(toInbox(ports.join())));
   }
 
-  /** Has {@link serveGuests} do an action after so many microseconds. */
+  /** {@core} */
   plan(after: number, action: string): void {
     const world = this.#handle.live;
     checkCount(after, "after");
@@ -500,14 +493,14 @@ export class World {
     if (!ask(() => world.plan(after, toInbox(action)))) throw simError();
   }
 
-  /** The faults of a storm, for {@link plan}. */
+  /** {@core} Pass their actions to {@link plan}. */
   faults(seed: number): Fault[] {
     const world = this.#handle.live;
     checkCount(seed, "seed");
     return shown(() => world.faults(seed));
   }
 
-  /** The commands of guests that were lost, repeated or redirected. */
+  /** {@core} */
   findings(): Findings {
     const world = this.#handle.live;
     return shown(() => world.findings());

@@ -11,43 +11,27 @@ import { nodeError } from "./error.js";
 import type { ClusterState, Output, Trace } from "./output.js";
 import { Handle, ask, call, checkState, fromOutbox, made, outputs, raw, shown, toInbox } from "./wasm.js";
 
-/** Settings of a {@link Node}. Names are those of `redis.conf`, without `cluster-`. Times are milliseconds. */
+/** {@core cluster::node::Config} */
 export interface Config {
-  /** The node's name, if no file of it is read: 40 digits and small letters, drawn at random by whoever makes the first one. */
   readonly id: string;
-  /** The port for clients. */
   readonly port: number;
-  /** Where randomness begins, from 0 to 2^64 - 1. No two nodes should share it. */
+  /** {@core} From 0 to 2^64 - 1. No two nodes should share it. */
   readonly seed: number | bigint;
-  /** Whose rules hold where servers differ: those of Redis 7.0, the default, or of Valkey 8. */
+  /** {@core} `"redis"` follows Redis 7.0, and `"valkey"` Valkey 9.1. */
   readonly profile?: "redis" | "valkey" | undefined;
-  /** Where others reach it. Default empty: they see where it connects from, and it learns it from them. */
   readonly announceIp?: string | undefined;
-  /** The other port for clients: the one over TLS, if the bus is plain. Default 0: none. */
   readonly otherPort?: number | undefined;
-  /** The port of the bus. Default 10,000 above `port`. */
   readonly busPort?: number | undefined;
-  /** Default empty: none. */
   readonly hostname?: string | undefined;
-  /** Silence after which a node is suspected. Default 15,000; at least 1. */
   readonly nodeTimeout?: number | undefined;
-  /** How many timeouts a replica may have been without its master to take its place. 0 for any. Default 10. */
   readonly replicaValidityFactor?: number | undefined;
-  /** `repl-ping-replica-period` in seconds. Default 10. */
   readonly replPingPeriodS?: number | undefined;
-  /** How many replicas a master keeps when another takes one of them. Default 1. */
   readonly migrationBarrier?: number | undefined;
-  /** Default true. */
   readonly allowReplicaMigration?: boolean | undefined;
-  /** Take the master's place only if told to. Default false. */
   readonly replicaNoFailover?: boolean | undefined;
-  /** Down as a whole if a slot is not served. Default true. */
   readonly requireFullCoverage?: boolean | undefined;
-  /** The most nodes known at once; those beyond are passed over. Default 4,096; from 1 to 65,534. */
   readonly maxNodes?: number | undefined;
-  /** The longest message that is read, in bytes. Default 64 MiB. */
   readonly maxMessage?: number | undefined;
-  /** Put out `trace` outputs. Default false. */
   readonly trace?: boolean | undefined;
 }
 
@@ -82,13 +66,13 @@ export interface Status {
   /** Whether it takes the cluster to be working. */
   readonly clusterState: ClusterState;
   readonly isMaster: boolean;
-  /** Its master, if it is a replica that knows it. */
+  /** {@core cluster::node::Node::master} */
   readonly master: string | null;
   readonly currentEpoch: number;
   readonly configEpoch: number;
-  /** The epoch in which it last gave its vote. */
+  /** {@core cluster::node::Node::last_vote_epoch} */
   readonly lastVoteEpoch: number;
-  /** How many masters have slots. */
+  /** {@core cluster::node::Node::size} */
   readonly size: number;
   /** All that are known, itself included, in the order of their names. */
   readonly nodes: readonly KnownNode[];
@@ -103,7 +87,7 @@ export interface KnownNode {
   readonly slots: readonly Slots[];
 }
 
-/** How a replica's connection to its master does: it stands, and something was last heard at that time; or it has not stood since. */
+/** {@core cluster::node::ReplicationLink} Pass `lastHeard` if it is up, or `downSince` if it is down, in milliseconds of Unix time. */
 export type ReplicationLink = { readonly lastHeard: number } | { readonly downSince: number };
 
 /**
@@ -113,13 +97,13 @@ export type ReplicationLink = { readonly lastHeard: number } | { readonly downSi
  * Tell it what happened with its methods; after each, do what {@link drain} or {@link poll} say, in order. What must not leave before a vote is
  * durable is held back until {@link persisted}. A method that is refused throws a `NodeError`. Times are whole milliseconds of Unix time.
  *
- * It holds memory of the WebAssembly until `free()`, or until it is collected.
+ * It holds memory of the WebAssembly until `free()`, or until it is collected. {@members cluster::node::Node}
  */
 export class Node {
   readonly #handle: Handle<raw.RawNode>;
 
   /**
-   * Makes a node that knows nobody: a master without slots.
+   * {@core new}
    *
    * @throws {NodeError} `invalid_config`
    */
@@ -129,7 +113,7 @@ export class Node {
   }
 
   /**
-   * Makes a node of its file, the text of the last `persist`. The name in it holds, whatever the settings say.
+   * {@core}
    *
    * @throws {NodeError} `invalid_config`, `invalid_line`
    */
@@ -148,7 +132,7 @@ export class Node {
     return new Node(new Handle("Node", () => made(raw.node_from_state(toInbox(state)), nodeError)) as never, 0);
   }
 
-  /** The next thing to do; `undefined` when there is nothing, or when a `persist` must be answered first. */
+  /** {@core} */
   poll(): Output | undefined {
     return this.#take(1)[0];
   }
@@ -170,14 +154,14 @@ export class Node {
 
   // ---- inputs
 
-  /** The clock reads `now`. To be called every 100 ms. */
+  /** {@core} */
   tick(now: number): void {
     const node = this.#handle.live;
     checkCount(now, "now");
     ask(() => node.tick(now));
   }
 
-  /** Somebody connected to the bus, from `peerIp`, to `ownIp` of this machine. Returns what the connection is called. */
+  /** {@core} */
   accept(peerIp: string, ownIp: string, now: number): number {
     const node = this.#handle.live;
     checkText(peerIp, "peerIp");
@@ -187,7 +171,7 @@ export class Node {
     return ask(() => node.accept(toInbox(inbox), now));
   }
 
-  /** `cluster-announce-human-nodename`: what other nodes call this one in their logs and files. */
+  /** {@core} */
   setHumanName(name: string, now: number): void {
     const node = this.#handle.live;
     checkText(name, "name");
@@ -196,7 +180,7 @@ export class Node {
     call(() => node.set_human_name(toInbox(inbox), now), nodeError);
   }
 
-  /** A connection that was asked for stands. */
+  /** {@core} */
   connected(link: number, now: number): void {
     const node = this.#handle.live;
     checkCount(link, "link");
@@ -204,7 +188,7 @@ export class Node {
     call(() => node.connected(link, now), nodeError);
   }
 
-  /** A connection is gone, or did not come about. */
+  /** {@core} */
   disconnected(link: number, now: number): void {
     const node = this.#handle.live;
     checkCount(link, "link");
@@ -212,7 +196,7 @@ export class Node {
     call(() => node.disconnected(link, now), nodeError);
   }
 
-  /** These bytes came over a connection, in pieces of any size. */
+  /** {@core} */
   received(link: number, bytes: Uint8Array, now: number): void {
     const node = this.#handle.live;
     checkCount(link, "link");
@@ -221,10 +205,7 @@ export class Node {
     call(() => node.received(link, toInbox(bytes), now), nodeError);
   }
 
-  /**
-   * A client sent a command of the family `CLUSTER`, its name included. Returns the answer, which may be given once the outputs are carried
-   * out. All of Redis 7.0 is there but what is about keys themselves.
-   */
+  /** {@core} */
   command(argv: Iterable<Data>, now: number): Reply {
     const node = this.#handle.live;
     checkCount(now, "now");
@@ -233,7 +214,7 @@ export class Node {
     return new Reader(fromOutbox()).reply();
   }
 
-  /** How far the replication of this node is, in bytes of its history, and how its connection to the master does. */
+  /** {@core} */
   setReplication(offset: number, link: ReplicationLink, now: number): void {
     const node = this.#handle.live;
     checkObject(link, "link");
@@ -245,7 +226,7 @@ export class Node {
     ask(() => node.set_replication(offset, connected, at, now));
   }
 
-  /** How many keys there are in a slot. */
+  /** {@core} */
   setKeys(slot: number, keys: number): void {
     const node = this.#handle.live;
     checkCount(slot, "slot", 0xffff);
@@ -253,7 +234,7 @@ export class Node {
     ask(() => node.set_keys(slot, keys));
   }
 
-  /** Sends a message of `PUBLISH` to all nodes, or one of `SPUBLISH` to those of the same shard. */
+  /** {@core} */
   publish(channel: Data, message: Data, sharded: boolean, now: number): void {
     const node = this.#handle.live;
     checkFlag(sharded, "sharded");
@@ -263,7 +244,7 @@ export class Node {
   }
 
   /**
-   * The file of that ticket is on the disk.
+   * {@core}
    *
    * @throws {NodeError} `unknown_ticket`
    */
@@ -281,7 +262,7 @@ export class Node {
     return shown(() => node.status());
   }
 
-  /** The name of the node that serves a slot, as far as it knows. */
+  /** {@core} */
   owner(slot: number): string | undefined {
     const node = this.#handle.live;
     checkCount(slot, "slot", 0xffff);
@@ -289,7 +270,7 @@ export class Node {
     return owner === "" ? undefined : owner;
   }
 
-  /** What it answers to `CLUSTER NODES`: `SlotMap.fromNodes` of `quorate/cluster` reads it. */
+  /** {@core} `SlotMap.fromNodes` of `quorate/cluster` parses it. */
   nodesText(): string {
     const node = this.#handle.live;
     return ask(() => node.nodes_text());
@@ -302,7 +283,7 @@ export class Node {
     return fromOutbox();
   }
 
-  /** A hash of all that it knows, the same for the same state on every platform and in every language. */
+  /** {@core} */
   stateHash(): bigint {
     const node = this.#handle.live;
     return ask(() => node.state_hash());

@@ -4,61 +4,58 @@ import { checkData } from "../../instance.js";
 import { nodeError } from "./error.js";
 import { call, fromOutbox, left, raw, toInbox } from "./wasm.js";
 
-/** What a node is, to whoever says it: bits. */
+/** {@core cluster::bus::NodeFlags} Each is one bit. */
 export const NodeFlags = Object.freeze({
-  /** A primary. */
+  /** {@core MASTER} */
   master: 1,
+  /** {@core REPLICA} */
   replica: 2,
-  /** Cannot be reached by the one who says so. */
+  /** {@core PFAIL} */
   pfail: 4,
-  /** Cannot be reached by a majority. */
+  /** {@core FAIL} */
   fail: 8,
+  /** {@core MYSELF} */
   myself: 16,
-  /** The first ping is not answered yet. */
+  /** {@core HANDSHAKE} */
   handshake: 32,
+  /** {@core NO_ADDRESS} */
   noAddress: 64,
-  /** Is to be sent a meet. */
+  /** {@core MEET} */
   meet: 128,
-  /** A primary that had replicas, so that one may come to it. */
+  /** {@core MIGRATE_TO} */
   migrateTo: 256,
-  /** A replica that does not try to take its primary's place. */
+  /** {@core NO_FAILOVER} */
   noFailover: 512,
 });
 
-/** What every message says of its sender. Names are text where they are 40 digits and small letters, and hex digits of their bytes otherwise. */
+/** {@core cluster::bus::Header} A node ID is text if it is 40 digits and lowercase letters, and otherwise its bytes in hex. */
 export interface Header {
   readonly sender: string;
-  /** The sender's port for clients. */
   readonly port: number;
-  /** The other port for clients; 0 if there is none. */
   readonly otherPort: number;
   readonly busPort: number;
   readonly currentEpoch: number | bigint;
-  /** The config epoch of the sender; of its primary, if it is a replica. */
   readonly configEpoch: number | bigint;
-  /** How far the sender's replication is, in bytes. */
   readonly offset: number | bigint;
-  /** Its slots; its primary's, if it is a replica: first and last of each range. */
+  /** {@core} Each pair is the first and last slot of a range. */
   readonly slots: readonly (readonly [number, number])[];
   readonly replicaOf: string | null;
-  /** The 46 bytes of its address, as hex digits: {@link addressOf} reads them. All 0 if it announces none. */
+  /** {@core} It is 46 bytes in hex, all 0 if empty; {@link addressOf} decodes them. */
   readonly ip: string;
-  /** See {@link NodeFlags}. */
+  /** {@core} See {@link NodeFlags}. */
   readonly flags: number;
   readonly clusterDown: boolean;
   /** Three bytes of bits: 1 in the first if clients' writes are held back, 2 if votes are to be given in any case, 4 if there are extensions. */
   readonly messageFlags: readonly number[];
-  /** Bytes that the protocol has left free. */
   readonly reserved: readonly number[];
 }
 
-/** What the sender knows of another node. */
+/** {@core cluster::bus::Gossip} */
 export interface Gossip {
   readonly node: string;
-  /** When the sender pinged it, in seconds of Unix time. 0 if no ping waits for its pong. */
   readonly pingSent: number;
-  /** When its last pong came, in seconds of Unix time. */
   readonly pongReceived: number;
+  /** {@core} It is in hex; {@link addressOf} decodes it. */
   readonly ip: string;
   readonly port: number;
   readonly busPort: number;
@@ -67,8 +64,9 @@ export interface Gossip {
   readonly reserved: number;
 }
 
-/** Something that not every version says; `kind` 0 is a hostname. */
+/** {@core cluster::bus::Extension} */
 export interface Extension {
+  /** The extension type. 0 is a hostname. */
   readonly kind: number;
   readonly reserved: number;
   readonly data: readonly number[];
@@ -88,7 +86,7 @@ export type Body =
     }
   | { readonly is: "module"; readonly module: number | bigint; readonly kind: number; readonly payload: readonly number[] };
 
-/** A message of the cluster bus. */
+/** {@core cluster::bus::Message} */
 export interface Message {
   readonly header: Header;
   readonly body: Body;
@@ -96,7 +94,7 @@ export interface Message {
 
 export const Message = Object.freeze({
   /**
-   * Reads one whole message.
+   * {@core cluster::bus::Message::decode}
    *
    * @throws {NodeError} `truncated`, `bad_signature` and others of the bus
    */
@@ -108,7 +106,7 @@ export const Message = Object.freeze({
   },
 
   /**
-   * The bytes of a message.
+   * {@core cluster::bus::Message::encode}
    *
    * @throws {NodeError} `invalid_config` for what is no message.
    */

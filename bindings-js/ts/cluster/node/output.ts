@@ -4,43 +4,39 @@ import type { Slots } from "../types.js";
 /** A channel or a message: text, or its bytes where they are not UTF-8. */
 export type Word = string | Uint8Array;
 
-/** Whether a node takes the cluster to be working. */
+/** {@core cluster::node::ClusterState} */
 export type ClusterState = "ok" | "fail";
 
-/** Open a connection to the bus of a node. Say `connected` or `disconnected` when it is known what became of it. */
+/** {@core cluster::node::Output::Connect} */
 export interface Connect {
   readonly kind: "connect";
-  /** What the connection is called. Never used again. */
   readonly link: number;
   readonly ip: string;
   readonly port: number;
 }
 
-/** Close the connection. Nothing needs to be said of it again. */
+/** {@core cluster::node::Output::Close} */
 export interface Close {
   readonly kind: "close";
   readonly link: number;
 }
 
-/** Send these bytes. */
+/** {@core cluster::node::Output::Send} */
 export interface Send {
   readonly kind: "send";
   readonly link: number;
   readonly bytes: Uint8Array;
 }
 
-/** Write the node's file in place of what was written before: it is what a new `Node` takes. */
+/** {@core cluster::node::Output::Persist} */
 export interface Persist {
   readonly kind: "persist";
-  /** What to answer with. */
   readonly ticket: number;
-  /** The whole file, as `nodes.conf` has it. */
   readonly text: string;
-  /** Whether it has to be on the disk: then nothing else is given out until `persisted`. If not, nothing needs to be answered. */
   readonly fsync: boolean;
 }
 
-/** Replicate that node from now on. */
+/** {@core cluster::node::Output::BecomeReplicaOf} */
 export interface BecomeReplicaOf {
   readonly kind: "become_replica_of";
   readonly node: string;
@@ -53,51 +49,50 @@ export interface Order {
   readonly kind: "become_primary" | "delete_all_keys" | "resume_writes";
 }
 
-/** The cluster works from now on, or is down, to this node. */
+/** {@core cluster::node::Output::StateChanged} */
 export interface StateChanged {
   readonly kind: "state_changed";
   readonly state: ClusterState;
 }
 
-/** Other nodes own these slots now. Delete their keys. */
+/** {@core cluster::node::Output::SlotsLost} */
 export interface SlotsLost {
   readonly kind: "slots_lost";
   readonly slots: readonly Slots[];
 }
 
-/** Hold the clients' writes back until that time at the most, so that a replica can catch up. */
+/** {@core cluster::node::Output::PauseWrites} */
 export interface PauseWrites {
   readonly kind: "pause_writes";
   readonly until: number;
 }
 
-/** A message for the subscribers of a channel. */
+/** {@core cluster::node::Output::Published} */
 export interface Published {
   readonly kind: "published";
   readonly channel: Word;
   readonly message: Word;
-  /** Whether it came by `SPUBLISH`. */
   readonly sharded: boolean;
 }
 
-/** A message for a module. */
+/** {@core cluster::node::Output::ModuleMessage} */
 export interface ModuleMessage {
+  /** The kind of output. */
   readonly kind: "module_message";
-  /** Who sent it. */
   readonly from: string;
   readonly module: number | bigint;
-  /** What kind, as the module likes. */
+  /** {@core kind} */
   readonly type: number;
   readonly payload: Uint8Array;
 }
 
-/** Why something happened, or did not. Only with `trace`. */
+/** {@core cluster::node::Output::Trace} */
 export interface Traced {
   readonly kind: "trace";
   readonly trace: Trace;
 }
 
-/** What the driver of a `Node` must do, or may want to know: `kind` says which. */
+/** {@core cluster::node::Output} `kind` identifies the variant. */
 export type Output =
   | Connect
   | Close
@@ -115,7 +110,7 @@ export type Output =
 type Of<Event extends string, Fields = unknown> = { readonly event: Event } & Readonly<Fields>;
 type Kind<Name extends string, Fields> = { readonly kind: Name } & Readonly<Fields>;
 
-/** Why a vote was refused. */
+/** {@core cluster::node::VoteRefusal} */
 export type VoteRefusal =
   | "not_voting"
   | "is_master"
@@ -126,7 +121,7 @@ export type VoteRefusal =
   | Kind<"too_soon", { waitMs: number }>
   | Kind<"stale_slots", { slot: number; ownerEpoch: number; requestedEpoch: number }>;
 
-/** One thing that happened inside a node. Nodes go by their names. */
+/** {@core cluster::node::Trace} Nodes are given by ID. */
 export type Trace =
   | Of<"handshake_completed" | "node_removed" | "suspicion_cleared" | "failure_cleared" | "replica_of", { node: string }>
   | Of<"node_added" | "failure_reported" | "report_withdrawn", { node: string; by: string }>
