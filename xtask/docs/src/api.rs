@@ -133,6 +133,11 @@ impl Api {
                 syn::Item::Use(item) => imports.add("", &item.tree),
                 syn::Item::Mod(item) if item.ident != "tests" => self.add_submodule(module, item, folder)?,
                 syn::Item::Impl(item) if item.trait_.is_none() => self.add_impl(module, item),
+                syn::Item::Macro(item) => {
+                    for item in items_in_macro(&item.mac) {
+                        self.add_definition(module, &item);
+                    }
+                }
                 item => self.add_definition(module, item),
             }
         }
@@ -245,6 +250,19 @@ impl Imports {
             }
         }
     }
+}
+
+/// Returns the types that the core declares through macros, whose input is nearly Rust.
+fn items_in_macro(call: &syn::Macro) -> Vec<syn::Item> {
+    let input = call.tokens.to_string();
+    let source = match call.path.get_ident().map(ToString::to_string).as_deref() {
+        // A field may be followed by its name in JSON.
+        Some("messages" | "enums") => regex!(r#" (?:as|=) "\w+" ?,"#).replace_all(&input, ","),
+        // The keyword is left out.
+        Some("numbered") => regex!(r"\] (\w+ \{)").replace(&input, "] enum $1"),
+        _ => return Vec::new(),
+    };
+    syn::parse_file(&source).map_or(Vec::new(), |file| file.items)
 }
 
 /// Returns the paths and attributes of the public, named fields. Those of a variant are always public.

@@ -107,6 +107,8 @@ fn match_items<'a>(api: &Api, declarations: Vec<Declaration<'a>>) -> Vec<Matched
                 let member = owner.map(|owner| format!("{owner}::{path}"));
                 member.filter(|member| api.contains(member)).or_else(|| api.find(path))
             }
+            // The discriminant of a TypeScript union is not the core's field of that name.
+            (None, _) if regex!(r#"^ +readonly kind: "\w+";"#).is_match(declaration.code) => None,
             (None, Some(owner)) => {
                 matching_member(declaration.name, &api.members(owner)).map(|member| format!("{owner}::{member}"))
             }

@@ -36,7 +36,7 @@ impl<'a> Names<'a> {
     /// Translates the links and code spans of `text`, which documents `item`. `code` is the binding's declaration.
     pub(crate) fn translate(&self, text: &str, item: &str, code: &str) -> Result<String, String> {
         let pattern = regex!(r"\[`([^`]+)`\](?:\(([^)]+)\))?|\[([^\]`]+)\]\([\w:]+\)|`([^`]+)`");
-        replace_all(pattern, text, |groups| match groups {
+        let translated = replace_all(pattern, text, |groups| match groups {
             [_, Some(label), target, ..] => {
                 let target = self.api.link(item, target.unwrap_or(label));
                 let name = target.and_then(|target| self.qualified_name(&target, item));
@@ -47,7 +47,11 @@ impl<'a> Names<'a> {
                 .code_span(span.unwrap_or_default(), code)
                 .map(|span| format!("`{span}`")),
             [] => unreachable!("a match has groups"),
-        })
+        })?;
+        // "An `Output::Persist`" must not become "an `Persist`".
+        let before_consonant =
+            regex!(r#"\b([Aa])n(\s+`"?(?:[B-DF-HJ-NP-TV-Z][a-z]|QUORATE|quorate|[b-df-hj-np-tv-z][a-z]{3}))"#);
+        Ok(before_consonant.replace_all(&translated, "$1$2").into_owned())
     }
 
     fn code_span(&self, span: &str, code: &str) -> Result<String, String> {

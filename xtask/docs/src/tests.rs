@@ -1,6 +1,6 @@
 use super::*;
 
-const CORE: &str = r"
+const CORE: &str = r#"
     pub mod sentinel {
         pub use config::{Config, Profile};
         pub use machine::*;
@@ -36,6 +36,24 @@ const CORE: &str = r"
             }
         }
 
+        messages! {
+            /// A request.
+            pub struct Request {
+                /// The answer is an [`Profile::Strict`].
+                pub lease_id: i64 as "leaseId",
+                /// The kind of lease.
+                pub kind: i64 = "type",
+            }
+        }
+
+        numbered! {
+            /// A kind.
+            Kind {
+                /// The first.
+                First = 0,
+            }
+        }
+
         mod inputs {
             impl super::Sentinel {
                 /// Creates a sentinel.
@@ -47,7 +65,7 @@ const CORE: &str = r"
             /// A sentinel.
             pub struct Sentinel;
         }
-    }";
+    }"#;
 
 fn expanded(language: Language, text: &str) -> Result<String, String> {
     let file = File {
@@ -180,4 +198,20 @@ typedef struct quorate_config {
             "file: quorate_config.count: it has no comment, and no member of a core item matches it",
         ]
     );
+}
+
+#[test]
+fn types_in_macros_are_found_and_discriminants_inherit_nothing() {
+    let source = r#"/** {@core sentinel::Kind::First} */
+export type First = "strict";
+/** {@core sentinel::Request} */
+export interface Request {
+    readonly kind: "request";
+    readonly leaseId: number;
+}
+"#;
+    let text = expanded(Language::TypeScript, source).expect("valid tags");
+    assert!(text.contains("The first."), "{text}");
+    assert!(text.contains("The answer is a `\"strict\"`."), "{text}");
+    assert!(!text.contains("The kind of lease."), "{text}");
 }
