@@ -1,16 +1,16 @@
-"""The high-availability logic of Redis and etcd, as plain values that do no IO.
+"""The high-availability logic of Redis and etcd, as state machines that do no IO.
 
-Bytes and events go in; values and decisions come out. But for `quorate.aio` nothing here opens a socket, reads a clock or
-starts a thread, so it fits under any client, server, proxy or test, blocking or asynchronous.
+Bytes and events go in; values and decisions come out. The machines open no socket, read no clock and start no thread,
+so they fit into any client, server, proxy or test, blocking or asynchronous.
 
-- `quorate.resp`: the wire protocol of Redis and Valkey: replies, commands, requests.
-- `quorate.aio`: a client of Redis and Valkey for asyncio. It alone opens sockets; `quorate.client` is what it is made of.
-- `quorate.cluster`: keys, slots and nodes of Redis Cluster, a client's way through it, and a node of it.
-- `quorate.sentinel`: a Redis Sentinel among others, and the discovery that clients build upon.
-- `quorate.replication`: offsets and histories of Redis servers, and what of them is lost.
-- `quorate.raft`: a member of a Raft group, in etcd's way.
-- `quorate.revision`: etcd's history of every key, and the locks, elections and watches of its clients.
-- `quorate.sim`: worlds of such members, their disks, network and clients, to learn from and to test with.
+- `quorate.resp`: the wire protocol of Redis and Valkey: replies, commands and requests.
+- `quorate.client`: a client of Redis and Valkey. `quorate.aio` and `quorate.blocking` run it on real sockets.
+- `quorate.cluster`: Redis Cluster: hash slots, slot maps, client-side routing, and a cluster node.
+- `quorate.sentinel`: a Redis Sentinel, and server discovery for clients.
+- `quorate.replication`: Redis replication, and tracking of lost writes.
+- `quorate.raft`: a Raft node that is compatible with etcd's.
+- `quorate.revision`: etcd's multi-version store, and its clients' locks, elections and watches.
+- `quorate.sim`: a deterministic simulator of these machines with disks, a network and clients.
 
 Every exception that the package defines is a `quorate.Error` and has a stable ``code``.
 """

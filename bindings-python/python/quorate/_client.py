@@ -1,4 +1,4 @@
-"""What a client asks of its driver, as plain Python classes."""
+"""The outputs of `quorate.client.Client`."""
 
 from __future__ import annotations
 
@@ -9,99 +9,101 @@ from ._sentinel import Address
 
 
 @dataclass(frozen=True, slots=True)
-class Connect:
+class Connect:  # {@core client::Output::Connect}
     """Open a connection, then call `Client.connected` or `Client.closed`."""
 
-    link: int
-    """What it is called."""
-    address: Address
-    """Where to."""
+    link: int  # {@core}
+    """The ID of the new connection."""
+    address: Address  # {@core}
+    """The server's address."""
     tls: bool
-    """Whether it is encrypted. The certificate is to be that of the host."""
+    """Whether to use TLS. The server's certificate must be valid for the host of `address`."""
 
 
 @dataclass(frozen=True, slots=True)
-class Send:
-    """Write to a connection."""
+class Send:  # {@core client::Output::Send}
+    """Write all of these bytes to a connection, in order."""
 
-    link: int
-    """Which."""
+    link: int  # {@core}
+    """The connection ID."""
     data: bytes
-    """All of this, in order."""
+    """The bytes to write."""
 
 
 @dataclass(frozen=True, slots=True)
-class Close:
-    """Close a connection. Nothing needs to be said of it again."""
+class Close:  # {@core client::Output::Close}
+    """Close a connection. Do not call `Client.closed` for it."""
 
-    link: int
-    """Which."""
+    link: int  # {@core}
+    """The connection ID."""
 
 
 @dataclass(frozen=True, slots=True)
-class Done:
-    """The server answered a request."""
+class Done:  # {@core client::Output::Done}
+    """The server answered a request. The reply may be an error reply."""
 
-    request: int
-    """Which."""
+    request: int  # {@core}
+    """The request ID that was returned on submission."""
     reply: Any
-    """What it answered: an error of its own is a `quorate.resp.ReplyError`."""
+    """The server's reply. An error reply is a `quorate.resp.ReplyError`."""
 
 
 @dataclass(frozen=True, slots=True)
-class Failed:
-    """A request has no reply, and gets none."""
+class Failed:  # {@core client::Output::Failed}
+    """A request failed without a reply."""
 
-    request: int
-    """Which."""
+    request: int  # {@core}
+    """The request ID that was returned on submission."""
     error: Exception
-    """Why, to be raised where the request was made: a `ClientError`, or what the codec raised."""
+    """The exception to raise in the caller: a `ClientError`, or the error of the text codec."""
 
 
 @dataclass(frozen=True, slots=True)
-class Message:
-    """Something was published."""
+class Message:  # {@core client::Output::Message}
+    """A pub/sub message was received."""
 
-    channel: str | bytes
-    """The channel."""
-    pattern: str | bytes | None
-    """The pattern that matched it, if it was subscribed to by one."""
-    payload: str | bytes
-    """What was published."""
+    channel: str | bytes  # {@core}
+    """The channel that the message was published to."""
+    pattern: str | bytes | None  # {@core}
+    """The matching pattern, for a pattern subscription."""
+    payload: str | bytes  # {@core}
+    """The published data."""
     sharded: bool = False
-    """Whether a cluster keeps the channel apart by its slot."""
+    """Whether the message came from a sharded channel (``SSUBSCRIBE``)."""
 
 
 @dataclass(frozen=True, slots=True)
-class Interrupted:
-    """The connection of the subscriptions was lost. They go on over the next; what is published until then is missed."""
+class Interrupted:  # {@core client::Output::Interrupted}
+    """Subscriptions may have missed messages: their connection was lost, or one has a new
+    `Client.subscription_error`. The client resubscribes automatically.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class Invalidated:
-    """A key changed whose replies were kept: whoever keeps something made of them does so no longer. Only with ``cache_mb``."""
+class Invalidated:  # {@members client::Output::Invalidated}
+    """A key with cached replies has changed. Discard any data derived from them. Emitted only with ``cache_mb``."""
 
     key: str | bytes | None
-    """Which; `None` if any may have."""
+    """The invalidated key, or `None` if any key may have changed."""
 
 
 @dataclass(frozen=True, slots=True)
-class Monitored:
-    """What a server was asked by anybody, in a session that said ``MONITOR``."""
+class Monitored:  # {@core client::Output::Monitored}
+    """A line of `MONITOR` output was received."""
 
-    session: int
-    """Which session."""
-    line: str | bytes
-    """The time, the database, who asked, and what."""
+    session: int  # {@core}
+    """The ID of the session that sent `MONITOR`."""
+    line: str | bytes  # {@core}
+    """The time, the database, the client's address, and the command."""
 
 
 @dataclass(frozen=True, slots=True)
-class Ended:
-    """The connection of a session was lost, and with it what was watched: it takes nothing more."""
+class Ended:  # {@core client::Output::Ended}
+    """A session's connection was lost, along with its watched keys. The session accepts no more commands."""
 
-    session: int
-    """Which."""
+    session: int  # {@core}
+    """The session ID."""
 
 
 ClientOutput: TypeAlias = Connect | Send | Close | Done | Failed | Message | Interrupted | Invalidated | Monitored | Ended
-"""What `Client.drain` gives."""
+"""Any output of `Client.drain`, for annotations."""

@@ -1,4 +1,4 @@
-"""What goes into the map, the plans and the router of a cluster and comes out of them, as plain Python classes."""
+"""The records of `quorate.cluster`: slot maps, commands, routing and sharded pub/sub."""
 
 from __future__ import annotations
 
@@ -16,181 +16,187 @@ if TYPE_CHECKING:
 
 
 def _set_state(self: Any, state: Sequence[Any]) -> None:
-    """Takes up what was pickled. An earlier release knew fewer fields; the others have their defaults."""
-    for place, one in enumerate(fields(self)):
-        object.__setattr__(self, one.name, state[place] if place < len(state) else one.default)
+    """Restores a pickled dataclass. Fields that an earlier release lacked get their defaults."""
+    for index, member in enumerate(fields(self)):
+        object.__setattr__(self, member.name, state[index] if index < len(state) else member.default)
 
 
 # ---- the map
 
 
 @dataclass(frozen=True, slots=True)
-class ClusterNode:
-    """A node of a cluster, as far as the answer told. ``CLUSTER NODES`` tells most."""
+class ClusterNode:  # {@core cluster::ClusterNode}
+    """A cluster node, as described by `CLUSTER SLOTS`, `SHARDS` or `NODES`. `CLUSTER NODES` fills in the most
+    fields.
+    """
 
-    id: str
-    """Its name of 40 hex digits; empty where a server of before 4.0 did not say it."""
+    id: str  # {@core}
+    """The node ID, 40 hex digits. Empty if the reply had none, as from servers before 4.0."""
     address: Address | None
-    """Where clients reach it. `None` where the server does not know (``?``, ``noaddr``)."""
-    role: Literal["primary", "replica"]
-    """What it is for its shard."""
-    health: Literal["online", "loading", "suspected", "failed"] = "online"
-    """How it does, as the one that was asked sees it: ``suspected`` is ``fail?``, ``failed`` is ``fail``."""
-    ip: str | None = None
-    """Its IP address, where it was told apart from the address."""
-    hostname: str | None = None
-    """Its name in the network, where it was told apart from the address."""
-    zone: str | None = None
-    """Its availability zone, where the server tells it."""
-    tls_port: int | None = None
-    """The port for clients over TLS, where there is one beside the plain one."""
-    bus_port: int | None = None
-    """The port of the cluster bus."""
-    config_epoch: int | None = None
-    """Its config epoch (a replica's is its primary's). Only ``CLUSTER NODES`` tells it."""
-    replication_offset: int | None = None
-    """How far its replication is. Only ``CLUSTER SHARDS`` tells it."""
-    myself: bool = False
-    """Whether it is the node that was asked. Only ``CLUSTER NODES`` tells it."""
-    linked: bool | None = None
-    """Whether the one that was asked is linked to it. Only ``CLUSTER NODES`` tells it."""
+    """The address that clients connect to. `None` if the server does not know it (``?``, ``noaddr``)."""
+    role: Literal["primary", "replica"]  # {@core}
+    """The node's role: primary or replica."""
+    health: Literal["online", "loading", "suspected", "failed"] = "online"  # {@core} `suspected` is the flag `fail?`.
+    """The node's health, as seen by the queried node. `suspected` is the flag `fail?`."""
+    ip: str | None = None  # {@core}
+    """The IP address, if the reply lists it separately from the address."""
+    hostname: str | None = None  # {@core}
+    """The host name, if the reply lists it separately from the address."""
+    zone: str | None = None  # {@core}
+    """The availability zone, if the server reports one."""
+    tls_port: int | None = None  # {@core}
+    """The TLS client port, if the reply also lists a plaintext port."""
+    bus_port: int | None = None  # {@core}
+    """The cluster bus port, if the reply lists it."""
+    config_epoch: int | None = None  # {@core}
+    """The config epoch; for a replica, that of its primary. Only `CLUSTER NODES` reports it."""
+    replication_offset: int | None = None  # {@core}
+    """The replication offset in bytes. Only `CLUSTER SHARDS` reports it."""
+    myself: bool = False  # {@core}
+    """Whether this is the queried node. Only `CLUSTER NODES` reports it."""
+    linked: bool | None = None  # {@core}
+    """Whether the queried node's bus link to this node is connected. Only `CLUSTER NODES` reports it."""
 
     @property
     def name(self) -> str:
-        """What it is called: its id, or its address where it has none."""
+        """The node's ID, or its address if it has no ID."""
         return self.id or str(self.address or "")
 
 
 @dataclass(frozen=True, slots=True)
-class Shard:
+class Shard:  # {@members cluster::Shard}
     """A primary and its replicas."""
 
     primary: ClusterNode | None
-    """Who serves its slots. `None` if nobody is known to."""
+    """The primary, which serves the shard's slots, or `None` if none is known."""
     replicas: Sequence[ClusterNode]
-    """Who copies the primary."""
+    """The primary's replicas."""
 
 
 @dataclass(frozen=True, slots=True)
-class SlotRange:
-    """Slots, one after the other, that one shard serves."""
+class SlotRange:  # {@core cluster::SlotRange}
+    """A range of consecutive slots that one shard serves."""
 
     slots: range
-    """Which. ``range(0, 5461)`` is what servers write as ``0-5460``."""
+    """The slots. ``range(0, 5461)`` is the range that servers write as ``0-5460``."""
     shard: Shard
-    """Whose they are."""
+    """The shard that owns the slots."""
 
 
 @dataclass(frozen=True, slots=True)
-class OpenSlot:
-    """A slot on its way from one node to another."""
+class OpenSlot:  # {@core cluster::OpenSlot}
+    """A slot that the queried node is migrating or importing."""
 
-    slot: int
-    """Which."""
-    way: Literal["migrating", "importing"]
-    """Whether the node that was asked gives it away or takes it over."""
-    peer: str
-    """The id of the other node."""
+    slot: int  # {@core}
+    """The hash slot, from 0 to 16383."""
+    way: Literal["migrating", "importing"]  # {@core}
+    """Whether the queried node is migrating or importing the slot."""
+    peer: str  # {@core}
+    """The ID of the other node: the target when migrating, the source when importing."""
 
 
 @dataclass(frozen=True, slots=True)
-class Coverage:
-    """Which slots are served."""
+class Coverage:  # {@core cluster::Coverage}
+    """A summary of which slots are assigned and served."""
 
-    assigned: int
-    """How many slots have a shard."""
-    missing: Sequence[range]
-    """Those that have none."""
-    unserved: int
-    """How many have a shard whose primary failed or is unknown."""
+    assigned: int  # {@core}
+    """The number of slots that are assigned to a shard."""
+    missing: Sequence[range]  # {@core}
+    """The ranges of unassigned slots."""
+    unserved: int  # {@core}
+    """The number of assigned slots whose primary has failed or is unknown."""
 
     @property
     def is_full(self) -> bool:
-        """Whether every slot has a shard."""
+        """Whether every slot is assigned to a shard."""
         return not self.missing
 
 
 @dataclass(frozen=True, slots=True)
-class SlotsChanged:
-    """Slots have another primary."""
+class SlotsChanged:  # {@core cluster::Change::Slots}
+    """A range of slots changed owner."""
 
     slots: range
-    """Which."""
-    from_: str | None
-    """The name of the node whose they were."""
-    to: str | None
-    """The name of the node whose they are."""
+    """The slots. ``range(0, 5461)`` is the range that servers write as ``0-5460``."""
+    from_: str | None  # {@core}
+    """The ID or address of the previous owner, if there was one."""
+    to: str | None  # {@core}
+    """The ID or address of the new owner, if there is one."""
     why: Literal["failover", "migration", "assigned", "unassigned"]
-    """Why: a node of the same shard took over, another shard has them, they had nobody, or they have nobody."""
+    """The reason. ``failover``: a node of the same shard took over. ``migration``: the slots moved to another shard.
+    ``assigned``: they had no owner. ``unassigned``: they have no owner now.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class NodeJoined:
-    """A node is there that was not."""
+class NodeJoined:  # {@members cluster::Change::Joined}
+    """A node was added to the slot map."""
 
     node: str
-    """Its name."""
+    """The node's ID, or its address if it has no ID."""
 
 
 @dataclass(frozen=True, slots=True)
-class NodeLeft:
-    """A node is not there any more."""
+class NodeLeft:  # {@members cluster::Change::Left}
+    """A node was removed from the slot map."""
 
     node: str
-    """Its name."""
+    """The node's ID, or its address if it has no ID."""
 
 
 @dataclass(frozen=True, slots=True)
-class RoleChanged:
-    """A node's part in its shard changed."""
+class RoleChanged:  # {@core cluster::Change::Role}
+    """A node changed from primary to replica, or from replica to primary."""
 
-    node: str
-    """Its name."""
-    role: Literal["primary", "replica"]
-    """What it is now."""
-
-
-@dataclass(frozen=True, slots=True)
-class HealthChanged:
-    """A node does better or worse."""
-
-    node: str
-    """Its name."""
-    health: Literal["online", "loading", "suspected", "failed"]
-    """How it does now."""
+    node: str  # {@core}
+    """The node's ID, or its address if it has no ID."""
+    role: Literal["primary", "replica"]  # {@core}
+    """The new role."""
 
 
 @dataclass(frozen=True, slots=True)
-class AddressChanged:
-    """A node is somewhere else."""
+class HealthChanged:  # {@core cluster::Change::Health}
+    """A node's health changed."""
 
-    node: str
-    """Its name."""
-    from_: Address | None
-    """Where it was."""
-    to: Address | None
-    """Where it is."""
+    node: str  # {@core}
+    """The node's ID, or its address if it has no ID."""
+    health: Literal["online", "loading", "suspected", "failed"]  # {@core}
+    """The new health."""
+
+
+@dataclass(frozen=True, slots=True)
+class AddressChanged:  # {@core cluster::Change::Address}
+    """A node's address changed."""
+
+    node: str  # {@core}
+    """The node's ID, or its address if it has no ID."""
+    from_: Address | None  # {@core}
+    """The previous address, if it was known."""
+    to: Address | None  # {@core}
+    """The new address, if it is known."""
 
 
 Change: TypeAlias = SlotsChanged | NodeJoined | NodeLeft | RoleChanged | HealthChanged | AddressChanged
-"""Something that differs between two maps, for annotations."""
+"""A difference between two slot maps, for annotations."""
 
 
 @dataclass(frozen=True, slots=True)
-class Merged:
-    """Several views of a cluster as one."""
+class Merged:  # {@core cluster::Merged}
+    """The result of merging several nodes' views of a cluster."""
 
-    map: SlotMap
-    """What they say together."""
-    disputed: Sequence[int]
-    """Slots that two nodes claim at one epoch. The cluster settles this by itself; until then the node of the lower name is
-    believed, for it will have the higher epoch."""
-    outdated: Sequence[int]
-    """Slots about which an older view said something else."""
+    map: SlotMap  # {@core}
+    """The merged slot map."""
+    disputed: Sequence[int]  # {@core}
+    """The slots that two nodes claim with the same config epoch, in ascending order. The cluster resolves such a
+    collision itself by bumping one epoch. The node with the lower ID wins here, because it will get the higher
+    epoch.
+    """
+    outdated: Sequence[int]  # {@core}
+    """The slots for which a view names a different owner with a lower config epoch, in ascending order."""
 
 
 def map_again(state: bytes) -> SlotMap:
-    """The map that a pickle holds."""
+    """Restores a pickled slot map. Existing pickles refer to this function by name."""
     from . import _quorate
 
     return _quorate.SlotMap._from_state(state)
@@ -200,8 +206,8 @@ def map_again(state: bytes) -> SlotMap:
 
 
 @dataclass(frozen=True, slots=True)
-class Redirect:
-    """What an error of a server means for the command that it answers.
+class Redirect:  # {@members cluster::Redirect}
+    """A redirect, or another error reply that affects the routing of a command.
 
     >>> from quorate.cluster import Address, Redirect
     >>> match Redirect.parse("MOVED 3999 127.0.0.1:6381"):
@@ -223,27 +229,37 @@ class Redirect:
         "unblocked",
         "redirect",
     ]
-    """``moved``: the slot is another's from now on. ``ask``: this command alone goes there, right behind ``ASKING``.
-    ``try_again``, ``cluster_down``, ``master_down`` and ``loading``: the same again, later. ``read_only``: a write came to a
-    replica, for the map is out of date. ``cross_slot``: the keys belong to several slots, and trying again is of no use.
-    ``unblocked``: the node became a replica while the command waited there; nothing was taken, and it can wait elsewhere.
-    ``redirect``, of Valkey outside of clusters: a replica names its primary."""
+    """The kind of error.
+
+    - ``moved``: the slot has a new owner.
+    - ``ask``: send only this command to `address`, directly after ``ASKING``.
+    - ``try_again``, ``cluster_down``, ``master_down``, ``loading``: retry the command later.
+    - ``read_only``: a write reached a replica, because the slot map is stale.
+    - ``cross_slot``: the keys hash to several slots, so a retry cannot succeed.
+    - ``unblocked``: the node became a replica while the command was blocked. It consumed nothing, and can be retried
+      elsewhere.
+    - ``redirect``: a Valkey replica outside a cluster names its primary.
+    """
     slot: int | None = None
-    """Which slot, of ``moved`` and ``ask``."""
+    """The hash slot, for ``moved`` and ``ask``."""
     address: Address | None = None
-    """Where it is, of ``moved`` and ``ask``; where the primary is, of ``redirect``. The host is empty where the server means
-    the one that was asked."""
+    """The target node for ``moved`` and ``ask``, or the primary for ``redirect``. An empty host means that of the node
+    that replied.
+    """
 
     @staticmethod
     def parse(error: ReplyError | bytes | bytearray | memoryview | str) -> Redirect | None:
-        """Reads an error: a `quorate.resp.ReplyError`, or its message. `None` for any other error, and for one whose slot or
-        address cannot be used: a server that does not know the other's name says ``?``."""
+        """Parses a `quorate.resp.ReplyError`, or its message.
+
+        Returns `None` for any other error, and if the slot or address is unusable, such as the ``?`` of a server that
+        does not know the target's hostname.
+        """
         from . import _quorate
 
         return _quorate.parse_redirect(error)
 
     def seen_from(self, asked: str) -> Redirect:
-        """The same, with the host `asked` in place of one that the server left out."""
+        """Returns the redirect with an empty host replaced by `asked`, the host of the node that replied."""
         if self.address is None or self.address.host:
             return self
         return Redirect(self.kind, self.slot, Address(asked, self.address.port))
@@ -253,28 +269,31 @@ class Redirect:
 
 
 @dataclass(frozen=True, slots=True)
-class KeyPosition:
-    """A key among the arguments of a command."""
+class KeyPosition:  # {@core cluster::KeyPosition}
+    """The position of a key among a command's arguments, and how the key is accessed."""
 
-    index: int
-    """Which argument, the command's name being 0."""
+    index: int  # {@core}
+    """The argument index. The command name is 0."""
     access: frozenset[str]
-    """What is done to it, in the server's words: ``RO``, ``RW``, ``OW``, ``RM``, ``access``, ``update``, ``insert``,
-    ``delete``, ``not_key``, ``incomplete``, ``variable_flags``."""
+    """The key's flags, as the server names them: ``RO``, ``RW``, ``OW``, ``RM``, ``access``, ``update``, ``insert``,
+    ``delete``, ``not_key``, ``incomplete``, ``variable_flags``.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class CommandInfo:
-    """What a command is, as the server's ``COMMAND`` tells it."""
+class CommandInfo:  # {@members cluster::CommandInfo}
+    """A command's metadata, as reported by ``COMMAND``."""
 
-    name: str
-    """Its name in small letters; a subcommand's behind a ``|``."""
-    arity: int
-    """How many arguments it has, its name included; at least so many if it is negative."""
+    name: str  # {@core}
+    """The command name in lowercase. A subcommand follows a `|`, as in `config|get`."""
+    arity: int  # {@core}
+    """The number of arguments, including the command name. A negative arity `-n` means at least `n`."""
     flags: frozenset[str]
-    """What it is, in the server's words: ``write``, ``readonly``, ``blocking``, ``movablekeys`` and so on."""
+    """The command's flags, as the server names them, such as ``write``, ``readonly``, ``blocking`` or ``movablekeys``."""
     request_policy: Literal["default", "all_nodes", "all_shards", "multi_shard", "special"]
-    """Which nodes it goes to: that of its keys, all, all primaries, or the nodes of its keys with a command for each slot."""
+    """The nodes that the command is sent to. ``default``: the owner of its keys. ``all_nodes``: every node.
+    ``all_shards``: every primary. ``multi_shard``: the owners of its keys, with one command for each slot.
+    """
     response_policy: Literal[
         "default",
         "one_succeeded",
@@ -286,79 +305,97 @@ class CommandInfo:
         "agg_sum",
         "special",
     ]
-    """What becomes of the replies of several nodes."""
+    """The way in which the replies of several nodes are merged."""
 
 
 @dataclass(frozen=True, slots=True)
-class PartFailure:
-    """A part of a command that failed."""
+class PartFailure:  # {@core cluster::PartFailure}
+    """A failed part of a command that was split or sent to several nodes."""
 
-    part: int
-    """Which part of the plan."""
+    part: int  # {@core}
+    """The index of the part in the plan."""
     error: ReplyError | None
-    """The error that the node answered; `None` if it did not answer."""
+    """The node's error reply, or `None` if the node did not reply."""
 
 
-class ReadPolicy(enum.StrEnum):
-    """Which node of a shard reads go to. Whoever reads from replicas may read what is out of date, and has to say
-    ``READONLY`` to them once a connection."""
+class ReadPolicy(enum.StrEnum):  # {@core cluster::ReadPolicy}
+    """The policy for choosing which node of a shard serves a read. Reads from replicas may return stale data, and
+    each connection to a replica must send `READONLY` once.
+    """
 
-    PRIMARY = "primary"
-    """The primary alone."""
-    ROUND_ROBIN_REPLICAS = "round_robin_replicas"
-    """The replicas in turn; the primary if there is none."""
-    ROUND_ROBIN = "round_robin"
-    """All nodes in turn."""
-    RANDOM_REPLICA = "random_replica"
-    """Any replica; the primary if there is none."""
-    RANDOM = "random"
-    """Any node."""
-    LOWEST_LATENCY = "lowest_latency"
-    """The node that answers soonest, of those that were measured; those that were not come first, so that they are."""
+    PRIMARY = "primary"  # {@core}
+    """Read from the primary. A replica is only used if the shard has no primary with a known address."""
+    ROUND_ROBIN_REPLICAS = "round_robin_replicas"  # {@core}
+    """Read from the replicas in turn, or from the primary if there are none."""
+    ROUND_ROBIN = "round_robin"  # {@core}
+    """Read from the primary and the replicas in turn."""
+    RANDOM_REPLICA = "random_replica"  # {@core}
+    """Read from a random replica, or from the primary if there are none."""
+    RANDOM = "random"  # {@core}
+    """Read from a random node, primary or replica."""
+    LOWEST_LATENCY = "lowest_latency"  # {@core}
+    """Read from the node with the lowest measured latency. Unmeasured nodes come first, so that they get measured."""
     ZONE = "zone"
-    """The replicas of a zone in turn, then those of others, then the primary."""
+    """Read from the replicas in the client's availability zone in turn. Fall back to the other replicas, then to the
+    primary.
+    """
     ZONE_WITH_PRIMARY = "zone_with_primary"
-    """The replicas of a zone in turn, then its primary, then the replicas of others, then the primary."""
+    """Read from the replicas in the client's availability zone in turn. Fall back to the primary if it is in the zone,
+    then to the other replicas, then to the primary.
+    """
 
 
 # ---- the router
 
 
 @dataclass(frozen=True, slots=True)
-class RouterConfig:
-    """Settings of a `Router`. Times are milliseconds."""
+class RouterConfig:  # {@members cluster::RouterConfig}
+    """The settings of a `Router`. Times are in milliseconds."""
 
-    seeds: Sequence[Address | tuple[str, int]]
-    """Where the first map is asked for. At least one."""
-    reads: ReadPolicy = field(default=ReadPolicy.PRIMARY, kw_only=True)
-    """Where reads go. Default `ReadPolicy.PRIMARY`."""
+    seeds: Sequence[Address | tuple[str, int]]  # {@core}
+    """The nodes from which to fetch the first slot map. At least one is required."""
+    reads: ReadPolicy = field(default=ReadPolicy.PRIMARY, kw_only=True)  # {@core}
+    """The policy for choosing the node that serves a read. Default `ReadPolicy.PRIMARY`."""
     zone: str | None = field(default=None, kw_only=True)
-    """The availability zone of the client, for the policies that look at it. Default: none."""
-    max_redirects: int = field(default=16, kw_only=True)
-    """How often a command is sent elsewhere before it is given up. Default 16, as redis-py has it."""
-    max_retries: int = field(default=100, kw_only=True)
-    """How often a command is tried again for another reason before it is given up. Default 100: some 36 seconds, for a cluster
-    replaces a primary after 15 at the earliest (``cluster-node-timeout``)."""
-    backoff_ms: int = field(default=8, kw_only=True)
-    """The first wait; each is up to twice as long as the one before. Default 8."""
-    max_backoff_ms: int = field(default=512, kw_only=True)
-    """The most that it doubles to. Default 512."""
-    refresh_every_ms: int = field(default=1_000, kw_only=True)
-    """The least time between two questions for the map, unless there is none. Default 1,000."""
-    avoid_for_ms: int = field(default=15_000, kw_only=True)
-    """How long a node that could not be reached is passed over where another will do. Default 15,000."""
-    retry_writes: bool = field(default=False, kw_only=True)
-    """Whether a write is sent again that may have been done already, because the connection was lost behind it. Default
-    false: its fate is unknown, and the caller is told so."""
-    seed: int = field(default=0, kw_only=True)
-    """What is random."""
+    """The client's availability zone, for `ReadPolicy.ZONE` and `ReadPolicy.ZONE_WITH_PRIMARY`. Default `None`."""
+    max_redirects: int = field(default=16, kw_only=True)  # {@core}
+    """The maximum number of redirects to follow for a command. Default 16, as in redis-py, node-redis and ioredis."""
+    max_retries: int = field(default=100, kw_only=True)  # {@core}
+    """The maximum number of retries of a command, not counting redirects. Default 100, which lasts about 36 seconds:
+    a failover takes at least 15 (`cluster-node-timeout`).
+    """
+    backoff_ms: int = field(default=8, kw_only=True)  # {@core}
+    """The delay before the first retry, in milliseconds. It doubles with each retry, and jitter shortens it by up to
+    half. Default 8.
+    """
+    max_backoff_ms: int = field(default=512, kw_only=True)  # {@core}
+    """The maximum delay between retries, in milliseconds. Default 512."""
+    refresh_every_ms: int = field(default=1_000, kw_only=True)  # {@core}
+    """The minimum interval between refreshes of the slot map, in milliseconds. It does not apply until there is a
+    map. Default 1,000.
+    """
+    avoid_for_ms: int = field(default=15_000, kw_only=True)  # {@core}
+    """The time for which an unreachable node is avoided if another node can serve the command, in milliseconds.
+    Default 15,000.
+    """
+    retry_writes: bool = field(default=False, kw_only=True)  # {@core}
+    """Whether to resend a write whose connection was lost after it was sent, although it may already have been
+    executed. Default false: the request fails with `unknown_outcome`.
+    """
+    seed: int = field(default=0, kw_only=True)  # {@core}
+    """The seed for random choices, such as retry jitter. Default 0."""
     answer_timeout_ms: int = field(default=10_000, kw_only=True)
-    """How long a node that owes replies may be silent. Then it counts as hanging: its reads go elsewhere, the outcome of its
-    writes is unknown, and what comes after them waits until it answers or another takes its place. A command that waits by
-    itself, as ``BLPOP`` does, has its own time on top. 0 for as long as it likes. Default 10,000."""
+    """The time for which a node with pending replies may stay silent, in milliseconds. 0 means no limit. Default
+    10,000.
+
+    After that time the node counts as unresponsive: its reads are retried elsewhere, the outcome of its writes is
+    unknown, and later commands wait until it replies or is replaced. The timeout of a blocking command, such as
+    ``BLPOP``, is added to the limit.
+    """
     learn: bool = field(default=False, kw_only=True)
-    """Whether nodes are asked what neither the table of commands nor the map says: what the commands of modules are, before
-    they are sent, and which zones nodes are in, if reads go by them. Default false: such commands are refused."""
+    """Whether to query nodes for the metadata of unknown commands, such as those of modules, and for their availability
+    zones if the read policy needs them. Default false: unknown commands are refused.
+    """
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "seeds", tuple(Address(*address) for address in self.seeds))
@@ -368,88 +405,94 @@ class RouterConfig:
 
 
 @dataclass(frozen=True, slots=True)
-class Send:
-    """Write these bytes to a node in one go, and hand each of so many replies to `Router.reply`; or call `Router.lost`."""
+class Send:  # {@members cluster::RouterOutput::Send}
+    """Write these bytes to a node in one piece. Pass each reply to `Router.reply`, or call `Router.lost` if the
+    connection is lost.
+    """
 
-    id: int
-    """What to answer with."""
-    node: Address
-    """Who gets it."""
+    id: int  # {@core}
+    """The send ID, to pass back with each reply or with the loss of the connection."""
+    node: Address  # {@core}
+    """The address of the node to send to."""
     data: bytes
-    """Encoded commands."""
-    replies: int
-    """How many replies come."""
-    readonly: bool
-    """Whether the connection must have said ``READONLY``: the node is a replica."""
+    """The encoded commands."""
+    replies: int  # {@core}
+    """The number of replies to expect."""
+    readonly: bool  # {@core}
+    """Whether the connection must have sent `READONLY`, because the node is a replica."""
     blocking: bool = False
-    """Whether it waits for something that others do, as ``BLPOP`` and ``XREAD BLOCK`` may, and so wants a connection of its
-    own."""
+    """Whether the command may block, like ``BLPOP`` or ``XREAD BLOCK``, and so needs a dedicated connection."""
 
     __setstate__ = _set_state
 
 
 @dataclass(frozen=True, slots=True)
-class Refresh:
-    """Ask for a new map, and hand it to `Router.topology`, or `ShardSubscriptions.topology`."""
+class Refresh:  # {@members cluster::RouterOutput::Refresh}
+    """Fetch a new slot map, and pass it to `Router.topology` or `ShardSubscriptions.topology`.
+
+    Query one of the nodes with ``CLUSTER SLOTS``, ``SHARDS`` or ``NODES``. If none replies, call
+    `Router.topology_failed`.
+    """
 
     nodes: Sequence[Address]
-    """Whom to ask for ``CLUSTER SLOTS``, ``SHARDS`` or ``NODES``, best first; if none gives a map, call
-    `Router.topology_failed`. Empty where subscriptions want one: whom to ask is the router's to say."""
+    """The nodes to try, in order of preference. Empty from `ShardSubscriptions`, which leaves the choice to the router."""
 
 
 @dataclass(frozen=True, slots=True)
-class Done:
-    """A request has its reply."""
+class Done:  # {@members cluster::RouterOutput::Done}
+    """A request has completed with a reply."""
 
-    request: int
-    """Which."""
+    request: int  # {@core}
+    """The request ID that was returned when the command was submitted."""
     reply: Value
-    """What the nodes replied, as `quorate.resp.Decoder` gives it. An error of theirs is a `ReplyError`."""
+    """The reply, as decoded by `quorate.resp.Decoder`. An error reply is a `ReplyError`."""
 
 
 @dataclass(frozen=True, slots=True)
 class Failed:
-    """A request has no reply, and gets none."""
+    """A request failed without a reply."""
 
     request: int
-    """Which."""
+    """The request ID that was returned when the command was submitted."""
     error: RouteError
-    """Why: to be raised where the request was made."""
+    """The exception to raise in the caller."""
 
 
 @dataclass(frozen=True, slots=True)
-class Changed:
-    """The map changed."""
+class Changed:  # {@core cluster::RouterOutput::Changed}
+    """The slot map changed in these ways."""
 
     changes: Sequence[Change]
-    """How."""
+    """The differences from the previous slot map."""
 
 
 @dataclass(frozen=True, slots=True)
-class Reconnect:
-    """The connections to a node lead to a server that is another by now: behind a name or a proxy, only a new one reaches the
-    new server. What is sent there from now on goes over new ones. The old ones are closed once all that is under way on them is
-    answered."""
+class Reconnect:  # {@core cluster::RouterOutput::Reconnect}
+    """A node's address now refers to a different server, as can happen with a DNS name or a proxy. Only a new
+    connection reaches that server. Use new connections for later sends to the node, and close the old ones once
+    all their sends are answered.
+    """
 
-    node: Address
-    """Which node."""
+    node: Address  # {@core}
+    """The address of the node."""
 
 
 @dataclass(frozen=True, slots=True)
-class Close:
-    """Nobody waits for a `Send` any more, and its connection is of no use: close it, and call `Router.lost` for all that is
-    under way on it."""
+class Close:  # {@core cluster::RouterOutput::Close}
+    """A send was abandoned, and its connection is no longer usable. Close the connection, and call `Router.lost` for
+    every send in flight on it.
+    """
 
-    id: int
-    """Which."""
+    id: int  # {@core}
+    """The ID of the abandoned send."""
 
 
 RouterOutput: TypeAlias = Send | Refresh | Done | Failed | Changed | Reconnect | Close
-"""Any output of a router, for annotations. Later releases may add to it: ignore outputs that you do not know."""
+"""Any output of a `Router`, for annotations. Later releases may add to it: ignore outputs that you do not know."""
 
 
 def router_again(state: bytes, settings: Mapping[str, Any]) -> Router:
-    """The router that a pickle holds, which gives out replies as the one before."""
+    """Restores a pickled router with its decoding settings. Existing pickles refer to this function by name."""
     from . import _quorate
 
     return _quorate.Router.from_state(state, **settings)
@@ -459,50 +502,51 @@ def router_again(state: bytes, settings: Mapping[str, Any]) -> Router:
 
 
 @dataclass(frozen=True, slots=True)
-class Subscribe:
-    """Send ``SSUBSCRIBE`` with these channels, all of one slot, to a node."""
+class Subscribe:  # {@core cluster::SubscriptionOutput::Subscribe}
+    """Send `SSUBSCRIBE` with these channels, all of one slot, to a node."""
 
-    node: Address
-    """Which node."""
-    channels: Sequence[bytes]
-    """Which channels."""
-
-
-@dataclass(frozen=True, slots=True)
-class Unsubscribe:
-    """Send ``SUNSUBSCRIBE`` with these channels, all of one slot, to a node."""
-
-    node: Address
-    """Which node."""
-    channels: Sequence[bytes]
-    """Which channels."""
+    node: Address  # {@core}
+    """The address of the node to send to."""
+    channels: Sequence[bytes]  # {@core}
+    """The channels to subscribe to."""
 
 
 @dataclass(frozen=True, slots=True)
-class Message:
-    """A message came."""
+class Unsubscribe:  # {@core cluster::SubscriptionOutput::Unsubscribe}
+    """Send `SUNSUBSCRIBE` with these channels, all of one slot, to a node."""
 
-    channel: bytes
-    """On which channel."""
-    payload: bytes
-    """What it says."""
-
-
-@dataclass(frozen=True, slots=True)
-class Interrupted:
-    """From here to the next `Resubscribed`, messages on the channel may be missed: its slot moved, or the connection was
-    lost."""
-
-    channel: bytes
-    """Which channel."""
+    node: Address  # {@core}
+    """The address of the node to send to."""
+    channels: Sequence[bytes]  # {@core}
+    """The channels to unsubscribe from."""
 
 
 @dataclass(frozen=True, slots=True)
-class Resubscribed:
-    """Messages on the channel come again, or for the first time."""
+class Message:  # {@core cluster::SubscriptionOutput::Message}
+    """A message arrived on a subscribed channel."""
 
-    channel: bytes
-    """Which channel."""
+    channel: bytes  # {@core}
+    """The channel name."""
+    payload: bytes  # {@core}
+    """The message payload."""
+
+
+@dataclass(frozen=True, slots=True)
+class Interrupted:  # {@core cluster::SubscriptionOutput::Interrupted}
+    """A subscription was interrupted, because its slot moved or its connection was lost. Messages may be missed
+    until the next `Resubscribed`.
+    """
+
+    channel: bytes  # {@core}
+    """The channel name."""
+
+
+@dataclass(frozen=True, slots=True)
+class Resubscribed:  # {@core cluster::SubscriptionOutput::Resubscribed}
+    """A node confirmed a subscription, for the first time or after an interruption."""
+
+    channel: bytes  # {@core}
+    """The channel name."""
 
 
 SubscriptionOutput: TypeAlias = Subscribe | Unsubscribe | Refresh | Message | Interrupted | Resubscribed
@@ -513,52 +557,54 @@ SubscriptionOutput: TypeAlias = Subscribe | Unsubscribe | Refresh | Message | In
 
 
 @dataclass(frozen=True, slots=True)
-class SlotServing:
-    """What a node knows of the slot that a command is about."""
+class SlotServing:  # {@core cluster::SlotServing}
+    """A node's state for the slot that a command addresses."""
 
-    owner: Literal["nobody", "me", "my_primary", "other"]
-    """Whose it is."""
+    owner: Literal["nobody", "me", "my_primary", "other"]  # {@core}
+    """The owner of the slot."""
     address: Address | tuple[str, int] | None = None
-    """Where the owner is, if it is ``my_primary`` or ``other``."""
-    migrating_to: Address | tuple[str, int] | None = field(default=None, kw_only=True)
-    """Where the slot is going, if the node gives it away. Default: nowhere."""
-    importing: bool = field(default=False, kw_only=True)
-    """Whether the node is taking it over. Default false."""
+    """The owner's address, if `owner` is ``my_primary`` or ``other``."""
+    migrating_to: Address | tuple[str, int] | None = field(default=None, kw_only=True)  # {@core}
+    """The migration's target, if the node is migrating the slot. Also set on a replica that knows of its primary's
+    migration, as replicas do since Valkey 8.
+    """
+    importing: bool = field(default=False, kw_only=True)  # {@core}
+    """Whether the node is importing the slot."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Asked:
-    """What a node is asked, and how it stands."""
+class Asked:  # {@core cluster::Asked}
+    """The properties of a command, its connection and the node that determine whether the node serves the command."""
 
-    keys: int
-    """How many keys the command has, or all commands of a transaction."""
-    distinct_keys: int | None = None
-    """How many of them differ from each other. Default: all."""
-    missing_keys: int = 0
-    """How many of them the node does not hold. Of channels it is of no account: they are not held at all. Default 0."""
-    several_slots: bool = False
-    """Whether they belong to several slots."""
-    write: bool = False
-    """Whether it writes."""
-    pubsub_shard: bool = False
-    """Whether it is about sharded pub/sub."""
-    migrate: bool = False
-    """Whether it is ``MIGRATE``, which is about keys that are on their way."""
-    asking: bool = False
-    """Whether ``ASKING`` came right before it, or it counts as if."""
-    readonly: bool = False
-    """Whether the connection said ``READONLY``."""
-    cluster_down: bool = False
-    """Whether the node takes the cluster to be down."""
-    allow_reads_when_down: bool = False
-    """``cluster-allow-reads-when-down``. Default false, as the server's is no."""
-    allow_pubsub_when_down: bool = True
-    """``cluster-allow-pubsubshard-when-down``. Default true, as the server's is yes."""
+    keys: int  # {@core}
+    """The number of keys in the command, or in all commands of a transaction."""
+    distinct_keys: int | None = None  # {@core} Default: `keys`.
+    """The number of distinct keys. Default: `keys`."""
+    missing_keys: int = 0  # {@core}
+    """The number of keys that the node does not hold. Ignored for sharded pub/sub, because channels are not stored."""
+    several_slots: bool = False  # {@core}
+    """Whether the keys hash to more than one slot."""
+    write: bool = False  # {@core}
+    """Whether the command writes."""
+    pubsub_shard: bool = False  # {@core}
+    """Whether the command is a sharded pub/sub command."""
+    migrate: bool = False  # {@core}
+    """Whether the command is `MIGRATE`, which is allowed on an open slot."""
+    asking: bool = False  # {@core}
+    """Whether `ASKING` directly preceded the command, or the command implies it."""
+    readonly: bool = False  # {@core}
+    """Whether the connection has sent `READONLY`."""
+    cluster_down: bool = False  # {@core}
+    """Whether the node considers the cluster down."""
+    allow_reads_when_down: bool = False  # {@core}
+    """The setting `cluster-allow-reads-when-down`. The server's default is no."""
+    allow_pubsub_when_down: bool = True  # {@core}
+    """The setting `cluster-allow-pubsubshard-when-down`. The server's default is yes."""
 
 
 @dataclass(frozen=True, slots=True)
-class Decision:
-    """What a node does with a command. ``str(decision)`` is what it answers: the error as the server writes it, or ``OK``."""
+class Decision:  # {@members cluster::Decision}
+    """A node's decision to serve, redirect or reject a command. ``str(decision)`` is the server's error reply, or ``OK``."""
 
     kind: Literal[
         "serve",
@@ -570,13 +616,13 @@ class Decision:
         "cluster_down",
         "cluster_down_read_only",
     ]
-    """Which."""
+    """The decision: ``serve``, or the kind of error to reply with."""
     slot: int | None
-    """Which slot, of ``moved`` and ``ask``."""
+    """The hash slot, for ``moved`` and ``ask``."""
     address: Address | None
-    """Where to, of ``moved`` and ``ask``."""
+    """The node to redirect to, for ``moved`` and ``ask``."""
     text: str = field(repr=False)
-    """What it answers."""
+    """The error reply as the server writes it, or ``OK``."""
 
     def __str__(self) -> str:
         return self.text

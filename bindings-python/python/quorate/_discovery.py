@@ -1,4 +1,4 @@
-"""What goes into a discovery and comes out of it, as plain Python classes."""
+"""The settings and outputs of `quorate.sentinel.discovery`."""
 
 from __future__ import annotations
 
@@ -14,70 +14,84 @@ from ._sentinel import Address, Close, Send, Trace
 __all__ = ["Close", "Send", "Trace"]
 
 
-class ReadPreference(enum.StrEnum):
-    """What a request wants to reach."""
+class ReadPreference(enum.StrEnum):  # {@core sentinel::discovery::ReadPreference}
+    """The kind of server that a request asks for."""
 
-    PRIMARY = "primary"
-    """The primary."""
-    REPLICA = "replica"
-    """A replica, and nothing else."""
-    REPLICA_OR_PRIMARY = "replica_or_primary"
-    """A replica, or the primary where no replica is fit."""
-    ANY = "any"
-    """Any server, by weight."""
+    PRIMARY = "primary"  # {@core}
+    """Only the primary."""
+    REPLICA = "replica"  # {@core}
+    """Only a replica."""
+    REPLICA_OR_PRIMARY = "replica_or_primary"  # {@core}
+    """A replica, or the primary if no replica is available."""
+    ANY = "any"  # {@core}
+    """The primary or a replica, chosen by weight."""
 
 
-class Stale(enum.StrEnum):
-    """What to do with replicas that have lost their primary, whose data grows old."""
+class Stale(enum.StrEnum):  # {@core sentinel::discovery::Stale}
+    """The policy for reading from replicas that have lost their link to the primary, and so may have stale data."""
 
-    LAST_RESORT = "last_resort"
-    """They are read from if there is no other: during a failover there is none."""
-    NEVER = "never"
-    """They are never read from."""
+    LAST_RESORT = "last_resort"  # {@core}
+    """Use a stale replica only if no other replica is available, as happens during a failover."""
+    NEVER = "never"  # {@core}
+    """Never use a stale replica."""
 
 
 @dataclass(frozen=True, slots=True)
-class Config:
-    """Settings of a discovery. `Discovery` checks them, and raises `SettingError`. Times are milliseconds."""
+class Config:  # {@core sentinel::discovery::Config} Its constructor raises `SettingError` if one is invalid.
+    """Settings of a `Discovery`. Its constructor raises `SettingError` if one is invalid."""
 
-    name: str
-    """What the sentinels call the primary."""
-    sentinels: Sequence[Address | tuple[str, int]]
-    """The sentinels that are known from the start, in the order in which they are asked. At least one."""
-    sentinel_timeout_ms: int = field(default=500, kw_only=True)
-    """For a sentinel to be reached and to answer, before the next is asked. Default 500; at least 1."""
-    node_timeout_ms: int = field(default=1_000, kw_only=True)
-    """For a server to be reached and to say what it is. Default 1,000; at least 1."""
+    name: str  # {@core}
+    """The master name under which the sentinels monitor the primary."""
+    sentinels: Sequence[Address | tuple[str, int]]  # {@core}
+    """The addresses of the initial sentinels, in query order. At least one."""
+    sentinel_timeout_ms: int = field(default=500, kw_only=True)  # {@core}
+    """The time to connect to a sentinel and get its replies before trying the next one. Default 500 ms; at least 1."""
+    node_timeout_ms: int = field(default=1_000, kw_only=True)  # {@core}
+    """The time to connect to a server and verify its role. Default 1,000 ms; at least 1."""
     give_up_after_ms: int | None = field(default=10_000, kw_only=True)
-    """How long a request is tried before it fails. Default 10,000; 0 is one round of all sentinels, `None` never gives up."""
-    backoff_ms: int = field(default=100, kw_only=True)
-    """Between a failed round and the next. It doubles with each that fails, and up to a quarter is added by chance.
-    Default 100; at least 1."""
-    max_backoff_ms: int = field(default=2_000, kw_only=True)
-    """The most that it doubles to. Default 2,000."""
+    """The time for which a request is retried before it fails. Default 10,000 ms. With 0, each sentinel is tried once.
+    With `None`, a request is retried forever.
+    """
+    backoff_ms: int = field(default=100, kw_only=True)  # {@core}
+    """The delay after a failed round of sentinel queries. It doubles with each failed round, up to `max_backoff_ms`,
+    plus up to 25% jitter. Default 100 ms; at least 1.
+    """
+    max_backoff_ms: int = field(default=2_000, kw_only=True)  # {@core}
+    """The maximum delay between failed rounds, before jitter. It is also the delay before a lost subscription is
+    reopened. Default 2,000 ms.
+    """
     check_every_ms: int | None = field(default=10_000, kw_only=True)
-    """How often it is asked whether the primary still is one while connections to it are open: one that does not break tells
-    nothing. Default 10,000; `None` is never."""
-    listeners: int = field(default=1, kw_only=True)
-    """To how many sentinels a subscription is kept, so that a change is known at once. Default 1. Nothing relies on it."""
-    min_other_sentinels: int = field(default=0, kw_only=True)
-    """How many other sentinels a sentinel must reach to be believed. Default 0. Those that it calls down do not count."""
-    learn_sentinels: bool = field(default=True, kw_only=True)
-    """Whether sentinels that others name are asked too, after those known from the start. Default true."""
-    max_sentinels: int = field(default=64, kw_only=True)
-    """The most sentinels that are known at once. Default 64."""
-    max_requests: int = field(default=1_024, kw_only=True)
-    """The most requests at once. Default 1,024."""
-    stale: Stale = field(default=Stale.LAST_RESORT, kw_only=True)
-    """What to do with replicas that have lost their primary. Default `Stale.LAST_RESORT`."""
+    """The interval between checks that the primary has not changed, while connections to it are open. A working
+    connection does not prove that. Default 10,000 ms; `None` disables the checks.
+    """
+    listeners: int = field(default=1, kw_only=True)  # {@core}
+    """The number of sentinels to subscribe to, in order to detect a failover immediately. Default 1; 0 disables
+    subscriptions. Correctness does not depend on them.
+    """
+    min_other_sentinels: int = field(default=0, kw_only=True)  # {@core}
+    """The number of other sentinels that a sentinel must be able to reach for its answer to be trusted. Those that
+    it reports as down do not count. Default 0.
+    """
+    learn_sentinels: bool = field(default=True, kw_only=True)  # {@core}
+    """Whether to also query sentinels that other sentinels report, after the initial ones. Those reported as down
+    are not added. Default true.
+    """
+    max_sentinels: int = field(default=64, kw_only=True)  # {@core}
+    """The maximum number of known sentinels. Default 64."""
+    max_requests: int = field(default=1_024, kw_only=True)  # {@core}
+    """The maximum number of pending requests. Default 1,024."""
+    stale: Stale = field(default=Stale.LAST_RESORT, kw_only=True)  # {@core}
+    """The policy for replicas that have lost their link to the primary. Default `Stale.LAST_RESORT`."""
     nat: Mapping[tuple[str, int], tuple[str, int]] = field(default_factory=dict, kw_only=True, hash=False)
-    """Where a server or sentinel is really to be reached, by what it is announced as. Default: there."""
-    weights: Mapping[tuple[str, int], int] = field(default_factory=dict, kw_only=True, hash=False)
-    """How often a server is chosen in proportion to others, by what it is announced as. Default 1 for each; 0 is never."""
-    seed: int = field(default=0, kw_only=True)
-    """For the part of waiting that is left to chance, so that clients do not come back all at once."""
-    trace: bool = field(default=False, kw_only=True)
-    """Put out `Trace` events. Default false."""
+    """The NAT mapping: from the announced address of a server or sentinel to the address to connect to instead."""
+    weights: Mapping[tuple[str, int], int] = field(default_factory=dict, kw_only=True, hash=False)  # {@core}
+    """The relative load-balancing weights of servers, by announced address. Default 1 for each; 0 excludes a server
+    from load balancing.
+    """
+    seed: int = field(default=0, kw_only=True)  # {@core}
+    """The random seed for backoff jitter, which keeps clients from retrying all at once."""
+    trace: bool = field(default=False, kw_only=True)  # {@core}
+    """Whether to emit trace outputs that explain each decision. Default false."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "sentinels", tuple(Address(*address) for address in self.sentinels))
@@ -85,83 +99,87 @@ class Config:
 
 
 class HandedOut(NamedTuple):
-    """A connection that was handed out."""
+    """A connection that `Resolved` has passed to the caller."""
 
     link: int
-    """What it is called."""
+    """The connection ID."""
     address: Address
-    """Where the server is, as it is announced."""
+    """The server's address as announced by the sentinel, before NAT mapping."""
     role: Literal["primary", "replica"]
-    """What it is."""
+    """The server's confirmed role."""
 
 
 @dataclass(frozen=True, slots=True)
-class Connect:
-    """Open a connection, then say `Discovery.connected`, or `Discovery.disconnected` if it did not come about."""
+class Connect:  # {@members sentinel::discovery::Output::Connect}
+    """A request to open a connection. Report the result with `Discovery.connected` or `Discovery.disconnected`."""
 
-    link: int
-    """What it is called. No other will be called so."""
+    link: int  # {@core}
+    """The ID of the new connection."""
     address: Address
-    """Where to. `Config.nat` is applied."""
+    """The address to connect to, with `Config.nat` already applied."""
     purpose: Literal["ask", "listen", "node"]
-    """What for: questions to a sentinel, a subscription there, or a server. The last is to be set up as any connection of the
-    caller's (``AUTH``, ``HELLO``, ``SELECT``) before it is said to stand."""
+    """The purpose of the connection. ``ask``: queries to a sentinel. ``listen``: a subscription on a sentinel.
+    ``node``: a data server; complete the usual handshake (``AUTH``, ``HELLO``, ``SELECT``) before reporting it as
+    connected.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class Resolved:
-    """The request is answered: this connection stands, and is the caller's.
+class Resolved:  # {@members sentinel::discovery::Output::Resolved}
+    """The successful result of a request: an established connection that the caller now owns.
 
-    Say `Discovery.disconnected` when it ends, `Discovery.refused` when a command is answered with an error, and close it at
+    Call `Discovery.disconnected` when it ends, and `Discovery.refused` when a command gets an error reply. Close it on
     `Invalidate`.
     """
 
-    request: int
-    """Which request."""
-    link: int
-    """The connection."""
-    address: Address
-    """Where the server is, as it is announced."""
-    role: Literal["primary", "replica"]
-    """What it is."""
+    request: int  # {@core}
+    """The ID of the request."""
+    link: int  # {@core}
+    """The ID of the established connection."""
+    address: Address  # {@core}
+    """The server's address as announced by the sentinel, before NAT mapping."""
+    role: Literal["primary", "replica"]  # {@core}
+    """The server's confirmed role."""
 
 
 @dataclass(frozen=True, slots=True)
-class Failed:
-    """The request failed."""
+class Failed:  # {@core sentinel::discovery::Output::Failed}
+    """The failure of a request."""
 
-    request: int
-    """Which request."""
+    request: int  # {@core}
+    """The ID of the request."""
     error: DiscoveryFailed
-    """Why: to be raised where the request was made."""
+    """The exception to raise in the caller."""
 
 
 @dataclass(frozen=True, slots=True)
-class Invalidate:
-    """Close this connection, which was handed out: the server is not what it was. A new request takes its place."""
+class Invalidate:  # {@core sentinel::discovery::Output::Invalidate}
+    """A request to close a connection that was handed to the caller, because the server no longer serves its role.
+    Do not report it as disconnected afterwards. Make a new request to replace it.
+    """
 
-    link: int
-    """Which."""
-    reason: Literal["primary_moved", "promoted", "refused"]
-    """Why."""
+    link: int  # {@core}
+    """The ID of the connection to close."""
+    reason: Literal["primary_moved", "promoted", "refused"]  # {@core}
+    """The reason why the connection is no longer usable."""
 
 
 @dataclass(frozen=True, slots=True)
-class PrimaryChanged:
-    """Another server is known to be the primary, for it said so."""
+class PrimaryChanged:  # {@core sentinel::discovery::Output::PrimaryChanged}
+    """A notification that a different server has confirmed that it is the primary."""
 
     old: Address | None
-    """Which it was, if one was known."""
+    """The address of the previous primary, if one was known."""
     new: Address
-    """Which it is."""
+    """The address of the new primary."""
 
 
 Output: TypeAlias = Connect | Close | Send | Resolved | Failed | Invalidate | PrimaryChanged | Trace
-"""Any output of a discovery, for annotations."""
+"""Any output of a `Discovery`, for annotations."""
 
 
 def failed(message: str, code: str, details: Mapping[str, Any]) -> DiscoveryFailed:
-    """The exception of that code."""
+    """Returns the exception for an error code. The extension module looks this function up by name."""
     name = "".join(word.capitalize() for word in code.split("_"))
     class_: type[DiscoveryFailed] = getattr(_errors, name, DiscoveryFailed)
     return class_(message, code, details)

@@ -10,16 +10,16 @@ if TYPE_CHECKING:
 
 
 class Error(Exception):
-    """Base of every exception that this package defines."""
+    """The base class of every exception that this package defines."""
 
     @property
     def code(self) -> str:
-        """A stable name for what went wrong, in snake case. It is the same in every language that Quorate binds."""
+        """A stable error code in snake case. It is the same in every language binding."""
         return "error"
 
 
 class _CodedError(Error):
-    """An error whose code is given where it is raised."""
+    """An error whose code is passed to its constructor."""
 
     def __init__(self, message: str, code: str) -> None:
         super().__init__(message)
@@ -27,7 +27,7 @@ class _CodedError(Error):
 
     @property
     def code(self) -> str:
-        """A stable name for what went wrong, in snake case."""
+        """A stable error code in snake case."""
         return self._code
 
     def __reduce__(self) -> tuple[Any, ...]:
@@ -35,42 +35,44 @@ class _CodedError(Error):
 
 
 class ProtocolError(_CodedError, ValueError):
-    """The bytes are not RESP, or go past one of the decoder's `Limits`.
+    """The bytes are not valid RESP, or exceed one of the decoder's `Limits`.
 
-    A decoder that met one raises it again at every call until it is reset, because what follows a malformed byte cannot be
-    told apart from it. The codes are those of the core: ``unknown_type``, ``invalid_length``, ``invalid_integer``,
-    ``invalid_double``, ``invalid_boolean``, ``invalid_null``, ``invalid_big_number``, ``invalid_verbatim``, ``invalid_chunk``,
-    ``missing_terminator``, ``line_break_in_line``, ``unexpected_end``, ``odd_map``, ``dangling_attribute``, ``nested_push``,
-    ``depth_limit``, ``bulk_limit``, ``line_limit``, ``elements_limit``, ``reply_limit``.
+    The decoder raises it again on every call until it is reset, because it cannot find the next reply after a malformed
+    byte.
+
+    Codes: ``unknown_type``, ``invalid_length``, ``invalid_integer``, ``invalid_double``, ``invalid_boolean``,
+    ``invalid_null``, ``invalid_big_number``, ``invalid_verbatim``, ``invalid_chunk``, ``missing_terminator``,
+    ``line_break_in_line``, ``unexpected_end``, ``odd_map``, ``dangling_attribute``, ``nested_push``, ``depth_limit``,
+    ``bulk_limit``, ``line_limit``, ``elements_limit``, ``reply_limit``.
     """
 
     def __init__(self, message: str, code: str, offset: int, expected: str, found: str) -> None:
         super().__init__(message, code)
         self.offset = offset
-        """Where it is: how many bytes were fed before the offending one, since the decoder was made or reset."""
+        """The stream offset of the offending byte, counted since the decoder was created or reset."""
         self.expected = expected
-        """What could have stood there."""
+        """A description of the data expected at that offset."""
         self.found = found
-        """What stood there."""
+        """A description of the data found at that offset."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.offset, self.expected, self.found)
 
 
 class RequestError(_CodedError, ValueError):
-    """A client's bytes are not a request. The message is what a Redis server would answer before it closes the connection."""
+    """A client's bytes are not a valid request. The message is the reply that Redis sends before it closes the connection."""
 
     def __init__(self, message: str, code: str, offset: int) -> None:
         super().__init__(message, code)
         self.offset = offset
-        """Where it is: how many bytes were fed before the offending one, since the decoder was made or reset."""
+        """The stream offset of the offending byte, counted since the decoder was created or reset."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.offset)
 
 
 class EncodeError(_CodedError, ValueError):
-    """A call of an `Encoder` that would have written something malformed. It wrote nothing.
+    """An `Encoder` call would have produced malformed RESP. Nothing was written.
 
     Codes: ``line_break``, ``invalid_big_number``, ``nested_push``, ``unexpected_end``, ``odd_map``, ``dangling_attribute``,
     ``not_in_resp2``, ``chunk_expected``, ``empty_chunk``, ``incomplete``, ``too_many_elements``, ``circular_reference``.
@@ -78,27 +80,25 @@ class EncodeError(_CodedError, ValueError):
 
 
 class CommitError(_CodedError, ValueError):
-    """More bytes were committed than were reserved (code ``commit_too_long``). Nothing was taken in."""
+    """More bytes were committed than were reserved (code ``commit_too_long``). None were added to the decoder."""
 
 
 class PrefixError(_CodedError, TypeError):
-    """A `Prefix` was given another number of arguments than it was made for (code ``wrong_argument_count``)."""
+    """A `Prefix` got the wrong number of arguments (code ``wrong_argument_count``)."""
 
 
 class UnbalancedQuotes(_CodedError, ValueError):
-    """A quoted argument of an inline command is not closed, or something follows its closing quote
-    (code ``unbalanced_quotes``).
-    """
+    """An inline command has an unclosed quote, or text directly after a closing quote (code ``unbalanced_quotes``)."""
 
 
 class UnknownSlot(_CodedError, ValueError):
-    """A number is not a slot: slots are 0 to 16,383 (code ``unknown_slot``)."""
+    """A slot number is outside the range 0 to 16,383 (code ``unknown_slot``)."""
 
 
 class ReplyError(Error):
-    """An error that the server sent as a reply, or inside one. Decoders return it and never raise it.
+    """An error reply from the server, at top level or nested in a reply. Decoders return it and never raise it.
 
-    ``str(error)`` is the server's whole message. Two are equal when their messages are.
+    ``str(error)`` is the server's whole message. Two errors are equal if their messages are.
 
     >>> from quorate.resp import ReplyError
     >>> error = ReplyError("MOVED 866 127.0.0.1:7001")
@@ -119,7 +119,7 @@ class ReplyError(Error):
 
     @property
     def message(self) -> str:
-        """The whole message. Bytes that are not UTF-8 stand as ``\\xHH``."""
+        """The whole message. Bytes that are invalid UTF-8 appear as ``\\xHH``."""
         return self.raw.decode("utf-8", "backslashreplace")
 
     @property
@@ -142,7 +142,7 @@ class ReplyError(Error):
 
 
 class RaftError(_CodedError):
-    """Base of every error of a Raft node. The node is as it was before the call, but for `Corrupt`."""
+    """The base class of all errors of a Raft node. The failed call leaves the node unchanged, except for `Corrupt`."""
 
     _fields: ClassVar[tuple[str, ...]] = ()
 
@@ -160,26 +160,27 @@ class ConfigError(RaftError, ValueError):
 
 
 class StoredError(RaftError, ValueError):
-    """What was stored does not fit together (code ``invalid_stored``)."""
+    """The stored state is inconsistent (code ``invalid_stored``)."""
 
 
 class ProposalDropped(RaftError):
-    """A proposal was refused (code ``proposal_dropped``). It may be made again, perhaps elsewhere."""
+    """A proposal was dropped (code ``proposal_dropped``). It may be retried, possibly on another node."""
 
     _fields = ("reason", "node_id")
     reason: str
-    """Why: ``no_leader``, ``not_forwarded``, ``removed``, ``transferring``, ``uncommitted_limit`` or ``empty``.
-    For a membership change also ``conf_change_pending``, ``joint`` or ``not_joint``."""
+    """The reason: ``no_leader``, ``not_forwarded``, ``removed``, ``transferring``, ``uncommitted_limit`` or ``empty``.
+    For a membership change, also ``conf_change_pending``, ``joint`` or ``not_joint``.
+    """
     node_id: int
-    """Who leads (``not_forwarded``) or is to lead (``transferring``); 0 otherwise."""
+    """The ID of the leader (``not_forwarded``) or of the transfer's target (``transferring``); otherwise 0."""
 
 
 class ReadDropped(RaftError):
-    """A read was refused, for nobody leads (code ``read_dropped``). Ask again later."""
+    """A read was dropped because no leader is known (code ``read_dropped``). Retry it later."""
 
 
 class LocalMessage(RaftError, ValueError):
-    """A message of a kind that no member sends came in as one (code ``local_message``)."""
+    """A message of a local-only kind was passed in as a message from a peer (code ``local_message``)."""
 
     _fields = ("kind",)
     kind: str
@@ -187,15 +188,15 @@ class LocalMessage(RaftError, ValueError):
 
 
 class UnknownPeer(RaftError):
-    """An answer came from somebody who is no member (code ``unknown_peer``)."""
+    """A response came from a node that is not a member (code ``unknown_peer``)."""
 
     _fields = ("node_id",)
     node_id: int
-    """Who it is from."""
+    """The sender's node ID."""
 
 
 class InvalidMessage(RaftError, ValueError):
-    """A message lacks what its kind must have (code ``invalid_message``)."""
+    """A message is malformed, or does not fit this node's log or group (code ``invalid_message``)."""
 
     _fields = ("kind",)
     kind: str
@@ -203,94 +204,96 @@ class InvalidMessage(RaftError, ValueError):
 
 
 class MembershipError(RaftError):
-    """A change of membership cannot be applied. The membership is as it was.
+    """A membership change cannot be applied. The membership is unchanged.
 
     Codes: ``already_joint``, ``no_voters``, ``not_joint``, ``simple_in_joint``, ``too_many_changed``, ``removed_all_voters``.
     """
 
 
 class UnknownTicket(RaftError, ValueError):
-    """A ticket was never given out, or was answered already (code ``unknown_ticket``)."""
+    """A write ticket was never issued, or was already reported as persisted (code ``unknown_ticket``)."""
 
     _fields = ("ticket",)
     ticket: int
-    """The ticket."""
+    """The unknown ticket."""
 
 
 class NotApplying(RaftError, ValueError):
-    """An index was not handed out to be applied, or its turn is over (code ``not_applying``)."""
+    """The index reported as applied was not yet emitted for applying, or is below the applied index (code ``not_applying``)."""
 
     _fields = ("index", "first", "last")
     index: int
-    """What was said to be applied."""
+    """The index that was reported as applied."""
     first: int
-    """The least that can be."""
+    """The lowest valid index."""
     last: int
-    """The most that can be."""
+    """The highest valid index."""
 
 
 class ConfChangeSkipped(RaftError, ValueError):
-    """A membership change did not go to `apply_conf_change` before `applied` or `advance` (code ``conf_change_skipped``)."""
+    """A membership change was not passed to `apply_conf_change` before `applied` or `advance` (code
+    ``conf_change_skipped``).
+    """
 
     _fields = ("index",)
     index: int
-    """The entry that holds it."""
+    """The index of the entry with the membership change."""
 
 
 class NotCompactable(RaftError, ValueError):
-    """An index cannot be compacted: it is not applied, not durable, or compacted already (code ``not_compactable``)."""
+    """An index cannot be compacted: it is not applied, not durable, or already compacted (code ``not_compactable``)."""
 
     _fields = ("index",)
     index: int
-    """The index."""
+    """The index that cannot be compacted."""
 
 
 class UselessSnapshot(RaftError, ValueError):
-    """A snapshot is too old, is not applied yet, or has the wrong term or members (code ``useless_snapshot``)."""
+    """A snapshot is outdated, is not applied yet, or has the wrong term or membership (code ``useless_snapshot``)."""
 
     _fields = ("index",)
     index: int
-    """The last entry that it covers."""
+    """The index of the last entry that the snapshot covers."""
 
 
 class Corrupt(RaftError):
-    """Something came in that contradicts what is committed: a disk was lost, two nodes have one name, or a peer is broken.
+    """An input contradicts the committed log: a disk was lost, two nodes share an ID, or a peer is faulty.
 
-    The node takes no further input: every call that would change it raises this (code ``corrupt``). It must be rebuilt under
-    another name.
+    The node is fenced: every call that would change it raises this error (code ``corrupt``). It must be rebuilt under a
+    new node ID.
     """
 
     _fields = ("index", "committed", "last")
     index: int
-    """What cannot be."""
+    """The conflicting log index."""
     committed: int
-    """How far the log is committed."""
+    """The node's commit index."""
     last: int
-    """Where it ends."""
+    """The index of the node's last entry."""
 
 
 class WireError(RaftError, ValueError):
-    """Bytes are not the protocol buffer that they should be (code ``invalid_wire``)."""
+    """The bytes are not a valid protocol buffer of the expected type (code ``invalid_wire``)."""
 
     _fields = ("offset", "expected")
     offset: int
-    """Where, counted from the start of the message or of the part of it that is wrong."""
+    """The byte offset of the error, from the start of the message or of its malformed part."""
     expected: str
-    """What should stand there."""
+    """A description of the data expected at that offset."""
 
 
 class StateError(RaftError, ValueError):
-    """Bytes are not the state of such a node, or of a later release (code ``invalid_state``)."""
+    """The bytes are not a valid saved state of this type of node, or are from a later release (code ``invalid_state``)."""
 
     _fields = ("offset", "expected")
     offset: int
-    """Where: the byte, from 0 on."""
+    """The byte offset of the error, starting at 0."""
     expected: str
-    """What should stand there."""
+    """A description of the data expected at that offset."""
 
 
 class SimError(_CodedError):
-    """Something that a simulated world was asked for and cannot be. The world is as it was.
+    """A simulated world rejected a setting, action, question or script. The world is unchanged.
 
     Codes: ``unknown_setting``, ``invalid_value``, ``invalid_config``, ``unknown_rule``, ``broken_rules_absent``,
     ``unknown_node``, ``unknown_client``, ``node_down``, ``node_up``, ``client_busy``, ``no_such_message``, ``refused``,
@@ -300,136 +303,134 @@ class SimError(_CodedError):
     def __init__(self, message: str, code: str, line: int = 0) -> None:
         super().__init__(message, code)
         self.line = line
-        """The line of the script that it is about, from 1 on; 0 if it is about none."""
+        """The line number in the script, starting at 1; 0 if the error concerns no line."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.line)
 
 
 class SentinelError(_CodedError):
-    """Something that a sentinel or a discovery was told and cannot be. It is as it was.
+    """A sentinel or a discovery rejected an input, and is unchanged.
 
     Codes: ``unexpected_reply``, ``unknown_ticket``, ``unknown_script``, ``unknown_request``, ``too_many_requests``,
-    ``invalid_state``, and those of the classes made from this one.
+    ``invalid_state``, and those of the subclasses.
     """
 
 
 class SettingError(SentinelError, ValueError):
-    """A setting is outside its range (code ``invalid_config``), or a line of a configuration cannot be read
-    (``invalid_line``).
-    """
+    """A setting is outside its range (code ``invalid_config``), or a configuration line is invalid (``invalid_line``)."""
 
     def __init__(self, message: str, code: str, line: int = 0) -> None:
         super().__init__(message, code)
         self.line = line
-        """Which line of the configuration, from 1 on; 0 if it is about none."""
+        """The line number in the configuration, starting at 1; 0 if the error concerns no line."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.line)
 
 
 class UnknownLink(SentinelError):
-    """A connection was never asked for, or is closed already (code ``unknown_link``).
+    """A connection is unknown or already closed (code ``unknown_link``).
 
-    News of a connection that comes after the order to close it ends here, and does no harm.
+    This also happens when an event arrives for a connection after its `Close` output, and is then safe to ignore.
     """
 
     def __init__(self, message: str, code: str, link: int) -> None:
         super().__init__(message, code)
         self.link = link
-        """What it was called."""
+        """The connection ID."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.link)
 
 
 class DiscoveryFailed(_CodedError):
-    """A request for a server failed: base of what `Failed` tells of."""
+    """A request for a server failed. This is the base class of the errors in a `Failed` output."""
 
     def __init__(self, message: str, code: str, details: Mapping[str, Any]) -> None:
         super().__init__(message, code)
         self.details = details
-        """What goes with it, by name: ``tried``, ``answered``, ``address``."""
+        """The error's details by name, such as ``tried``, ``answered`` or ``address``."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.details)
 
 
 class NoSentinelAnswers(DiscoveryFailed):
-    """No sentinel could be reached, or none answered in time: the network, or all of them, are down
-    (code ``no_sentinel_answers``).
-    """
+    """No sentinel was reachable and replied in time (code ``no_sentinel_answers``). The network or all sentinels are down."""
 
 
 class NoSuchMaster(DiscoveryFailed):
-    """Sentinels answered, and none knows a master of that name (code ``no_such_master``)."""
+    """None of the sentinels that replied monitors a master of that name (code ``no_such_master``)."""
 
 
 class TooFewSentinels(DiscoveryFailed):
-    """The sentinels that know it reach too few others: they are on the smaller side of a split (code ``too_few_sentinels``)."""
+    """The sentinels that monitor the master reach too few others, as in a minority partition (code ``too_few_sentinels``)."""
 
 
 class SentinelRefused(DiscoveryFailed):
-    """A sentinel answered with an error, or with what is no answer (code ``sentinel_refused``)."""
+    """A sentinel sent an error or a malformed reply (code ``sentinel_refused``)."""
 
 
 class NodeUnreachable(DiscoveryFailed):
-    """The server that was named does not answer (code ``node_unreachable``)."""
+    """The server that a sentinel named is unreachable (code ``node_unreachable``)."""
 
 
 class WrongRole(DiscoveryFailed):
-    """The server that was named says that it is something else (code ``wrong_role``): a failover is under way."""
+    """The server that a sentinel named reports a different role, as during a failover (code ``wrong_role``)."""
 
 
 class NoReplica(DiscoveryFailed):
-    """A replica was asked for, and none is fit to read from (code ``no_replica``)."""
+    """A replica was requested, but none is available for reads (code ``no_replica``)."""
 
 
 class TimedOut(DiscoveryFailed, TimeoutError):
-    """The time ran out before anything else was known (code ``timed_out``)."""
+    """The request timed out before a more specific cause was known (code ``timed_out``)."""
 
 
 class ReplicationError(_CodedError):
-    """Something that a replicating server was told and cannot be. It is as it was.
+    """A replication server or ledger rejected an input, and is unchanged.
 
-    Codes: ``invalid_config``, ``invalid_stored``, ``invalid_replication_id``, ``duplicate_replica``, ``unknown_replica``,
-    ``too_many_replicas``, ``not_replication``, ``no_snapshot_wanted``, ``not_sending``, ``not_loading``, ``wait_on_replica``,
-    ``duplicate_wait``, ``unknown_wait``, ``duplicate_write``, ``invalid_state``, and those of the classes made from this one.
+    Codes: ``invalid_config``, ``invalid_stored``, ``invalid_replication_id``, ``duplicate_replica``,
+    ``unknown_replica``, ``too_many_replicas``, ``not_replication``, ``no_snapshot_wanted``, ``not_sending``,
+    ``not_loading``, ``wait_on_replica``, ``duplicate_wait``, ``unknown_wait``, ``duplicate_write``, ``invalid_state``,
+    and those of the subclasses.
     """
 
 
 class StaleAttempt(ReplicationError):
-    """What is said is about a connection to a primary that was given up meanwhile (code ``stale_attempt``). Pass over it."""
+    """An input concerns an abandoned connection to the primary (code ``stale_attempt``). It is safe to ignore."""
 
 
 class Refused(ReplicationError):
-    """A client's command is not let through. The message is what the server answers.
+    """The server must reject a client's command. The message is the error reply to send.
 
     Codes: ``no_replicas``, ``read_only``, ``master_down``.
     """
 
 
 class ClusterError(_CodedError):
-    """Base of every error about a cluster. Nothing changed.
+    """The base class of all cluster errors. The failed call changed nothing.
 
-    Its own code is ``invalid_state``, of bytes that are not the state of such a machine.
+    It is raised directly with the code ``invalid_state``, for bytes that are not a valid saved state of the expected
+    type.
     """
 
 
 class TopologyError(ClusterError, ValueError):
-    """An answer about the cluster's shape cannot be read. Nothing of it is used.
+    """A ``CLUSTER SLOTS``, ``SHARDS`` or ``NODES`` reply cannot be parsed. No part of it is used.
 
-    Codes: ``refused`` (the server said an error, for example because it is no cluster), ``unexpected_answer``,
+    Codes: ``refused`` (an error reply, for example from a server without cluster mode), ``unexpected_answer``,
     ``slot_claimed_twice``, ``too_many_nodes``.
     """
 
 
 class NoPlurality(ClusterError):
-    """No view of a cluster came often enough. Codes: ``no_views``, ``views_tied``, ``views_too_rare``."""
+    """No view of the cluster is shared by enough nodes. Codes: ``no_views``, ``views_tied``, ``views_too_rare``."""
 
 
 class PlanningError(ClusterError, ValueError):
-    """There is no plan for a cluster.
+    """A plan for a cluster cannot be made or completed.
 
     Codes: ``too_few_primaries``, ``node_twice``, ``no_such_primary``, ``to_itself``, ``slot_unassigned``, ``no_slots``,
     ``invalid_weight``, ``migration_failed``, ``primary_unreachable``, ``slot_open``, ``not_owner``, ``invalid_nodes``.
@@ -437,15 +438,15 @@ class PlanningError(ClusterError, ValueError):
 
 
 class NodeError(ClusterError, ValueError):
-    """Something that a node of a cluster was told and cannot be. It is as it was.
+    """A cluster node rejected an input, and is unchanged.
 
-    Codes: ``invalid_config``, ``invalid_line``, ``unknown_link`` (late news of a connection that was closed: it does no harm),
-    ``unknown_ticket``.
+    Codes: ``invalid_config``, ``invalid_line``, ``unknown_link`` (a late event for a closed connection, which is safe
+    to ignore), ``unknown_ticket``.
     """
 
 
 class BusError(ClusterError, ValueError):
-    """Bytes are no message of the cluster bus.
+    """The bytes are not a valid cluster bus message.
 
     Codes: ``bad_signature``, ``bad_length``, ``message_too_long``, ``truncated``, ``unsupported_version``, ``unknown_kind``,
     ``length_mismatch``, ``bad_extension``.
@@ -454,57 +455,56 @@ class BusError(ClusterError, ValueError):
     def __init__(self, message: str, code: str, is_fatal: bool) -> None:
         super().__init__(message, code)
         self.is_fatal = is_fatal
-        """Whether nothing that follows on the connection can be read either, so that it has to be closed."""
+        """Whether the rest of the stream cannot be decoded either, so that the connection must be closed."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.is_fatal)
 
 
 class ClientError(_CodedError):
-    """A command has no reply, or is not taken.
+    """A command was rejected, or failed without a reply.
 
-    Codes: ``unreachable``, ``refused`` (the server does not take who connects), ``timed_out``, ``unknown_outcome`` (the
-    connection was lost behind a write), ``protocol_error``, ``changes_connection`` (its message names what is right instead),
-    ``full``, ``session_lost``, ``unknown_session``, ``invalid_url``, ``unknown_link``, ``unknown_request``,
-    ``invalid_argument``, ``closed``. Sentinels add ``no_such_master``, ``no_sentinel_answers`` and their like, a cluster those
-    of `quorate.cluster.RouteError`.
+    Codes: ``unreachable``, ``refused`` (the server rejected the handshake), ``timed_out``, ``unknown_outcome`` (the
+    connection was lost after sending a write), ``protocol_error``, ``changes_connection`` (the message names an
+    alternative), ``full``, ``session_lost``, ``unknown_session``, ``invalid_url``, ``unknown_link``,
+    ``unknown_request``, ``invalid_argument``, ``closed``. With Sentinel, also those of discovery, such as
+    ``no_such_master`` and ``no_sentinel_answers``; with a cluster, those of `quorate.cluster.RouteError`.
     """
 
     def __init__(self, message: str, code: str, may_be_done: bool = False) -> None:
         super().__init__(message, code)
         self.may_be_done = may_be_done
-        """Whether the command may have been carried out all the same. If not, it can be given again without harm."""
+        """Whether the command may have run despite the error. If not, it is safe to retry."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.may_be_done)
 
 
 class RouteError(ClusterError):
-    """A command has no reply: base of what `Failed` tells of.
+    """A command could not be routed, or got no reply. This is the base class of the errors in a `Failed` output.
 
-    Codes: ``no_seeds``, ``too_many_redirects``, ``unknown_send``, ``unknown_slot``, ``unknown_request``, ``changes_connection``
-    (its message names what is right instead), ``timed_out``, ``unexpected_reply`` for text that cannot be decoded, and those of
-    the classes made from this one.
+    Codes: ``no_seeds``, ``too_many_redirects``, ``unknown_send``, ``unknown_slot``, ``unknown_request``,
+    ``changes_connection`` (the message names an alternative), ``timed_out``, ``unexpected_reply`` (text that cannot be
+    decoded), and those of the subclasses.
     """
 
 
 class TooManyRetries(RouteError):
-    """A command was tried too often (code ``too_many_retries``)."""
+    """A command exceeded the retry limit (code ``too_many_retries``)."""
 
     def __init__(self, message: str, code: str, tries: int, last: ReplyError | None) -> None:
         super().__init__(message, code)
         self.tries = tries
-        """How often."""
+        """The number of attempts."""
         self.last = last
-        """What was answered last; `None` if nobody answered."""
+        """The last error reply, or `None` if no node replied."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.tries, self.last)
 
 
 class UnknownOutcome(RouteError):
-    """The connection was lost behind a write, or nobody answered it in time: it may have been done, and may not (code
-    ``unknown_outcome``)."""
+    """A write may have run: its connection was lost after sending, or its reply timed out (code ``unknown_outcome``)."""
 
 
 class PlanError(RouteError):
@@ -512,14 +512,15 @@ class PlanError(RouteError):
 
 
 class KeysError(PlanError, ValueError):
-    """A command's keys cannot be told. Codes: ``unknown_command``, ``wrong_arity``, ``invalid_arguments``."""
+    """A command's keys cannot be determined. Codes: ``unknown_command``, ``wrong_arity``, ``invalid_arguments``."""
 
 
 class MergeError(RouteError):
-    """The replies to the parts of a command do not make one.
+    """The replies to the parts of a command cannot be merged.
 
-    Codes: ``parts_failed``, ``wrong_reply_count``, ``unexpected_reply``. What the parts that did not fail have done is done:
-    a command that was split is not atomic."""
+    Codes: ``parts_failed``, ``wrong_reply_count``, ``unexpected_reply``. A split command is not atomic: the parts that
+    succeeded have taken effect.
+    """
 
     def __init__(self, message: str, code: str, failed: Sequence[PartFailure] = ()) -> None:
         super().__init__(message, code)
@@ -531,50 +532,53 @@ class MergeError(RouteError):
 
 
 class RevisionError(_CodedError, ValueError):
-    """etcd, or a store in its place, refused a request; or a client of it gave up. Nothing changed. The message is etcd's own.
+    """etcd or a `Store` rejected a request, or a client recipe failed. Nothing changed. The message is etcd's own.
 
-    Codes: ``empty_key``, ``key_not_found``, ``value_provided``, ``lease_provided``, ``too_many_ops``, ``duplicate_key``,
-    ``invalid_sort_option``, ``compacted``, ``future_revision``, ``lease_not_found``, ``lease_exists``, ``lease_ttl_too_large``,
-    of clients also ``session_expired``, ``locked``, ``watch_ended``, ``no_lease``, ``no_session``; of text and bytes that
-    cannot be read ``invalid_message``, ``invalid_snapshot``, ``invalid_state``.
+    Codes: ``empty_key``, ``key_not_found``, ``value_provided``, ``lease_provided``, ``too_many_ops``,
+    ``duplicate_key``, ``invalid_sort_option``, ``compacted``, ``future_revision``, ``lease_not_found``,
+    ``lease_exists``, ``lease_ttl_too_large``.
 
-    What servers alone say: ``no_space``, ``request_too_large``, ``too_many_requests``, ``permission_denied``, ``user_empty``,
-    ``auth_failed``, ``auth_not_enabled``, ``invalid_auth_token``, ``auth_old_revision``, ``not_primary``, ``no_leader``,
-    ``leader_changed``, ``proposal_dropped``, ``server_stopped``, ``timeout``, ``timeout_due_to_leader_fail``,
-    ``timeout_due_to_connection_lost``, ``timeout_wait_applied_index``, ``unhealthy_cluster``, ``corrupt_cluster``,
-    ``not_supported_for_learner``; and ``server`` for what is none of these.
+    From clients: ``session_expired``, ``locked``, ``watch_ended``, ``no_lease``, ``no_session``.
+
+    For malformed input: ``invalid_message``, ``invalid_snapshot``, ``invalid_state``.
+
+    Only from servers: ``no_space``, ``request_too_large``, ``too_many_requests``, ``permission_denied``,
+    ``user_empty``, ``auth_failed``, ``auth_not_enabled``, ``invalid_auth_token``, ``auth_old_revision``,
+    ``not_primary``, ``no_leader``, ``leader_changed``, ``proposal_dropped``, ``server_stopped``, ``timeout``,
+    ``timeout_due_to_leader_fail``, ``timeout_due_to_connection_lost``, ``timeout_wait_applied_index``,
+    ``unhealthy_cluster``, ``corrupt_cluster``, ``not_supported_for_learner``, and ``server`` for any other error.
     """
 
     def __init__(self, message: str, code: str, grpc_code: int | None = None) -> None:
         super().__init__(message, code)
         self.grpc_code = grpc_code
-        """The number that gRPC has for it, if etcd would say it."""
+        """The gRPC status code that etcd uses for the error, or `None` if it has none."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.grpc_code)
 
 
 class IdNotDue(RevisionError):
-    """The next id belongs to a time that has not come (code ``id_not_due``)."""
+    """The next ID's timestamp is still in the future (code ``id_not_due``)."""
 
     def __init__(self, message: str, code: str, wait_ms: int) -> None:
         super().__init__(message, code)
         self.wait_ms = wait_ms
-        """After how many milliseconds to ask again."""
+        """The milliseconds to wait before retrying."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.wait_ms)
 
 
 class StaleToken(RevisionError):
-    """Somebody who held the lock later was here already (code ``stale_token``)."""
+    """A fencing token is lower than one already seen, so the lock has a newer holder (code ``stale_token``)."""
 
     def __init__(self, message: str, code: str, token: int, greatest: int) -> None:
         super().__init__(message, code)
         self.token = token
-        """The token that came."""
+        """The rejected token."""
         self.greatest = greatest
-        """The greatest so far."""
+        """The highest token seen so far."""
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.token, self.greatest)

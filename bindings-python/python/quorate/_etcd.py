@@ -1,7 +1,7 @@
-"""A client of etcd for asyncio: what `quorate.revision.client` decides, over the JSON gateway.
+"""An asyncio client of etcd: a driver for `quorate.revision.client` over the JSON gateway.
 
-Requests go out from threads, by the standard library's HTTP client: a lock asks a few times in its life, and a watch is one
-long answer.
+Requests run in threads, on the standard library's HTTP client. That is enough, because a lock makes few requests and a
+watch is one long response.
 """
 
 from __future__ import annotations
@@ -40,14 +40,14 @@ from ._revision import (
     Watch,
 )
 
-_PATIENCE = 10.0
-"""How many seconds a member may take to answer."""
+_TIMEOUT_SECONDS = 10.0
+"""The timeout for a member's response, in seconds."""
 
 
 class Etcd:
-    """etcd, by the addresses of members: ``Etcd("http://10.0.0.1:2379", "http://10.0.0.2:2379")``.
+    """A client of etcd, given its members' URLs: ``Etcd("http://10.0.0.1:2379", "http://10.0.0.2:2379")``.
 
-    The next is asked when one does not answer.
+    If a member does not respond, the client tries the next one.
     """
 
     def __init__(
@@ -57,51 +57,52 @@ class Etcd:
         password: str = "",
         tls: ssl.SSLContext | None = None,
     ) -> None:
-        """`user` and `password` log in, where etcd wants that. `tls` is a context of one's own, for ``https``."""
+        """Pass `user` and `password` if etcd has authentication enabled. `tls` replaces the default context for ``https``."""
         self._endpoints = [urlsplit(endpoint, "http") for endpoint in endpoints or ("http://localhost:2379",)]
         for endpoint in self._endpoints:
             if endpoint.scheme not in ("http", "https") or endpoint.hostname is None:
-                raise ValueError(f"an address of etcd begins with http:// or https://, not {endpoint.geturl()!r}")
+                raise ValueError(f"an etcd endpoint must begin with http:// or https://, found {endpoint.geturl()!r}")
         self._user, self._password, self._tls = user, password, tls
         self._token: str | None = None
 
     async def call(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
-        """Asks for anything that the gateway has, as ``/v3/maintenance/status``. Keys and values are in base64 there.
+        """Sends a request to any gateway path, such as ``/v3/maintenance/status``, and returns the JSON response.
 
-        Raises `RevisionError` for what etcd refuses, and `OSError` if no member answers.
+        Keys and values are base64-encoded in both. Raises `RevisionError` for an error response, and `OSError` if no
+        member responds.
         """
         for _ in self._endpoints:
             answer = await asyncio.to_thread(self._post, path, json.dumps(body))
             if answer is None:
                 continue
-            told: dict[str, Any] = json.loads(answer)
-            if "error" in told or "code" in told:
-                raise RevisionError(str(told.get("message") or told["error"]), "server")
-            return told
-        raise ConnectionError(f"no member of etcd answers at {', '.join(one.geturl() for one in self._endpoints)}")
+            response: dict[str, Any] = json.loads(answer)
+            if "error" in response or "code" in response:
+                raise RevisionError(str(response.get("message") or response["error"]), "server")
+            return response
+        raise ConnectionError(f"no etcd member responded at {', '.join(one.geturl() for one in self._endpoints)}")
 
     async def get(self, key: str | bytes) -> bytes | None:
-        """The value of a key, or `None`."""
-        found = (await self.call("/v3/kv/range", {"key": _packed(key)})).get("kvs", [])
+        """Returns the value of a key, or `None` if it does not exist."""
+        found = (await self.call("/v3/kv/range", {"key": _base64(key)})).get("kvs", [])
         return base64.b64decode(found[0].get("value", "")) if found else None
 
     async def put(self, key: str | bytes, value: str | bytes) -> int:
         """Writes a key, and returns the revision."""
-        return int((await self.call("/v3/kv/put", {"key": _packed(key), "value": _packed(value)}))["header"]["revision"])
+        return int((await self.call("/v3/kv/put", {"key": _base64(key), "value": _base64(value)}))["header"]["revision"])
 
     async def delete(self, key: str | bytes) -> int:
-        """Deletes a key, and returns how many there were."""
-        return int((await self.call("/v3/kv/deleterange", {"key": _packed(key)})).get("deleted", 0))
+        """Deletes a key, and returns the number of keys deleted."""
+        return int((await self.call("/v3/kv/deleterange", {"key": _base64(key)})).get("deleted", 0))
 
     @asynccontextmanager
     async def lock(self, name: str | bytes, *, ttl: int = 60) -> AsyncIterator[Lock]:
-        """Holds a lock for as long as the ``async with`` lasts, in one queue with ``etcdctl lock``. See `Lock`.
+        """Acquires a `Lock`, and holds it until the ``async with`` block ends. It is compatible with ``etcdctl lock``.
 
-        If this program dies, others have it after `ttl` seconds. If it was lost meanwhile, a `RevisionError` says so in the end
-        (``session_expired``).
+        If this process dies, the lock is released after `ttl` seconds. If the lock was lost during the block, a
+        `RevisionError` (code ``session_expired``) is raised at its end.
         """
         mutex = Mutex(name, Session(ttl))
-        async with _driven(self, mutex) as driver:
+        async with _open_driver(self, mutex) as driver:
             mutex.lock()
             try:
                 held = await driver.wait(Held)
@@ -111,16 +112,16 @@ class Etcd:
                 if not driver.failed:
                     mutex.unlock()
                     with suppress(TimeoutError, RevisionError):
-                        await asyncio.wait_for(driver.wait(Released), _PATIENCE)
+                        await asyncio.wait_for(driver.wait(Released), _TIMEOUT_SECONDS)
 
     @asynccontextmanager
     async def lead(self, name: str | bytes, value: str | bytes, *, ttl: int = 60) -> AsyncIterator[Leader]:
-        """Waits until this program leads, and does so for as long as the ``async with`` lasts. Else as `lock`.
+        """Campaigns in an election until it wins, and remains the leader until the ``async with`` block ends.
 
-        `value` is for all to see.
+        `value` is published to observers. `ttl` and the loss of leadership work as for `lock`.
         """
         election = Election(name, Session(ttl))
-        async with _driven(self, election) as driver:
+        async with _open_driver(self, election) as driver:
             election.campaign(value)
             try:
                 elected = await driver.wait(Elected)
@@ -130,27 +131,28 @@ class Etcd:
                 if not driver.failed:
                     election.resign()
                     with suppress(TimeoutError, RevisionError):
-                        await asyncio.wait_for(driver.wait(Resigned), _PATIENCE)
+                        await asyncio.wait_for(driver.wait(Resigned), _TIMEOUT_SECONDS)
 
     async def watch(self, key: str | bytes, *, prefix: bool = False) -> AsyncIterator[Changed]:
-        """What changes in a key, or in all that begin so: first what there is, then each revision.
+        """Watches a key, or with `prefix` all keys that start with it. Yields the current state, then each revision's
+        changes.
 
-        There is no gap, whatever becomes of connections.
+        The stream has no gaps, even if connections are lost.
         """
-        async with _driven(self, WatchTracker(key, prefix_end(key) if prefix else b"")) as driver:
+        async with _open_driver(self, WatchTracker(key, prefix_end(key) if prefix else b"")) as driver:
             while True:
                 yield await driver.wait(Changed)
 
-    # ---- what moves the bytes, in threads
+    # ---- blocking HTTP requests, which run in threads
 
     def _open(self) -> HTTPConnection:
         endpoint = self._endpoints[0]
         assert endpoint.hostname
         if endpoint.scheme == "https":
-            return HTTPSConnection(endpoint.hostname, endpoint.port or 2379, timeout=_PATIENCE, context=self._tls)
-        return HTTPConnection(endpoint.hostname, endpoint.port or 2379, timeout=_PATIENCE)
+            return HTTPSConnection(endpoint.hostname, endpoint.port or 2379, timeout=_TIMEOUT_SECONDS, context=self._tls)
+        return HTTPConnection(endpoint.hostname, endpoint.port or 2379, timeout=_TIMEOUT_SECONDS)
 
-    def _ask(self, connection: HTTPConnection, path: str, body: str, headers: Mapping[str, str] = {}) -> HTTPResponse:
+    def _request(self, connection: HTTPConnection, path: str, body: str, headers: Mapping[str, str] = {}) -> HTTPResponse:
         if self._user and not self._token and path != "/v3/auth/authenticate":
             login = json.dumps({"name": self._user, "password": self._password})
             answer = json.loads(self._post("/v3/auth/authenticate", login) or b"{}")
@@ -160,74 +162,74 @@ class Etcd:
         return connection.getresponse()
 
     def _post(self, path: str, body: str) -> bytes | None:
-        """The answer, or `None` if there is none: then the next member is asked next."""
+        """Returns the response body. If there is no response, switches to the next member and returns `None`."""
         with closing(self._open()) as connection:
             try:
-                return self._ask(connection, path, body).read()
+                return self._request(connection, path, body).read()
             except (OSError, HTTPException):
                 self._endpoints = [*self._endpoints[1:], self._endpoints[0]]
                 return None
 
 
 class Lock:
-    """What `Etcd.lock` gives.
+    """A held lock, from `Etcd.lock`.
 
-    Who held a lock may not know yet that it lost it: what the lock protects must look at `token`, as
+    A holder may not know yet that it has lost the lock, so the protected resource must check `token`, as
     `quorate.revision.client.Fence` does.
     """
 
     def __init__(self, mutex: Mutex, token: int) -> None:
         self._mutex = mutex
         self.token = token
-        """Greater than that of everybody who held the lock before."""
+        """The fencing token, which is greater than that of every earlier holder."""
 
     @property
     def is_held(self) -> bool:
-        """Whether it is held, as far as is known."""
+        """Whether the lock is still held, as far as this client knows."""
         return self._mutex.is_held
 
     @property
     def key(self) -> bytes:
-        """The key that stands for this holder. Writes to etcd can have its presence as their condition."""
+        """The etcd key that represents this holder. A transaction can make its writes depend on the key's existence."""
         return self._mutex.key
 
     @property
     def guard(self) -> dict[str, Any]:
-        """The condition that this lock is still held, for ``compare`` of a `Etcd.call` to ``/v3/kv/txn``."""
+        """The comparison that this lock is still held, for ``compare`` in an `Etcd.call` to ``/v3/kv/txn``."""
         _, body = to_json(TxnRequest([self._mutex.guard()], []))
         return dict(json.loads(body)["compare"][0])
 
 
 class Leader:
-    """What `Etcd.lead` gives."""
+    """The leadership of an election, from `Etcd.lead`."""
 
     def __init__(self, election: Election, token: int, driver: _Driver) -> None:
         self._election, self._driver = election, driver
         self.token = token
-        """Greater than that of everybody who led before."""
+        """The fencing token, which is greater than that of every earlier leader."""
 
     @property
     def is_leader(self) -> bool:
-        """Whether it leads, as far as is known."""
+        """Whether this candidate is still the leader, as far as this client knows."""
         return self._election.is_leader
 
     async def proclaim(self, value: str | bytes) -> None:
-        """Puts another value in place of the one that all see."""
+        """Replaces the leader's published value, without a new election."""
         self._election.proclaim(value)
         await self._driver.wait(Proclaimed)
 
 
 def lock(etcd: Etcd | str, name: str | bytes, *, ttl: int = 60) -> AbstractAsyncContextManager[Lock]:
-    """As `Etcd.lock`, also for an address: ``async with aio.lock("http://localhost:2379", "jobs") as lock:``."""
+    """Calls `Etcd.lock` on a client or a URL: ``async with aio.lock("http://localhost:2379", "jobs") as lock:``."""
     return (Etcd(etcd) if isinstance(etcd, str) else etcd).lock(name, ttl=ttl)
 
 
-def _packed(data: str | bytes) -> str:
+def _base64(data: str | bytes) -> str:
     return base64.b64encode(data.encode() if isinstance(data, str) else data).decode()
 
 
 @asynccontextmanager
-async def _driven(etcd: Etcd, client: Client) -> AsyncIterator[_Driver]:
+async def _open_driver(etcd: Etcd, client: Client) -> AsyncIterator[_Driver]:
     driver = _Driver(etcd, client)
     try:
         yield driver
@@ -236,28 +238,28 @@ async def _driven(etcd: Etcd, client: Client) -> AsyncIterator[_Driver]:
 
 
 class _Driver:
-    """Does what a client says, and hands on what it has to say."""
+    """Runs a client's requests, watches and timers, and queues its other outputs for `wait`."""
 
     def __init__(self, etcd: Etcd, client: Client) -> None:
         self._etcd, self._client = etcd, client
         self._loop = asyncio.get_running_loop()
-        self._said: asyncio.Queue[Any] = asyncio.Queue()
+        self._events: asyncio.Queue[Any] = asyncio.Queue()
         self._tasks: set[asyncio.Task[None]] = set()
         self._stream: _Stream | None = None
         self._timer: asyncio.TimerHandle | None = None
         self.failed: RevisionError | None = None
 
     async def wait(self, kind: type[Any]) -> Any:
-        """The next thing of that kind. Raises what it failed by."""
-        self._go_on()
+        """Returns the next output of type `kind`, skipping others. Raises the client's error if it has failed."""
+        self._process_outputs()
         while True:
             self.check()
-            said = await self._said.get()
-            if isinstance(said, kind):
-                return said
+            output = await self._events.get()
+            if isinstance(output, kind):
+                return output
 
     def check(self) -> None:
-        """Raises what it failed by."""
+        """Raises the client's error if it has failed."""
         if self.failed:
             raise self.failed
 
@@ -268,7 +270,7 @@ class _Driver:
             self._timer.cancel()
         self._end_stream()
 
-    def _go_on(self) -> None:
+    def _process_outputs(self) -> None:
         for output in self._client.drain():
             match output:
                 case Call(id, path, body):
@@ -282,14 +284,14 @@ class _Driver:
                     self._end_stream()
                 case Failed(error):
                     self.failed = error
-                    self._said.put_nowait(output)
+                    self._events.put_nowait(output)
                 case NotLeader():
-                    self.failed = RevisionError("it leads no more", "session_expired")
-                    self._said.put_nowait(output)
+                    self.failed = RevisionError("leadership lost", "session_expired")
+                    self._events.put_nowait(output)
                 case RequestProgress() | Progress() | Relisting() | Restarted():
-                    pass  # Over HTTP/1 a stream takes one message, and that made the watch.
+                    pass  # Over HTTP/1, a stream carries only the request that created the watch.
                 case _:
-                    self._said.put_nowait(output)
+                    self._events.put_nowait(output)
         if self._client.needs_token:
             self._etcd._token = None
         if self._timer:
@@ -299,16 +301,16 @@ class _Driver:
 
     def _tick(self) -> None:
         self._client.tick(_now())
-        self._go_on()
+        self._process_outputs()
 
     async def _call(self, id: int, path: str, body: str) -> None:
         answer = await asyncio.to_thread(self._etcd._post, path, body)
         try:
             self._client.answer(id, answer, now=_now())
         except RevisionError:
-            # It is no answer of etcd's.
+            # The body is not an etcd response.
             self._client.answer(id, None, now=_now())
-        self._go_on()
+        self._process_outputs()
 
     def _watched(self, stream: _Stream, line: bytes) -> None:
         if stream is not self._stream:
@@ -316,12 +318,12 @@ class _Driver:
         try:
             if line:
                 self._client.watched(line, now=_now())
-                return self._go_on()
+                return self._process_outputs()
         except RevisionError:
             pass
         self._end_stream()
         self._client.watch_lost(now=_now())
-        self._go_on()
+        self._process_outputs()
 
     def _end_stream(self) -> None:
         if self._stream:
@@ -330,25 +332,25 @@ class _Driver:
 
 
 class _Stream:
-    """The lines of a watch, read in a thread. An empty one is the end."""
+    """Reads the lines of a watch in a thread. An empty line signals the end of the stream."""
 
-    def __init__(self, etcd: Etcd, body: str, headers: Mapping[str, str], tell: Callable[[_Stream, bytes], None]) -> None:
+    def __init__(self, etcd: Etcd, body: str, headers: Mapping[str, str], on_line: Callable[[_Stream, bytes], None]) -> None:
         self._connection = etcd._open()
         loop = asyncio.get_running_loop()
 
         def read() -> None:
-            def say(line: bytes) -> None:
-                # Nobody listens where the loop has ended.
+            def deliver(line: bytes) -> None:
+                # The event loop may be closed already.
                 with suppress(RuntimeError):
-                    loop.call_soon_threadsafe(tell, self, line)
+                    loop.call_soon_threadsafe(on_line, self, line)
 
             with closing(self._connection), suppress(OSError, HTTPException, AttributeError):
-                response = etcd._ask(self._connection, "/v3/watch", body, headers)
-                # Between news there may be any time.
+                response = etcd._request(self._connection, "/v3/watch", body, headers)
+                # A watch may be idle for any length of time.
                 self._connection.sock.settimeout(None)
                 while line := response.readline():
-                    say(line)
-            say(b"")
+                    deliver(line)
+            deliver(b"")
 
         threading.Thread(target=read, daemon=True).start()
 

@@ -1,30 +1,37 @@
-"""What a `Gateway` wants done."""
+"""The outputs of `quorate.revision.gateway.Gateway`."""
 
 from dataclasses import dataclass
 from typing import TypeAlias
 
 
 @dataclass(frozen=True, slots=True)
-class Connect:
-    """Connect to the member of that number, from 0 on, and say `connected` or `closed`."""
+class Connect:  # {@core revision::gateway::Output::Connect}
+    """Connect to a member, then call `Gateway.connected` or `Gateway.closed`. Only a proxy emits this."""
 
-    link: int
-    member: int
+    link: int  # {@core}
+    """The ID of the new connection."""
+    member: int  # {@core}
+    """The member's index, from 0."""
 
 
 @dataclass(frozen=True, slots=True)
-class Send:
-    """Write."""
+class Send:  # {@core revision::gateway::Output::Send}
+    """Write bytes to a connection. If a client's send buffer grows too large, close the connection: the client can
+    resume its watch after reconnecting.
+    """
 
-    link: int
+    link: int  # {@core}
+    """The connection ID."""
     data: bytes
+    """The bytes to write."""
 
 
 @dataclass(frozen=True, slots=True)
-class Close:
-    """Close the connection once all is written."""
+class Close:  # {@core revision::gateway::Output::Close}
+    """Close a connection after writing all its pending bytes."""
 
-    link: int
+    link: int  # {@core}
+    """The connection ID."""
 
 
 GatewayOutput: TypeAlias = Connect | Send | Close

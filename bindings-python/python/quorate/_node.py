@@ -1,4 +1,4 @@
-"""What goes into a node of a cluster and comes out of it, as plain Python classes."""
+"""The settings and outputs of `quorate.cluster.node`."""
 
 from __future__ import annotations
 
@@ -14,60 +14,76 @@ if TYPE_CHECKING:
     from ._quorate import BusMessage
 
 
-class Profile(enum.StrEnum):
-    """Whose rules hold where servers differ."""
+class Profile(enum.StrEnum):  # {@core cluster::node::Profile}
+    """The server whose rules a node follows where Redis and Valkey differ."""
 
-    REDIS = "redis"
-    """Redis 7.0.15. Reports of masters without slots count towards a failure, though they do not count in the size that they
-    are measured by (redis#5376, #7962, #10024)."""
-    VALKEY = "valkey"
-    """Valkey 8. Only masters with slots report and count (valkey#634); a master that suspects counts at once; a replica whose
-    election was overtaken by another's begins anew at once (valkey#1009)."""
+    REDIS = "redis"  # {@core}
+    """Redis 7.0.15. Failure reports from masters without slots count towards the quorum, although those masters do
+    not count in the cluster size (redis#5376, #7962, #10024).
+    """
+    VALKEY = "valkey"  # {@core}
+    """Valkey 9.1. Only failure reports from masters with slots count (valkey#634), and a master checks the quorum as
+    soon as it suspects a node. A replica whose election was overtaken by another starts a new one at once
+    (valkey#1009). Election delays shrink with the node timeout, failed shards hold their elections in turn, and a
+    replica that is certain to rank first does not wait.
+    """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Config:
-    """Settings of a node; names are those of ``redis.conf``, without ``cluster-``. `Node` checks them, and raises
-    `NodeError`."""
+class Config:  # {@members cluster::node::Config}
+    """The settings of a cluster `Node`, which raises `NodeError` if one is invalid.
 
-    id: str
-    """The node's name, if no file of it is read: 40 digits and small letters, drawn at random by whoever makes the first
-    one."""
-    port: int
-    """The port for clients."""
-    seed: int
-    """Where randomness begins."""
-    profile: Profile = Profile.REDIS
-    """Whose rules hold. Default `Profile.REDIS`."""
-    announce_ip: str = ""
-    """``announce-ip``: where others reach it. Default: they see where it connects from, and it learns it from them."""
-    other_port: int = 0
-    """The other port for clients: the one over TLS, if the bus is plain. Default: none."""
-    bus_port: int | None = None
-    """The port of the bus. Default 10,000 above the other."""
-    hostname: str = ""
-    """``announce-hostname``. Default: none."""
-    node_timeout: int = 15_000
-    """``node-timeout``: silence in milliseconds after which a node is suspected. Default 15,000; at least 1."""
-    replica_validity_factor: int = 10
-    """``replica-validity-factor``: how many timeouts a replica may have been without its master to take its place. 0 for any.
-    Default 10."""
-    repl_ping_period_s: int = 10
-    """``repl-ping-replica-period`` in seconds. Default 10."""
-    migration_barrier: int = 1
-    """``migration-barrier``: how many replicas a master keeps when another takes one of them. Default 1."""
-    allow_replica_migration: bool = True
-    """``allow-replica-migration``. Default yes."""
-    replica_no_failover: bool = False
-    """``replica-no-failover``: take the master's place only if told to. Default no."""
-    require_full_coverage: bool = True
-    """``require-full-coverage``: down as a whole if a slot is not served. Default yes."""
-    max_nodes: int = 4_096
-    """The most nodes known at once; those beyond are passed over. Default 4,096; from 1 to 65,534."""
-    max_message: int = 64 << 20
-    """The longest message that is read, in bytes. Default 64 MiB."""
-    trace: bool = False
-    """Put out `Trace` events. Default false."""
+    Names follow ``redis.conf``, without the prefix ``cluster-``.
+    """
+
+    id: str  # {@core}
+    """The node ID: 40 digits or lowercase letters, which the caller generates at random. Ignored when the node is
+    restored from its `nodes.conf`.
+    """
+    port: int  # {@core}
+    """The client port."""
+    seed: int  # {@core}
+    """The seed of the random number generator."""
+    profile: Profile = Profile.REDIS  # {@core}
+    """The server whose rules apply where Redis and Valkey differ. Default `Profile.REDIS`."""
+    announce_ip: str = ""  # {@core}
+    """`announce-ip`: the IP address at which other nodes reach this one. Default empty: they use the source address
+    of its connections, and it learns its own address from theirs.
+    """
+    other_port: int = 0  # {@core}
+    """The secondary client port: the TLS port if the bus is plaintext. Default 0: none."""
+    bus_port: int | None = None  # {@core}
+    """The cluster bus port. Default: the client port plus 10,000."""
+    hostname: str = ""  # {@core}
+    """`announce-hostname`: the hostname that the node announces. Default empty: none."""
+    node_timeout: int = 15_000  # {@core}
+    """`node-timeout`: the milliseconds of silence after which a node is suspected (PFAIL). Default 15,000; at least
+    1.
+    """
+    replica_validity_factor: int = 10  # {@core}
+    """`replica-validity-factor`: the number of node timeouts for which a replica may be disconnected from its master
+    and still fail over. 0 means no limit. Default 10.
+    """
+    repl_ping_period_s: int = 10  # {@core}
+    """`repl-ping-replica-period`: the seconds between a master's pings to its replicas. Default 10."""
+    migration_barrier: int = 1  # {@core}
+    """`migration-barrier`: the number of replicas that a master must keep for another one to migrate away. Default
+    1.
+    """
+    allow_replica_migration: bool = True  # {@core}
+    """`allow-replica-migration`: whether a replica moves to an orphaned master, and a master that loses its last
+    slot becomes a replica. Default true.
+    """
+    replica_no_failover: bool = False  # {@core}
+    """`replica-no-failover`: whether the replica fails over only on `CLUSTER FAILOVER`. Default false."""
+    require_full_coverage: bool = True  # {@core}
+    """`require-full-coverage`: whether the whole cluster is down while any slot is not served. Default true."""
+    max_nodes: int = 4_096  # {@core}
+    """The maximum number of known nodes; further ones are ignored. Default 4,096; from 1 to 65,534."""
+    max_message: int = 64 << 20  # {@core}
+    """The maximum size of a received message, in bytes. Default 64 MiB."""
+    trace: bool = False  # {@core}
+    """Whether to emit `Trace` events. Default false."""
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "profile", Profile(self.profile))
@@ -75,150 +91,153 @@ class Config:
 
 @dataclass(frozen=True, slots=True)
 class Linked:
-    """A replica's connection to its master stands."""
+    """The state of a replica whose replication link to its master is up."""
 
     last_heard: int
-    """When something was last heard of the master, in milliseconds of Unix time."""
+    """The time when data last arrived from the master, in milliseconds of Unix time."""
 
 
 @dataclass(frozen=True, slots=True)
 class Unlinked:
-    """A replica's connection to its master does not stand."""
+    """The state of a replica whose replication link to its master is down."""
 
     since: int
-    """Since when, in milliseconds of Unix time."""
+    """The time when the link went down, in milliseconds of Unix time."""
 
 
 @dataclass(frozen=True, slots=True)
-class Gossip:
-    """What the sender of a message knows of another node."""
+class Gossip:  # {@core cluster::bus::Gossip}
+    """A gossip entry: the sender's view of another node."""
 
-    node: str
-    """Which."""
-    ping_sent: int
-    """When the sender pinged it, in seconds of Unix time. 0 if no ping waits for its pong."""
-    pong_received: int
-    """When its last pong came, in seconds of Unix time."""
-    ip: str
-    """Its address."""
-    port: int
-    """Its port for clients."""
-    bus_port: int
-    """Its port for the bus."""
-    flags: frozenset[str]
-    """What the sender takes it for: see `Node.flags`."""
-
-
-@dataclass(frozen=True, slots=True)
-class Connect:
-    """Open a connection to the bus of a node, then say `Node.connected`, or `Node.disconnected` if it did not come about."""
-
-    link: int
-    """What the connection is called."""
-    ip: str
-    """Where to."""
-    port: int
-    """The port of its bus."""
+    node: str  # {@core}
+    """The ID of the described node."""
+    ping_sent: int  # {@core}
+    """The time of the sender's pending ping to the node, in seconds of Unix time. 0 if no ping is pending."""
+    pong_received: int  # {@core}
+    """The time of the node's last pong, in seconds of Unix time."""
+    ip: str  # {@core}
+    """The node's IP address."""
+    port: int  # {@core}
+    """The node's client port."""
+    bus_port: int  # {@core}
+    """The node's cluster bus port."""
+    flags: frozenset[str]  # {@core} See `Node.flags`.
+    """The node's flags, as the sender sees them. See `Node.flags`."""
 
 
 @dataclass(frozen=True, slots=True)
-class Send:
-    """Send a message over a connection."""
+class Connect:  # {@core cluster::node::Output::Connect}
+    """Open a connection to another node's cluster bus. Report the result with `Node.connected` or
+    `Node.disconnected`.
+    """
 
-    link: int
-    """Over which."""
-    message: BusMessage
-    """What: `Message.encode` makes bytes of it."""
-
-
-@dataclass(frozen=True, slots=True)
-class Persist:
-    """Write the node's file in place of what was written before: it is what `Node.restore` takes."""
-
-    ticket: int
-    """What to answer with."""
-    text: str
-    """The whole file, as ``nodes.conf`` has it."""
-    fsync: bool
-    """Whether it has to be on the disk: then nothing else is given out until `Node.persisted`. If not, nothing needs to be
-    answered."""
+    link: int  # {@core}
+    """The ID of the new connection."""
+    ip: str  # {@core}
+    """The IP address to connect to."""
+    port: int  # {@core}
+    """The cluster bus port to connect to."""
 
 
 @dataclass(frozen=True, slots=True)
-class BecomeReplicaOf:
-    """Replicate that node from now on."""
+class Send:  # {@core cluster::node::Output::Send}
+    """Send a cluster bus message."""
 
-    node: str
-    """Which."""
-    ip: str
-    """Where it is."""
-    port: int
-    """Its port for clients."""
+    link: int  # {@core}
+    """The ID of the connection to send on."""
+    message: BusMessage  # {@core}
+    """The message. `Message.encode` returns its bytes."""
 
 
 @dataclass(frozen=True, slots=True)
-class BecomePrimary:
-    """Stop replicating, and keep the data."""
+class Persist:  # {@members cluster::node::Output::Persist}
+    """Replace the node's `nodes.conf` with this text. `Node.restore` reads it after a restart."""
+
+    ticket: int  # {@core}
+    """The ID with which to confirm the write."""
+    text: str  # {@core}
+    """The whole file, in the format of `nodes.conf`."""
+    fsync: bool  # {@core}
+    """Whether the file must be synced to disk. If so, the node emits nothing more until `Node.persisted` is called.
+    Otherwise no confirmation is needed.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class StateChanged:
-    """The cluster works from now on, or is down, to this node."""
+class BecomeReplicaOf:  # {@core cluster::node::Output::BecomeReplicaOf}
+    """Start replicating the given master (`replicationSetMaster`)."""
 
-    state: Literal["ok", "fail"]
-    """Which of both."""
-
-
-@dataclass(frozen=True, slots=True)
-class SlotsLost:
-    """Other nodes own these slots now. Delete their keys."""
-
-    slots: Sequence[range]
-    """Which held keys."""
+    node: str  # {@core}
+    """The master's node ID."""
+    ip: str  # {@core}
+    """The master's IP address."""
+    port: int  # {@core}
+    """The master's client port."""
 
 
 @dataclass(frozen=True, slots=True)
-class DeleteAllKeys:
-    """Delete all keys: ``CLUSTER RESET`` of a replica."""
+class BecomePrimary:  # {@core cluster::node::Output::BecomePrimary}
+    """Stop replicating, and keep the data (`replicationUnsetMaster`)."""
 
 
 @dataclass(frozen=True, slots=True)
-class PauseWrites:
-    """Hold the clients' writes back until that time at the most, so that a replica can catch up."""
+class StateChanged:  # {@core cluster::node::Output::StateChanged}
+    """The cluster went up or down, as this node sees it."""
 
-    until: int
-    """In milliseconds of Unix time."""
-
-
-@dataclass(frozen=True, slots=True)
-class ResumeWrites:
-    """Take the clients' writes again."""
+    state: Literal["ok", "fail"]  # {@core}
+    """The new cluster state."""
 
 
 @dataclass(frozen=True, slots=True)
-class Published:
-    """A message for the subscribers of a channel."""
+class SlotsLost:  # {@core cluster::node::Output::SlotsLost}
+    """Other nodes own these slots now. Delete their keys (`delKeysInSlot`)."""
 
-    channel: bytes
-    """Which channel."""
-    message: bytes
-    """What."""
-    sharded: bool
-    """Whether it came by ``SPUBLISH``."""
+    slots: Sequence[range]  # {@core}
+    """The lost slots that hold keys."""
 
 
 @dataclass(frozen=True, slots=True)
-class ModuleMessage:
-    """A message for a module."""
+class DeleteAllKeys:  # {@core cluster::node::Output::DeleteAllKeys}
+    """Delete all keys, because this replica executed `CLUSTER RESET`."""
+
+
+@dataclass(frozen=True, slots=True)
+class PauseWrites:  # {@core cluster::node::Output::PauseWrites}
+    """Pause client writes, so that a replica can catch up for a manual failover."""
+
+    until: int  # {@core}
+    """The time at which the pause ends at the latest, in milliseconds of Unix time."""
+
+
+@dataclass(frozen=True, slots=True)
+class ResumeWrites:  # {@core cluster::node::Output::ResumeWrites}
+    """Resume client writes after a pause."""
+
+
+@dataclass(frozen=True, slots=True)
+class Published:  # {@core cluster::node::Output::Published}
+    """A pub/sub message from another node, to deliver to local subscribers."""
+
+    channel: bytes  # {@core}
+    """The channel name."""
+    message: bytes  # {@core}
+    """The published payload."""
+    sharded: bool  # {@core}
+    """Whether the message was published with `SPUBLISH`."""
+
+
+@dataclass(frozen=True, slots=True)
+class ModuleMessage:  # {@core cluster::node::Output::ModuleMessage}
+    """A message from another node, to deliver to a Redis module."""
 
     sender: str
-    """Who sent it."""
-    module: int
-    """Which module."""
-    kind: int
-    """What kind, as the module likes."""
-    payload: bytes
-    """What it says."""
+    """The ID of the sending node."""
+    module: int  # {@core}
+    """The module ID."""
+    kind: int  # {@core}
+    """The message type, defined by the module."""
+    payload: bytes  # {@core}
+    """The payload, defined by the module."""
 
 
 Output: TypeAlias = (
@@ -237,14 +256,14 @@ Output: TypeAlias = (
     | ModuleMessage
     | Trace
 )
-"""Any output of a node, for annotations."""
+"""Any output of a `Node`, for annotations."""
 
 Body: TypeAlias = dict[str, Any]
-"""What a message says, by name."""
+"""The fields of a message's body, by name."""
 
 
 def message_again(data: bytes) -> BusMessage:
-    """The message that a pickle holds."""
+    """Restores a pickled message. Existing pickles refer to this function by name."""
     from . import _quorate
 
     return _quorate.BusMessage.decode(data)

@@ -1,4 +1,4 @@
-"""What plans for a cluster are made of, as plain Python classes."""
+"""The steps, inputs and results of `quorate.cluster.planning`."""
 
 from __future__ import annotations
 
@@ -10,96 +10,108 @@ from ._sentinel import Address
 
 
 @dataclass(frozen=True, slots=True)
-class Command:
-    """Send a command to a node. Its reply must be no error.
+class Command:  # {@core cluster::planning::Step::Command}
+    """Send a command to a node. The reply must not be an error.
 
-    One error is harmless: ``Please use SETSLOT only with …`` to ``SETSLOT … NODE id``, if the node is now a replica of
-    that very ``id``. It gave away its last slot. From any other replica it means a failover, and going on deletes keys.
-    `move_slots` needs no exception.
+    One error is harmless: `Please use SETSLOT only with …` in reply to `SETSLOT … NODE id`, if the node is now
+    a replica of that same `id`. It gave away its last slot. From any other replica the error means a failover,
+    and continuing deletes keys. Plans from `move_slots` do not need this exception.
     """
 
-    node: Address
-    """Who gets it."""
-    argv: Sequence[bytes]
-    """The command."""
+    node: Address  # {@core}
+    """The node to send the command to."""
+    argv: Sequence[bytes]  # {@core}
+    """The command name and its arguments."""
 
 
 @dataclass(frozen=True, slots=True)
-class MigrateKeys:
-    """Move all keys of a slot, in database 0: ask `from_` for ``CLUSTER GETKEYSINSLOT slot 10``, send it ``MIGRATE`` with them,
-    until it has none left. If `to` needs a login, add ``AUTH`` or ``AUTH2`` to ``MIGRATE``.
+class MigrateKeys:  # {@core cluster::planning::Step::MigrateKeys}
+    """Move all keys of a slot in database 0. Send the source `CLUSTER GETKEYSINSLOT slot 10`, then `MIGRATE` with
+    those keys, and repeat until none are left.
 
-    ``BUSYKEY`` means that an earlier ``MIGRATE`` timed out and left a key on both nodes. Keep the copy that clients see.
-    Ask the sender ``EXISTS key``. On 1, migrate that key with ``REPLACE``. On ``MOVED``, send it ``ASKING`` and ``DEL key``.
+    `BUSYKEY` means that an earlier `MIGRATE` timed out and left a key on both nodes. Keep the copy that clients
+    see: send the source `EXISTS key`. On 1, migrate that key with `REPLACE`. On `MOVED`, send the source `ASKING`
+    and `DEL key`.
     """
 
-    slot: int
-    """Which slot."""
-    from_: Address
-    """Who has the keys."""
-    to: Address
-    """Who gets them."""
+    slot: int  # {@core}
+    """The hash slot, from 0 to 16383."""
+    from_: Address  # {@core}
+    """The source node, which has the keys."""
+    to: Address  # {@core} If it requires authentication, add `AUTH` or `AUTH2` to `MIGRATE`.
+    """The target node, which receives the keys. If it requires authentication, add `AUTH` or `AUTH2` to `MIGRATE`."""
 
 
 @dataclass(frozen=True, slots=True)
-class AwaitAgreement:
-    """Wait until all these nodes tell the same of who serves which slot. A second before asking first is what ``redis-cli``
-    gives them."""
+class AwaitAgreement:  # {@core cluster::planning::Step::AwaitAgreement}
+    """Wait until all these nodes report the same owner for every slot. `redis-cli` waits one second before its first
+    check.
+    """
 
-    nodes: Sequence[Address]
-    """Which nodes."""
-
-
-@dataclass(frozen=True, slots=True)
-class AwaitEpochs:
-    """Wait until each of these primaries has heard which config epochs the others have, and no two have the same
-    (``CLUSTER NODES``, the seventh field). That takes at most about half of ``cluster-node-timeout``. Without it a node may
-    lose a slot that it has just been given, and the keys with it."""
-
-    nodes: Sequence[Address]
-    """Which primaries."""
+    nodes: Sequence[Address]  # {@core}
+    """The nodes that must agree."""
 
 
 @dataclass(frozen=True, slots=True)
-class MigrateKeysInDatabases:
-    """Move all keys of a slot, in each database from 0 on: ``SELECT`` it on a connection to `from_`, then do there as in
-    `MigrateKeys`, with the database's number in ``MIGRATE``. Only plans for more than one database have it."""
+class AwaitEpochs:  # {@core cluster::planning::Step::AwaitEpochs}
+    """Wait until each of these primaries knows the config epochs of the others, and no two epochs are equal (the
+    seventh field of `CLUSTER NODES`). This takes at most about half of `cluster-node-timeout`.
 
-    slot: int
-    """Which slot."""
-    databases: int
-    """How many databases there are."""
-    from_: Address
-    """Who has the keys."""
-    to: Address
-    """Who gets them."""
+    A node may claim a slot with a lower epoch than the previous owner's. A peer that has not learned that the
+    previous owner gave up the slot then sends an `UPDATE` that names that owner. If the claimant does not know
+    that owner's epoch yet, it accepts the update and deletes the keys.
+    """
+
+    nodes: Sequence[Address]  # {@core}
+    """The primaries to check."""
 
 
 @dataclass(frozen=True, slots=True)
-class AwaitMigration:
-    """Ask a node this again and again, until `migration_over` says of the reply that it is so. Only `migrate` makes it."""
+class MigrateKeysInDatabases:  # {@members cluster::planning::Step::MigrateKeysInDatabases}
+    """Move all keys of a slot in every database, starting with database 0.
 
-    node: Address
-    """Who is asked."""
-    argv: Sequence[bytes]
-    """The question."""
+    ``SELECT`` each database on a connection to `from_`, then proceed as for `MigrateKeys`, with the database's number
+    in ``MIGRATE``. Only plans for more than one database have this step.
+    """
+
+    slot: int  # {@core}
+    """The hash slot, from 0 to 16383."""
+    databases: int  # {@core}
+    """The number of databases."""
+    from_: Address  # {@core}
+    """The source node, which has the keys."""
+    to: Address  # {@core}
+    """The target node, which receives the keys."""
+
+
+@dataclass(frozen=True, slots=True)
+class AwaitMigration:  # {@core cluster::planning::Step::AwaitMigration}
+    """Poll a node with this command until `migration_over` returns true for the reply. Only `migrate` produces this
+    step.
+    """
+
+    node: Address  # {@core}
+    """The node to poll."""
+    argv: Sequence[bytes]  # {@core}
+    """The status command and its arguments."""
 
 
 Step: TypeAlias = Command | MigrateKeys | AwaitAgreement | AwaitEpochs | MigrateKeysInDatabases | AwaitMigration
-"""One step of a plan, for annotations. Steps are carried out in order; each is over when its reply is there."""
+"""One step of a plan, for annotations. Run the steps in order; each must complete before the next starts."""
 
 
 @dataclass(frozen=True, slots=True)
-class Creation:
-    """Who does what in a new cluster. Numbers are places in the list of nodes that was given."""
+class Creation:  # {@core cluster::planning::Creation}
+    """The assignment of roles and slots in a new cluster. Nodes are indices into the list that was planned for."""
 
-    primaries: Sequence[tuple[int, range]]
-    """The primaries, and the slots of each."""
-    replicas: Sequence[tuple[int, int]]
-    """The replicas, and the primary of each."""
-    affinity: int
-    """How bad it is that hosts hold more than one node of a shard: 0 is best, and every 10,000 is a replica beside its
-    primary."""
+    primaries: Sequence[tuple[int, range]]  # {@core}
+    """The node index of each primary, with its range of slots."""
+    replicas: Sequence[tuple[int, int]]  # {@core}
+    """The node index of each replica, with the node index of its primary."""
+    affinity: int  # {@core}
+    """The penalty for nodes of one shard that share a host. 0 is best. Each replica on its primary's host adds
+    10,000.
+    """
 
     def steps(
         self,
@@ -109,10 +121,11 @@ class Creation:
         ip: str | None = None,
         bus_port: int | None = None,
     ) -> list[Step]:
-        """Returns the steps that create the cluster. `nodes` are those that it was planned for, `names` their ids
-        (``CLUSTER MYID``).
+        """Returns the steps that create the cluster.
 
-        All nodes meet the first. Pass its `ip` if its host is a name, and its `bus_port` if it sets ``cluster-port``.
+        `nodes` are the addresses that it was planned for, and `names` their node IDs (``CLUSTER MYID``). All nodes meet
+        the first. Pass its `ip` if its host is a hostname, and its `bus_port` if it sets ``cluster-port``.
+
         Raises `PlanningError` (code ``invalid_nodes`` or ``node_twice``).
         """
         from . import _quorate
@@ -121,31 +134,33 @@ class Creation:
 
 
 @dataclass(frozen=True, slots=True)
-class SlotMove:
-    """A slot and where it goes."""
+class SlotMove:  # {@core cluster::planning::SlotMove}
+    """The move of one slot from one primary to another."""
 
-    slot: int
-    """Which slot."""
-    from_: str
-    """The name of the node that has it."""
-    to: str
-    """The name of the node that gets it."""
+    slot: int  # {@core}
+    """The hash slot, from 0 to 16383."""
+    from_: str  # {@core}
+    """The node ID of the source."""
+    to: str  # {@core}
+    """The node ID of the target."""
 
 
 @dataclass(frozen=True, slots=True)
-class NodeSlots:
-    """What one primary says of its slots."""
+class NodeSlots:  # {@core cluster::planning::NodeSlots}
+    """One primary's report of its own slots, as input for a repair."""
 
-    address: Address | tuple[str, int]
-    """Where it is."""
-    name: str
-    """Its name."""
-    owned: Sequence[int]
-    """The slots that it says are its own."""
-    migrating: Sequence[tuple[int, str]] = field(default=(), kw_only=True)
-    """The slots that it gives away, and the name of who gets them."""
-    importing: Sequence[tuple[int, str]] = field(default=(), kw_only=True)
-    """The slots that it takes over, and the name of who gives them."""
+    address: Address | tuple[str, int]  # {@core}
+    """The node's address."""
+    name: str  # {@core}
+    """The node ID."""
+    owned: Sequence[int]  # {@core}
+    """The slots that the node claims to own."""
+    migrating: Sequence[tuple[int, str]] = field(default=(), kw_only=True)  # {@core}
+    """The slots that the node is migrating, each with the target's node ID."""
+    importing: Sequence[tuple[int, str]] = field(default=(), kw_only=True)  # {@core}
+    """The slots that the node is importing, each with the source's node ID."""
     keys: Sequence[tuple[int, int]] = field(default=(), kw_only=True)
-    """How many keys it has of slots that are nobody's, open, or claimed twice (``CLUSTER COUNTKEYSINSLOT``), in all databases
-    together. Slots that are not named have none. With `maps`, `fix` also returns the keys of any other slot to its owner."""
+    """The node's key count (``CLUSTER COUNTKEYSINSLOT``, summed over all databases) for each unowned, open or doubly
+    owned slot. Slots that are not listed have no keys. Given `maps`, `fix` also moves the keys of any other listed slot
+    back to its owner.
+    """

@@ -1,4 +1,4 @@
-"""What goes into a Raft node and comes out of it, as plain Python classes: comparable, picklable, and made for `match`."""
+"""The settings, outputs and status records of `quorate.raft`."""
 
 from __future__ import annotations
 
@@ -11,223 +11,231 @@ if TYPE_CHECKING:
     from ._quorate import Entry, Message, Node, ReadyNode
 
 NONE: Final = 0
-"""No member: what `Node.lead` is while no leader is known."""
+"""The node ID that means no node, as in `Node.lead` while no leader is known."""
 
 APPEND_THREAD: Final = 2**64 - 1
-"""Where a `ReadyNode` with asynchronous storage sends what is to be written (etcd's ``LocalAppendThread``)."""
+"""The recipient ID of a `ReadyNode`'s storage writes with asynchronous storage (etcd's ``LocalAppendThread``)."""
 
 APPLY_THREAD: Final = 2**64 - 2
-"""Where it sends what is to be applied (etcd's ``LocalApplyThread``)."""
+"""The recipient ID of a `ReadyNode`'s entries to apply with asynchronous storage (etcd's ``LocalApplyThread``)."""
 
 
-class Role(enum.StrEnum):
-    """What a node is."""
+class Role(enum.StrEnum):  # {@core raft::Role}
+    """The role of a Raft node."""
 
-    FOLLOWER = "follower"
-    """It takes entries from a leader, or waits for one."""
-    PRE_CANDIDATE = "pre_candidate"
-    """It asks whether it could win an election."""
-    CANDIDATE = "candidate"
-    """It asks for votes."""
-    LEADER = "leader"
-    """It leads."""
-
-
-class ReadOnly(enum.StrEnum):
-    """How a leader confirms a read (§6.4 of Ongaro's dissertation)."""
-
-    SAFE = "safe"
-    """By asking a quorum whether the leader still leads."""
-    LEASE_BASED = "lease_based"
-    """By the leader's lease; needs `Config.check_quorum`. All members must use it, and tick on time at nearly the same rate."""
+    FOLLOWER = "follower"  # {@core}
+    """A node that receives entries from a leader, or waits for one."""
+    PRE_CANDIDATE = "pre_candidate"  # {@core}
+    """A node that requests pre-votes to learn whether it could win an election."""
+    CANDIDATE = "candidate"  # {@core}
+    """A node that requests votes in an election."""
+    LEADER = "leader"  # {@core}
+    """The node that accepts proposals and replicates the log."""
 
 
-class Dialect(enum.StrEnum):
-    """Whose messages are read and written.
+class ReadOnly(enum.StrEnum):  # {@core raft::ReadOnly}
+    """The method that makes reads linearizable (§6.4 of the Raft dissertation)."""
 
-    They differ in the last fields of a message, and in the numbers of changes of membership, which are translated where a
-    message is read and written: an `Entry` is the same in both.
+    SAFE = "safe"  # {@core}
+    """The leader confirms its leadership with a quorum for each read (ReadIndex)."""
+    LEASE_BASED = "lease_based"  # {@core}
+    """The leader relies on its lease, and asks a quorum only while it has none. Requires `Config.check_quorum`.
+    Reads are linearizable only if all members use this mode, with the same `election_tick`, and tick at nearly
+    the same rate.
+    """
+
+
+class Dialect(enum.StrEnum):  # {@core raft::wire::Dialect}
+    """The variant of the Raft wire format: that of etcd or that of raft-rs.
+
+    They differ in the last fields of a message, and in the encoding of membership changes. In memory, and when
+    stored without a dialect, a membership change always uses etcd's numbers. Messages are translated when they
+    are encoded and decoded, so no other code depends on the dialect.
     """
 
     ETCD = "etcd"
-    """Those of etcd-io/raft (``raftpb``)."""
+    """The format of etcd-io/raft (``raftpb``)."""
     RAFT_RS = "raft_rs"
-    """Those of raft-rs (``eraftpb``). It has no `ConfChangeKind.UPDATE_NODE`, and takes one for a change of nobody."""
+    """The format of raft-rs (``eraftpb``). It lacks `ConfChangeKind.UPDATE_NODE`, which is sent as a change that
+    raft-rs members ignore.
+    """
 
 
 class EntryKind(enum.StrEnum):
-    """What an entry holds."""
+    """The type of a log entry's data."""
 
     NORMAL = "normal"
-    """A command for the state machine; empty when a leader begins its term."""
+    """A command for the state machine. A leader starts its term with an empty one."""
     CONF_CHANGE = "conf_change"
-    """A change of one member, as older members write it."""
+    """An encoded `ConfChangeV1`: a single-member change in the legacy format."""
     CONF_CHANGE_V2 = "conf_change_v2"
-    """A change of any number of members."""
+    """An encoded `ConfChange`: a change of any number of members."""
 
 
 class MessageKind(enum.StrEnum):
-    """What a message says, in the order of the numbers of ``raftpb``."""
+    """The type of a Raft message. The members are in the order of their ``raftpb`` numbers."""
 
     HUP = "hup"
-    """Start an election. Local."""
+    """A trigger to start an election. Local only."""
     BEAT = "beat"
-    """Send heartbeats. Local."""
+    """A trigger for the leader to send heartbeats. Local only."""
     PROP = "prop"
-    """Append these entries to the log."""
+    """A proposal to append entries to the log."""
     APP = "app"
-    """The leader's entries (§5.3 of the paper: AppendEntries)."""
+    """Entries from the leader (AppendEntries, §5.3 of the Raft paper)."""
     APP_RESP = "app_resp"
-    """The answer to it, and to a snapshot."""
+    """The response to entries or to a snapshot."""
     VOTE = "vote"
-    """A candidate asks for a vote (§5.2: RequestVote)."""
+    """A candidate's request for a vote (RequestVote, §5.2 of the Raft paper)."""
     VOTE_RESP = "vote_resp"
-    """The answer to it."""
+    """The response to a vote request."""
     SNAP = "snap"
-    """A snapshot (§7: InstallSnapshot)."""
+    """A snapshot from the leader (InstallSnapshot, §7 of the Raft paper)."""
     HEARTBEAT = "heartbeat"
-    """The leader is there."""
+    """A heartbeat from the leader."""
     HEARTBEAT_RESP = "heartbeat_resp"
-    """The answer to it."""
+    """The response to a heartbeat."""
     UNREACHABLE = "unreachable"
-    """The last message to a member did not arrive. Local."""
+    """A report that the last message to a member could not be delivered. Local only."""
     SNAP_STATUS = "snap_status"
-    """How sending a snapshot ended. Local."""
+    """A report that sending a snapshot succeeded or failed. Local only."""
     CHECK_QUORUM = "check_quorum"
-    """Does a quorum still answer? Local."""
+    """A trigger for the leader to check that a quorum is still active. Local only."""
     TRANSFER_LEADER = "transfer_leader"
-    """Hand leadership over to the sender."""
+    """A request to transfer leadership to the message's sender."""
     TIMEOUT_NOW = "timeout_now"
-    """Start an election at once."""
+    """The leader's instruction to start an election immediately, for a leadership transfer."""
     READ_INDEX = "read_index"
-    """Ask for an index from which a read is linearizable."""
+    """A request for the index of a linearizable read."""
     READ_INDEX_RESP = "read_index_resp"
-    """That index."""
+    """The leader's response with the index of a linearizable read."""
     PRE_VOTE = "pre_vote"
-    """Would you vote for me? (§9.6 of the dissertation.)"""
+    """A pre-vote request: would the recipient grant its vote? (§9.6 of the Raft dissertation.)"""
     PRE_VOTE_RESP = "pre_vote_resp"
-    """The answer to it."""
+    """The response to a pre-vote request."""
     STORAGE_APPEND = "storage_append"
-    """Make this durable. Local."""
+    """A write for the append thread to make durable. Local only."""
     STORAGE_APPEND_RESP = "storage_append_resp"
-    """It is. Local."""
+    """The append thread's report that a write is durable. Local only."""
     STORAGE_APPLY = "storage_apply"
-    """Apply this. Local."""
+    """Committed entries for the apply thread. Local only."""
     STORAGE_APPLY_RESP = "storage_apply_resp"
-    """It is applied. Local."""
+    """The apply thread's report that entries are applied. Local only."""
     FORGET_LEADER = "forget_leader"
-    """Forget who leads."""
+    """An instruction to a follower to forget its leader."""
 
 
 class ConfChangeKind(enum.StrEnum):
-    """What happens to a member."""
+    """The operation that a membership change performs on one node."""
 
     ADD_NODE = "add_node"
-    """It becomes a voter."""
+    """Addition of a voter, or promotion of a learner."""
     REMOVE_NODE = "remove_node"
-    """It leaves."""
+    """Removal of a member."""
     UPDATE_NODE = "update_node"
-    """Something that only the application knows of changes."""
+    """An update of application data about a member. The membership does not change."""
     ADD_LEARNER_NODE = "add_learner_node"
-    """It becomes a learner: it receives the log and has no vote."""
+    """Addition of a learner, or demotion of a voter."""
 
 
 class ConfChangeTransition(enum.StrEnum):
-    """How a change of several members takes place."""
+    """The way in which a membership change uses joint consensus."""
 
     AUTO = "auto"
-    """By a joint configuration if more than one member changes; it is left by itself."""
+    """Joint consensus only if there is more than one change. The joint configuration is left automatically."""
     JOINT_IMPLICIT = "joint_implicit"
-    """By a joint configuration that is left by itself."""
+    """Joint consensus always. The joint configuration is left automatically."""
     JOINT_EXPLICIT = "joint_explicit"
-    """By a joint configuration that is left when `ConfChange.leave_joint` is proposed."""
+    """Joint consensus always. The application leaves the joint configuration by proposing `ConfChange.leave_joint`."""
 
 
-class ProgressState(enum.StrEnum):
-    """How a leader sends entries to a member."""
+class ProgressState(enum.StrEnum):  # {@core raft::ProgressState}
+    """The mode in which a leader replicates to a member."""
 
-    PROBE = "probe"
-    """One message at a time, until it is known where the logs part."""
-    REPLICATE = "replicate"
-    """As many as fit the window, each optimistically after the one before."""
-    SNAPSHOT = "snapshot"
-    """None, for a snapshot is on its way."""
+    PROBE = "probe"  # {@core}
+    """One append at a time, until the leader finds the last index at which the logs match."""
+    REPLICATE = "replicate"  # {@core}
+    """Pipelined appends, up to the in-flight limits."""
+    SNAPSHOT = "snapshot"  # {@core}
+    """No appends, because a snapshot is in flight."""
 
 
-class VoteResult(enum.StrEnum):
-    """How a vote stands."""
+class VoteResult(enum.StrEnum):  # {@core raft::quorum::VoteResult}
+    """The result of a vote so far."""
 
-    PENDING = "pending"
-    """Neither won nor lost: it depends on votes that did not come yet."""
-    LOST = "lost"
+    PENDING = "pending"  # {@core}
+    """Undecided: the result depends on outstanding votes."""
+    LOST = "lost"  # {@core}
     """A quorum can no longer agree."""
-    WON = "won"
+    WON = "won"  # {@core}
     """A quorum agreed."""
 
 
 def _set(value: object, **fields: Any) -> None:
-    """Sets fields of a frozen value while it is made."""
+    """Sets fields of a frozen dataclass during its initialization."""
     for name, new in fields.items():
         object.__setattr__(value, name, new)
 
 
-# ---- what is kept
+# ---- persistent state
 
 
 @dataclass(frozen=True, slots=True)
-class EntryId:
-    """Which entry: no two entries with one term and index differ."""
+class EntryId:  # {@core raft::EntryId}
+    """The term and index that identify a log entry."""
 
-    term: int
-    """The term of the leader that made it."""
-    index: int
-    """Its place in the log, from 1 on."""
+    term: int  # {@core}
+    """The entry's term."""
+    index: int  # {@core}
+    """The entry's log index."""
 
 
 @dataclass(frozen=True, slots=True)
-class HardState:
-    """What must be durable before anything that depends on it is sent.
+class HardState:  # {@members raft::HardState}
+    """The term, vote and commit index, which must be durable before any message that depends on them is sent.
 
     >>> from quorate.raft import HardState
     >>> HardState.decode(HardState(term=3, vote=1, commit=7).encode())
     HardState(term=3, vote=1, commit=7)
     """
 
-    term: int = 0
-    """The latest term that was seen."""
-    vote: int = NONE
-    """Who was voted for in it, or `NONE`."""
-    commit: int = 0
-    """How far the log is known to be committed."""
+    term: int = 0  # {@core}
+    """The latest term that the node has seen."""
+    vote: int = NONE  # {@core}
+    """The ID of the node that received this node's vote in that term, or 0."""
+    commit: int = 0  # {@core}
+    """The highest log index known to be committed."""
 
     def encode(self) -> bytes:
-        """Its ``raftpb`` bytes, as they may be stored."""
+        """Returns the ``raftpb`` encoding, for storage."""
         from . import _quorate
 
         return _quorate.encode_hard_state(self)
 
     @staticmethod
     def decode(data: bytes | bytearray | memoryview) -> HardState:
-        """Reads what `encode` wrote. Raises `WireError`."""
+        """Decodes the bytes that `encode` returns. Raises `WireError` if they are malformed."""
         from . import _quorate
 
         return _quorate.decode_hard_state(data)
 
 
 @dataclass(frozen=True, slots=True)
-class ConfState:
-    """Who is a member, and how. Given any sequences of ids, it keeps tuples."""
+class ConfState:  # {@core raft::ConfState} Any sequences of node IDs are stored as tuples.
+    """The membership of a Raft group, in the form that snapshots store. Any sequences of node IDs are stored as
+    tuples.
+    """
 
-    voters: Sequence[int] = ()
-    """The voters; in a joint configuration those of the incoming half."""
-    learners: Sequence[int] = ()
-    """Members that receive the log and have no vote."""
-    voters_outgoing: Sequence[int] = ()
+    voters: Sequence[int] = ()  # {@core}
+    """The voters; in a joint configuration, those of the incoming half."""
+    learners: Sequence[int] = ()  # {@core}
+    """The learners: members that receive the log but do not vote."""
+    voters_outgoing: Sequence[int] = ()  # {@core}
     """The voters of the outgoing half of a joint configuration."""
-    learners_next: Sequence[int] = ()
-    """Voters of the outgoing half that become learners when it is left."""
-    auto_leave: bool = False
-    """Whether the leader leaves the joint configuration by itself."""
+    learners_next: Sequence[int] = ()  # {@core}
+    """The voters of the outgoing half that become learners when the joint configuration is left."""
+    auto_leave: bool = False  # {@core}
+    """Whether the leader leaves the joint configuration automatically."""
 
     def __post_init__(self) -> None:
         _set(
@@ -240,65 +248,69 @@ class ConfState:
 
 
 @dataclass(frozen=True, slots=True)
-class Snapshot:
-    """A state machine's state, in place of the entries that led to it."""
+class Snapshot:  # {@core raft::Snapshot}
+    """A copy of the state machine's state, which replaces the log entries that produced it."""
 
     index: int
-    """The last entry that it covers."""
+    """The index of the last entry that the snapshot covers."""
     term: int
-    """The term of that entry."""
+    """The term of the last entry that the snapshot covers."""
     conf_state: ConfState
-    """The members at that point."""
-    data: bytes = b""
-    """The state, in whatever form the state machine reads."""
+    """The membership as of that entry."""
+    data: bytes = b""  # {@core}
+    """The serialized state, in a format that the application defines."""
 
     def encode(self) -> bytes:
-        """Its ``raftpb`` bytes, as they may be stored."""
+        """Returns the ``raftpb`` encoding, for storage."""
         from . import _quorate
 
         return _quorate.encode_snapshot(self)
 
     @staticmethod
     def decode(data: bytes | bytearray | memoryview) -> Snapshot:
-        """Reads what `encode` wrote. Raises `WireError`."""
+        """Decodes the bytes that `encode` returns. Raises `WireError` if they are malformed."""
         from . import _quorate
 
         return _quorate.decode_snapshot(data)
 
 
 @dataclass(frozen=True, slots=True)
-class Stored:
-    """What a node finds when it starts.
+class Stored:  # {@members raft::Stored}
+    """The persistent state that a Raft node starts from.
 
-    - `Stored.group`: the first members of a new group.
-    - ``Stored()``, which is nothing at all: a member that is added to a group later. It waits for a snapshot that names it; if
-      the leader has none, it asks for one with `Fetch`.
-    - What was persisted: a member that starts again, whichever of the two it began with.
+    - `Stored.group`: for the initial members of a new group.
+    - ``Stored()``, which is empty: for a member that is added later. It waits for a snapshot that lists it as a member.
+      If the leader has none, it requests one with `Fetch`.
+    - The persisted state: for any member that restarts.
 
-    A group may also begin without a snapshot, as etcd's ``Bootstrap`` has it: ``Stored(conf_state=ConfState(voters))``. Then a
-    member that is added later must be given the same.
+    A group may also start without a snapshot, as with etcd's ``Bootstrap``: ``Stored(conf_state=ConfState(voters))``. A
+    member that is added later must then be given the same `conf_state`.
     """
 
-    hard_state: HardState = HardState()
-    """The last hard state that was made durable. Its commit index must not be beyond the last entry."""
-    conf_state: ConfState = ConfState()
-    """The members as of `applied`. Leave it out to take them from the snapshot."""
+    hard_state: HardState = HardState()  # {@core}
+    """The last persisted hard state. Its commit index may lag. A commit index beyond the last entry is rejected,
+    because it means that entries were lost.
+    """
+    conf_state: ConfState = ConfState()  # {@core}
+    """The membership as of `applied`. Leave it empty to use the snapshot's."""
     snapshot: Snapshot | None = None
-    """The last snapshot, if there is one."""
-    entries: Sequence[Entry] = ()
+    """The last snapshot, or `None` if there is none."""
+    entries: Sequence[Entry] = ()  # {@core}
     """The durable entries, in order. Those that the snapshot covers are ignored."""
-    applied: int = 0
-    """The last entry that a durable state machine has applied. Leave it out if the state machine starts from the snapshot."""
+    applied: int = 0  # {@core}
+    """The index of the last entry that a durable state machine has applied. Leave it 0 if the state machine starts
+    from the snapshot.
+    """
 
     def __post_init__(self) -> None:
         _set(self, entries=tuple(self.entries))
 
     @classmethod
     def group(cls, voters: Iterable[int]) -> Stored:
-        """A new group of these voters, for each of its first members.
+        """Returns the initial state for each member of a new group with these voters.
 
-        It begins with a snapshot of the empty state machine at index 1 and term 1, which names the voters. The first leader is
-        elected in term 2, its empty entry has index 2, and the first command index 3.
+        It has a snapshot of the empty state machine at index 1 and term 1, which lists the voters. The first leader is
+        elected in term 2, its empty entry has index 2, and the first command has index 3.
 
         >>> from quorate.raft import Stored
         >>> Stored.group([1, 2, 3]).snapshot.index
@@ -309,82 +321,102 @@ class Stored:
 
     @classmethod
     def of_snapshot(cls, snapshot: Snapshot) -> Stored:
-        """A snapshot, applied, and nothing behind it."""
+        """Returns a state with an applied snapshot and no entries after it."""
         return cls(conf_state=snapshot.conf_state, snapshot=snapshot, applied=snapshot.index)
 
 
-# ---- what goes in
+# ---- inputs
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Config:
-    """Settings of a node. `Node` checks them, and raises `ConfigError`."""
+class Config:  # {@members raft::Config}
+    """The settings of a Raft `Node`, which raises `ConfigError` if one is invalid."""
 
-    id: int
-    """What the node is called: from 1 to 2**64 - 3."""
-    seed: int
-    """Where its randomness comes from, from 0 to 2**64 - 1. Nodes of one group should differ."""
-    election_tick: int = 10
-    """Ticks without word from a leader after which a follower stands for election: a number drawn from here to twice as many,
-    less one. Default 10; more than `heartbeat_tick`."""
-    heartbeat_tick: int = 1
-    """Ticks between heartbeats. Default 1."""
-    pre_vote: bool = False
-    """Ask before standing for election, so that a node which was cut off does not disturb. Default false."""
-    check_quorum: bool = False
-    """Step down when a quorum was not heard of for an election timeout, and ignore candidates while a leader is heard of.
-    Default false."""
-    read_only: ReadOnly = ReadOnly.SAFE
-    """How a leader confirms reads. Default `ReadOnly.SAFE`."""
-    disable_proposal_forwarding: bool = False
-    """Refuse proposals on followers instead of forwarding them. Default false."""
-    disable_conf_change_validation: bool = False
-    """Let changes of membership through unchecked: something above makes sure of them. Default false."""
-    step_down_on_removal: bool = False
-    """A leader that is removed or becomes a learner follows at once. Default false: it leads until another is elected."""
-    max_size_per_msg: int = 1 << 20
-    """The most bytes of entries in one message; at least one entry is sent. 0 sends one entry a message. Default 1 MiB."""
-    max_inflight_msgs: int = 256
-    """The most messages to a member that are not acknowledged. Default 256; at least 1."""
-    max_inflight_bytes: int = 0
-    """The most bytes of entries to a member that are not acknowledged; 0 for no bound, else at least `max_size_per_msg`.
-    Default 0."""
-    max_uncommitted_size: int = 0
-    """The most bytes of commands that a leader takes before they are committed; 0 for no bound. Default 0."""
-    max_committed_size: int = 0
-    """The most bytes of entries that are handed out to be applied and are not yet; 0 for `max_size_per_msg`. Default 0."""
-    coalesce_appends: bool = True
-    """Let what is appended in one go leave in one message for each member, when outputs are drained. Default true; if false,
-    messages are those of etcd one by one."""
-    priority: int = 0
-    """How much the node should rather lead than others: a voter refuses a candidate of lower priority, unless its log is
-    longer. Of raft-rs. Default 0."""
-    commit_by_vote: bool = False
-    """Let votes carry how far the log is committed, so that a new leader knows sooner. Of raft-rs. Default false."""
-    group_commit: bool = False
-    """Commit only what voters of two groups have. Of raft-rs. Default false."""
-    trace: bool = False
-    """Put out `Trace` events. Default false."""
+    id: int  # {@core}
+    """The node ID. Must not be 0, or one of the two reserved thread IDs, 2^64 - 1 and 2^64 - 2."""
+    seed: int  # {@core} From 0 to 2**64 - 1.
+    """The seed for randomized election timeouts. Should differ between the nodes of a group. From 0 to 2**64 - 1."""
+    election_tick: int = 10  # {@core}
+    """The minimum number of ticks without a message from the leader before a follower starts an election. The actual
+    timeout is random, from `election_tick` to `2 * election_tick - 1`. Must be greater than `heartbeat_tick`.
+    Default 10.
+    """
+    heartbeat_tick: int = 1  # {@core}
+    """The number of ticks between heartbeats. Default 1."""
+    pre_vote: bool = False  # {@core}
+    """Whether to run a pre-vote before each election, so that a partitioned node does not disrupt the group when it
+    rejoins (§9.6 of the Raft dissertation). Default off.
+    """
+    check_quorum: bool = False  # {@core}
+    """Whether a leader steps down after an election timeout without contact to a quorum, and followers ignore
+    candidates while their leader is active (§6.2 of the Raft dissertation). Default off.
+    """
+    read_only: ReadOnly = ReadOnly.SAFE  # {@core}
+    """The method that makes reads linearizable. Default `ReadOnly.SAFE`."""
+    disable_proposal_forwarding: bool = False  # {@core}
+    """Whether followers reject proposals instead of forwarding them to the leader. Default off."""
+    disable_conf_change_validation: bool = False  # {@core}
+    """Whether to skip the checks on proposed membership changes. The application must then validate them. Default
+    off.
+    """
+    step_down_on_removal: bool = False  # {@core}
+    """Whether a leader steps down as soon as it is removed or demoted to learner. Default off: it remains leader
+    until another is elected.
+    """
+    max_size_per_msg: int = 1 << 20  # {@core}
+    """The maximum size of the entries in one append message, in bytes. At least one entry is always sent, so 0 means
+    one entry per message. Default 1 MiB.
+    """
+    max_inflight_msgs: int = 256  # {@core}
+    """The maximum number of unacknowledged append messages per member. At least 1. Default 256."""
+    max_inflight_bytes: int = 0  # {@core}
+    """The maximum size of the unacknowledged entries per member, in bytes: 0 for no limit, otherwise at least
+    `max_size_per_msg`. Default 0.
+    """
+    max_uncommitted_size: int = 0  # {@core}
+    """The maximum size of a leader's uncommitted commands, in bytes. Further proposals are dropped. Default 0, for
+    no limit.
+    """
+    max_committed_size: int = 0  # {@core}
+    """The maximum size of the entries that were emitted for applying and are not yet reported as applied, in bytes.
+    Default 0, which means `max_size_per_msg`.
+    """
+    coalesce_appends: bool = True  # {@core}
+    """Whether entries appended between two polls are batched into one message per member. Default on. When off, the
+    messages match etcd's one for one.
+    """
+    priority: int = 0  # {@core}
+    """The election priority. A voter rejects a candidate whose priority is lower than its own, unless the
+    candidate's log is longer. A raft-rs extension. Default 0.
+    """
+    commit_by_vote: bool = False  # {@core}
+    """Whether vote messages carry the commit index, so that a new leader learns it sooner. A raft-rs extension.
+    Default off.
+    """
+    group_commit: bool = False  # {@core}
+    """Whether an entry commits only once voters of two commit groups have it. A raft-rs extension. Default off."""
+    trace: bool = False  # {@core}
+    """Whether to emit `Trace` events. Default off."""
 
 
 @dataclass(frozen=True, slots=True)
-class ConfChangeSingle:
-    """One member's part in a change."""
+class ConfChangeSingle:  # {@core raft::ConfChangeSingle}
+    """The operation on one node within a membership change."""
 
-    kind: ConfChangeKind
-    """What happens."""
-    node_id: int
-    """To whom."""
+    kind: ConfChangeKind  # {@core}
+    """The operation to perform."""
+    node_id: int  # {@core}
+    """The ID of the affected node."""
 
     def __post_init__(self) -> None:
         _set(self, kind=ConfChangeKind(self.kind))
 
 
 @dataclass(frozen=True, slots=True)
-class ConfChange:
-    """A change of any number of members (etcd's ``ConfChangeV2``). An empty one leaves a joint configuration.
+class ConfChange:  # {@members raft::ConfChangeV2}
+    """A change of any number of members (etcd's ``ConfChangeV2``). An empty change leaves a joint configuration.
 
-    Changes are chained; more than one go through a joint configuration.
+    Chain the methods to build one. A change with more than one operation uses joint consensus.
 
     >>> from quorate.raft import ConfChange
     >>> change = ConfChange().add_node(4).remove_node(1)
@@ -394,59 +426,59 @@ class ConfChange:
     True
     """
 
-    changes: Sequence[ConfChangeSingle] = ()
-    """What happens to whom. Given any sequence, it keeps a tuple."""
-    transition: ConfChangeTransition = ConfChangeTransition.AUTO
-    """How it takes place. Default `ConfChangeTransition.AUTO`."""
-    context: bytes = b""
-    """Whatever the application wants to be told when it is applied."""
+    changes: Sequence[ConfChangeSingle] = ()  # {@core} Any sequence is stored as a tuple.
+    """The operations on individual nodes. Any sequence is stored as a tuple."""
+    transition: ConfChangeTransition = ConfChangeTransition.AUTO  # {@core}
+    """The way in which the change uses joint consensus."""
+    context: bytes = b""  # {@core}
+    """Opaque application data, delivered with the change when it is applied."""
 
     def __post_init__(self) -> None:
         _set(self, changes=tuple(self.changes), transition=ConfChangeTransition(self.transition))
 
     @classmethod
     def leave_joint(cls) -> ConfChange:
-        """The change that leaves a joint configuration: an empty one."""
+        """Returns the empty change, which leaves a joint configuration."""
         return cls()
 
     def add_node(self, node_id: int) -> ConfChange:
-        """The same change, and `node_id` becomes a voter."""
-        return self._and(ConfChangeKind.ADD_NODE, node_id)
+        """Returns a copy that also adds `node_id` as a voter, or promotes it."""
+        return self._with_operation(ConfChangeKind.ADD_NODE, node_id)
 
     def add_learner_node(self, node_id: int) -> ConfChange:
-        """The same change, and `node_id` becomes a learner."""
-        return self._and(ConfChangeKind.ADD_LEARNER_NODE, node_id)
+        """Returns a copy that also adds `node_id` as a learner, or demotes it."""
+        return self._with_operation(ConfChangeKind.ADD_LEARNER_NODE, node_id)
 
     def remove_node(self, node_id: int) -> ConfChange:
-        """The same change, and `node_id` leaves."""
-        return self._and(ConfChangeKind.REMOVE_NODE, node_id)
+        """Returns a copy that also removes `node_id` from the group."""
+        return self._with_operation(ConfChangeKind.REMOVE_NODE, node_id)
 
     def update_node(self, node_id: int) -> ConfChange:
-        """The same change, and something that only the application knows of changes for `node_id`."""
-        return self._and(ConfChangeKind.UPDATE_NODE, node_id)
+        """Returns a copy that also updates application data about `node_id`, without changing its membership."""
+        return self._with_operation(ConfChangeKind.UPDATE_NODE, node_id)
 
-    def _and(self, kind: ConfChangeKind, node_id: int) -> ConfChange:
+    def _with_operation(self, kind: ConfChangeKind, node_id: int) -> ConfChange:
         return ConfChange((*self.changes, ConfChangeSingle(kind, node_id)), self.transition, self.context)
 
     def encode(self) -> bytes:
-        """Its ``raftpb`` bytes, as an entry holds them."""
+        """Returns the ``raftpb`` encoding, as stored in a log entry."""
         from . import _quorate
 
         return _quorate.encode_conf_change(self)
 
     @staticmethod
     def decode(data: bytes | bytearray | memoryview) -> ConfChange:
-        """Reads what `encode` wrote. Raises `WireError`."""
+        """Decodes the bytes that `encode` returns. Raises `WireError` if they are malformed."""
         from . import _quorate
 
         return _quorate.decode_conf_change(data)
 
 
 @dataclass(frozen=True, slots=True)
-class ConfChangeV1:
-    """A change of one member, as older members write it: what an entry of kind ``conf_change`` holds.
+class ConfChangeV1:  # {@members raft::ConfChange}
+    """A single-member change in the legacy format, as stored in an entry of kind ``conf_change``.
 
-    A node writes `ConfChange`; this is for those who read what others wrote, or write for them.
+    A `Node` writes `ConfChange`. Use this class to exchange entries with other Raft implementations.
 
     >>> from quorate.raft import ConfChangeV1, Entry
     >>> old = ConfChangeV1("add_node", 4, context=b"10.0.0.4")
@@ -456,147 +488,148 @@ class ConfChangeV1:
     True
     """
 
-    kind: ConfChangeKind
-    """What happens."""
-    node_id: int
-    """To whom."""
-    context: bytes = b""
-    """Whatever the application wants to be told when it is applied."""
-    id: int = 0
-    """Whatever the application calls it."""
+    kind: ConfChangeKind  # {@core}
+    """The operation to perform."""
+    node_id: int  # {@core}
+    """The ID of the affected node."""
+    context: bytes = b""  # {@core}
+    """Opaque application data, delivered with the change when it is applied."""
+    id: int = 0  # {@core}
+    """An ID for the change, chosen by the application."""
 
     def __post_init__(self) -> None:
         _set(self, kind=ConfChangeKind(self.kind))
 
     def v2(self) -> ConfChange:
-        """The same as a `ConfChange`, which has no `id`."""
+        """Returns the equivalent `ConfChange`, which has no `id`."""
         return ConfChange((ConfChangeSingle(self.kind, self.node_id),), context=self.context)
 
     def encode(self) -> bytes:
-        """Its ``raftpb`` bytes, as an entry holds them."""
+        """Returns the ``raftpb`` encoding, as stored in a log entry."""
         from . import _quorate
 
         return _quorate.encode_conf_change_v1(self)
 
     @staticmethod
     def decode(data: bytes | bytearray | memoryview) -> ConfChangeV1:
-        """Reads what `encode` wrote. Raises `WireError`."""
+        """Decodes the bytes that `encode` returns. Raises `WireError` if they are malformed."""
         from . import _quorate
 
         return _quorate.decode_conf_change_v1(data)
 
 
-# ---- what comes out
+# ---- outputs
 
 
 @dataclass(frozen=True, slots=True)
 class Proposed:
-    """The proposal stands in the log of this leader.
+    """The proposal was appended to this leader's log.
 
-    It is committed if the entry applied at that index has that term, and lost if it has another.
+    It is committed if the entry later applied at `index` has this `term`, and lost otherwise.
     """
 
     index: int
-    """Its place; of a batch, that of the last."""
+    """The entry's log index; for a batch, that of the last entry."""
     term: int
-    """Its term."""
+    """The entry's term."""
 
 
 @dataclass(frozen=True, slots=True)
-class Forwarded:
-    """The proposal was sent on to the leader. Nobody says what becomes of it."""
+class Forwarded:  # {@core raft::Proposed::Forwarded}
+    """The proposal was forwarded to the leader with this ID. The leader does not report the outcome."""
 
     lead: int
-    """Who leads."""
+    """The leader's ID."""
 
 
 @dataclass(frozen=True, slots=True)
-class Send:
-    """Send this message to the member `Message.to`. It may be lost, late, repeated or out of order."""
+class Send:  # {@core raft::Output::Send}
+    """A message to send to the member `Message.to`. It may be lost, delayed, duplicated or reordered."""
 
     message: Message
-    """The message."""
+    """The message to send."""
 
 
 @dataclass(frozen=True, slots=True)
-class Persist:
-    """Make this durable, then call `Node.persisted` with the ticket.
-
-    In the order of the tickets, and in each: the snapshot first (it replaces the whole log), then the entries (they replace
-    what is stored from the first one's index on), then the hard state.
+class Persist:  # {@core raft::Output::Persist}
+    """A write to make durable, in ticket order; then call `Node.persisted`. Write the snapshot first (it replaces
+    the whole log), then the entries (they replace all stored entries from the first one's index on), then the
+    hard state.
     """
 
-    ticket: int
-    """What to answer with."""
-    hard_state: HardState | None
+    ticket: int  # {@core}
+    """The ticket to pass to `persisted` when the write is durable."""
+    hard_state: HardState | None  # {@core}
     """The hard state, if it changed."""
-    snapshot: Snapshot | None
-    """A snapshot from the leader, or a new group's empty one. Load it into the state machine before `persisted`."""
-    entries: Sequence[Entry]
-    """Entries, without a gap."""
-    must_sync: bool
-    """Whether it must reach the disk: false where only the commit index changed, which may be lost."""
+    snapshot: Snapshot | None  # {@core}
+    """A snapshot from the leader, or the empty one of `Stored.group`. Load it into the state machine before
+    `Node.persisted`.
+    """
+    entries: Sequence[Entry]  # {@core}
+    """The entries to write, with consecutive indexes."""
+    must_sync: bool  # {@core}
+    """Whether the write must be synced to disk. False if only the commit index changed, which is safe to lose."""
 
 
 @dataclass(frozen=True, slots=True)
-class Apply:
-    """Apply these committed entries to the state machine, then call `Node.applied` with the index of the last.
-
-    A change of membership (`Entry.conf_change`) also goes to `Node.apply_conf_change` before that.
+class Apply:  # {@core raft::Output::Apply}
+    """Committed entries to apply to the state machine; then call `Node.applied`. Before that call, pass each
+    membership change (`Entry.conf_change`) to `Node.apply_conf_change`.
     """
 
     entries: Sequence[Entry]
-    """The entries, without a gap; at least one."""
+    """The entries, with consecutive indexes; at least one. Pass the index of the last to `Node.applied`."""
 
 
 @dataclass(frozen=True, slots=True)
-class ReadReady:
-    """Serve the read of that context now, or later. It is linearizable; with a lease, that relies on clocks."""
-
-    index: int
-    """The entry that must be applied before the read."""
-    context: bytes
-    """What the read was asked for with."""
-
-
-@dataclass(frozen=True, slots=True)
-class ReadLost:
-    """The read of that context will not be answered: the leader changed, or did not answer in time. Ask again."""
-
-    context: bytes
-    """What the read was asked for with."""
-
-
-@dataclass(frozen=True, slots=True)
-class RoleChanged:
-    """The node's role, its leader or its term changed."""
-
-    role: Role
-    """What the node is now."""
-    lead: int
-    """Who leads, or `NONE`."""
-    term: int
-    """The term."""
-
-
-@dataclass(frozen=True, slots=True)
-class Fetch:
-    """A member needs entries that are no longer in the window, and no snapshot is known that would do.
-
-    Call `Node.entries_fetched` with them, or take a snapshot and call `Node.snapshot_taken`.
+class ReadReady:  # {@core raft::Output::ReadReady}
+    """A read that may be served now or at any later time. It is linearizable; with a lease, that guarantee depends
+    on clock rates.
     """
 
-    to: int
-    """Who needs them."""
-    previous: int
-    """The entry before the first that it needs, whose term is needed too."""
-    end: int
-    """One past the last entry that is not in the window."""
+    index: int  # {@core}
+    """The read index: the entry that the read had to wait for. It is already applied."""
+    context: bytes  # {@core}
+    """The context that was passed to `read_index`."""
 
 
 @dataclass(frozen=True, slots=True)
-class Trace:
-    """Why something happened, or did not. Only with `Config.trace`.
+class ReadLost:  # {@core raft::Output::ReadLost}
+    """A read that failed because the leader changed or did not respond in time. Retry it."""
+
+    context: bytes  # {@core}
+    """The context that was passed to `read_index`."""
+
+
+@dataclass(frozen=True, slots=True)
+class RoleChanged:  # {@core raft::Output::RoleChanged}
+    """A change of the node's role or of its leader."""
+
+    role: Role  # {@core}
+    """The node's new role."""
+    lead: int  # {@core}
+    """The leader's ID, or `NONE` (0) if no leader is known."""
+    term: int  # {@core}
+    """The current term."""
+
+
+@dataclass(frozen=True, slots=True)
+class Fetch:  # {@core raft::Output::Fetch}
+    """A request for compacted entries: a member needs entries that are no longer in memory, and no suitable snapshot
+    is known. Pass them to `Node.entries_fetched`, or take a snapshot and call `Node.snapshot_taken`.
+    """
+
+    to: int  # {@core}
+    """The ID of the member that needs the entries."""
+    previous: int  # {@core}
+    """The index of the entry before the first missing one. Fetch it too, because its term is needed."""
+    end: int  # {@core}
+    """The end of the range to fetch, exclusive: the first index that is still in memory."""
+
+
+@dataclass(frozen=True, slots=True)
+class Trace:  # {@members raft::Output::Trace}
+    """A diagnostic event that explains a decision. Emitted only with `Config.trace`.
 
     >>> from quorate.raft import Config, Node, Stored, Trace
     >>> node = Node(Config(id=1, seed=7, trace=True), Stored.group([1, 2]))
@@ -609,143 +642,144 @@ class Trace:
     """
 
     kind: str
-    """What happened, in snake case: ``became_leader``, ``vote_refused``."""
+    """The event's name in snake case, such as ``became_leader`` or ``vote_refused``."""
     fields: Mapping[str, Any]
-    """What goes with it, by name."""
+    """The event's details, by name."""
 
 
 @dataclass(frozen=True, slots=True)
-class SoftState:
-    """Who leads, as far as the node knows, and what it is itself. It need not be durable."""
+class SoftState:  # {@core raft::SoftState}
+    """A node's role and the leader that it knows of. This state is not persisted."""
 
-    lead: int
-    """The leader, or `NONE`."""
-    role: Role
-    """What the node is."""
-
-
-@dataclass(frozen=True, slots=True)
-class ReadState:
-    """A read that may take place as soon as `index` is applied."""
-
-    index: int
-    """Everything up to it was committed when the read was asked for."""
-    context: bytes
-    """What the read was asked for with."""
+    lead: int  # {@core}
+    """The leader's ID, or `NONE` (0) if no leader is known."""
+    role: Role  # {@core}
+    """The node's role."""
 
 
 @dataclass(frozen=True, slots=True)
-class Ready:
-    """What a `ReadyNode` has to be done.
+class ReadState:  # {@core raft::ReadState}
+    """A confirmed read, which may be served as soon as `index` is applied."""
 
-    In this order: write the snapshot, the entries, then the hard state; send the messages; apply the committed entries.
-    With asynchronous storage, only send the messages: those for the two threads carry the writes and the entries to apply.
+    index: int  # {@core}
+    """The leader's commit index when it handled the read."""
+    context: bytes  # {@core}
+    """The context that was passed to `read_index`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Ready:  # {@core raft::Ready}
+    """A batch of work for the driver, like etcd's `Ready`. Process it in this order: write the snapshot, the entries
+    and then the hard state; send the messages; apply the committed entries.
+
+    With asynchronous storage, only send the messages: those for the append and apply threads carry the writes and
+    the entries to apply.
     """
 
-    soft_state: SoftState | None
-    """Who leads and what the node is, if that changed."""
-    hard_state: HardState | None
-    """What to write before messages are sent, if it changed."""
-    read_states: Sequence[ReadState]
-    """Reads that may take place."""
-    entries: Sequence[Entry]
-    """Entries to write."""
-    snapshot: Snapshot | None
-    """A snapshot to write, in place of all entries."""
-    committed_entries: Sequence[Entry]
-    """Entries to apply."""
-    messages: Sequence[Message]
-    """Messages to send. With asynchronous storage some are for `APPEND_THREAD` and `APPLY_THREAD`."""
-    must_sync: bool
-    """Whether what is written must be durable before messages are sent."""
+    soft_state: SoftState | None  # {@core}
+    """The node's role and leader, if either changed."""
+    hard_state: HardState | None  # {@core}
+    """The hard state to write before the messages are sent, if it changed."""
+    read_states: Sequence[ReadState]  # {@core}
+    """The confirmed reads. Each may be served once its index is applied."""
+    entries: Sequence[Entry]  # {@core}
+    """The entries to write to the log."""
+    snapshot: Snapshot | None  # {@core}
+    """A snapshot to write. It replaces all stored entries."""
+    committed_entries: Sequence[Entry]  # {@core}
+    """The committed entries to apply to the state machine."""
+    messages: Sequence[Message]  # {@core}
+    """The messages to send. With asynchronous storage, some are addressed to the append and apply threads."""
+    must_sync: bool  # {@core}
+    """Whether the write must be synced to disk before the messages are sent."""
 
 
 ProposalResult: TypeAlias = Proposed | Forwarded
-"""What becomes of a proposal, for annotations."""
+"""The result of a proposal, for annotations."""
 
 Output: TypeAlias = Send | Persist | Apply | ReadReady | ReadLost | RoleChanged | Fetch | Trace
-"""Any output of a node, for annotations."""
+"""Any output of a `Node`, for annotations."""
 
 
-# ---- what is known
-
-
-@dataclass(frozen=True, slots=True)
-class LogSummary:
-    """How far a log is durable, committed and applied."""
-
-    committed: int
-    """The last committed entry."""
-    applied: int
-    """The last applied entry."""
-    applying: int
-    """The last entry that was handed out to be applied."""
-    stable_end: int
-    """One past the last durable entry."""
-    persisting_end: int
-    """One past the last entry that was handed out to be made durable."""
-    unstable: int
-    """How many entries are not durable."""
+# ---- status
 
 
 @dataclass(frozen=True, slots=True)
-class Progress:
-    """What a leader knows of one member."""
+class LogSummary:  # {@core raft::LogSummary}
+    """The durable, committed and applied positions of a Raft log."""
 
-    matched: int
-    """The last entry that the member is known to have (``matchIndex``)."""
-    next: int
-    """The next entry to send (``nextIndex``)."""
-    state: ProgressState
-    """How entries are sent."""
+    committed: int  # {@core}
+    """The index of the last committed entry."""
+    applied: int  # {@core}
+    """The index of the last applied entry."""
+    applying: int  # {@core}
+    """The index of the last entry that was emitted for applying."""
+    stable_end: int  # {@core}
+    """The index after the last durable entry."""
+    persisting_end: int  # {@core}
+    """The index after the last entry that was emitted for persisting."""
+    unstable: int  # {@core}
+    """The number of entries that are not yet durable."""
+
+
+@dataclass(frozen=True, slots=True)
+class Progress:  # {@core raft::Progress}
+    """The leader's view of replication to one member."""
+
+    matched: int  # {@core}
+    """The highest index that the member is known to have (`matchIndex`)."""
+    next: int  # {@core}
+    """The index of the next entry to send (`nextIndex`)."""
+    state: ProgressState  # {@core}
+    """The replication mode."""
     pending_snapshot: int
-    """The index of the snapshot on its way, or 0."""
-    recent_active: bool
-    """Whether anything came from the member since the last quorum check."""
+    """The index of the snapshot in flight to the member, or 0."""
+    recent_active: bool  # {@core}
+    """Whether the member has responded since the last quorum check."""
     paused: bool
-    """Whether nothing is sent before an answer comes."""
+    """Whether appends to the member are paused until it replies."""
     inflight: int
-    """How many messages were sent and not acknowledged."""
-    is_learner: bool
-    """Whether it has no vote."""
-    commit_group: int
-    """Which group it belongs to, for `Config.group_commit`; 0 for none."""
+    """The number of unacknowledged append messages."""
+    is_learner: bool  # {@core}
+    """Whether the member is a learner, which does not vote."""
+    commit_group: int  # {@core}
+    """The member's group for group commit, or 0 for none."""
 
 
 @dataclass(frozen=True, slots=True)
-class Status:
-    """What a node knows and believes, for people and tests."""
+class Status:  # {@core raft::Status}
+    """The status of a Raft node, for monitoring and tests."""
 
-    id: int
-    """What the node is called."""
-    role: Role
-    """What it is."""
-    lead: int
-    """Who leads, or `NONE`."""
-    hard_state: HardState
-    """What it would find after a restart, were all written."""
-    log: LogSummary
-    """How far the log is durable, committed and applied."""
-    first_index: int
-    """The first entry in the window."""
-    last: EntryId
-    """The last entry."""
+    id: int  # {@core}
+    """The node ID."""
+    role: Role  # {@core}
+    """The node's role."""
+    lead: int  # {@core}
+    """The leader's ID, or `NONE` (0) if no leader is known."""
+    hard_state: HardState  # {@core}
+    """The current term, vote and commit index, which may not be durable yet."""
+    log: LogSummary  # {@core}
+    """The log's durable, committed and applied positions."""
+    first_index: int  # {@core}
+    """The index of the first entry that is still in memory."""
+    last: EntryId  # {@core}
+    """The term and index of the last log entry."""
     conf_state: ConfState
-    """Who is a member."""
-    progress: Mapping[int, Progress] = field(hash=False)
-    """What a leader knows of each member; empty for others."""
-    votes: Mapping[int, bool] = field(hash=False)
-    """The votes of this election, as far as they came."""
-    transferee: int
-    """Who is to lead next, or `NONE`."""
-    election_elapsed: int
-    """Ticks since the last word from a leader."""
-    election_timeout: int
-    """After how many of them the node stands for election."""
-    fenced: str | None
-    """Why the node takes no more input, if so."""
+    """The current membership."""
+    progress: Mapping[int, Progress] = field(hash=False)  # {@core}
+    """The replication progress of each member. Empty unless this node is the leader."""
+    votes: Mapping[int, bool] = field(hash=False)  # {@core}
+    """The votes received so far in the current election: each voter's ID, and whether it granted the vote."""
+    transferee: int  # {@core}
+    """The target of the leadership transfer in progress, or `NONE` (0)."""
+    election_elapsed: int  # {@core}
+    """The ticks since the last message from the leader or, on a leader, since the last quorum check."""
+    election_timeout: int  # {@core}
+    """The current randomized election timeout, in ticks."""
+    fenced: str | None  # {@core}
+    """The error message if the node is fenced and rejects all input."""
 
 
 def again(class_: type[Node | ReadyNode], state: bytes) -> Node | ReadyNode:
-    """The node that a pickle holds."""
+    """Restores a pickled node. Existing pickles refer to this function by name."""
     return class_.from_state(state)

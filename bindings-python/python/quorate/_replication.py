@@ -1,4 +1,4 @@
-"""What goes into a replicating server and comes out of it, as plain Python classes: comparable, picklable, made for `match`."""
+"""The settings, outputs and status records of `quorate.replication`."""
 
 from __future__ import annotations
 
@@ -8,139 +8,155 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
 
-class HistoryCause(enum.StrEnum):
-    """Why a server's history has another name."""
+class HistoryCause(enum.StrEnum):  # {@core replication::HistoryCause}
+    """The reason why a server's replication ID changed."""
 
-    PROMOTED = "promoted"
-    """It was promoted: the data stays, and the history grew out of the one before."""
-    CONTINUED = "continued"
-    """Its primary goes on under another name, and so does it: likewise."""
-    RENEWED = "renewed"
-    """It is a primary that did not count what was written to it, for it had no replicas. The data stays, and nobody can go on
-    from the name before."""
-    LOADED = "loaded"
-    """It loaded its primary's snapshot: the data before is gone since `LoadSnapshot`."""
-
-
-@dataclass(frozen=True, slots=True)
-class SecondId:
-    """A history that another grew out of."""
-
-    id: str
-    """What it is called (``master_replid2``)."""
-    offset: int
-    """The first offset at which the two differ (``second_repl_offset``)."""
+    PROMOTED = "promoted"  # {@core}
+    """The server was promoted. It keeps its data, and the new history forks from the old one."""
+    CONTINUED = "continued"  # {@core}
+    """The replica adopted its primary's new ID. It keeps its data, and the new history forks from the old one."""
+    RENEWED = "renewed"  # {@core}
+    """The primary created or freed its backlog; without one, writes do not advance the offset. It keeps its data,
+    but no replica can continue from the old ID.
+    """
+    LOADED = "loaded"  # {@core}
+    """The replica loaded its primary's snapshot. Its previous data was discarded at `LoadSnapshot`."""
 
 
 @dataclass(frozen=True, slots=True)
-class History:
-    """What a server's data is the result of. Two servers of one id and offset hold the same data."""
+class SecondId:  # {@core replication::SecondId}
+    """A server's previous replication ID, and the offset at which the current history forked from it."""
 
-    id: str
-    """The history that the server is in (``master_replid``): 40 hexadecimal digits."""
-    offset: int
-    """How many bytes of the stream are behind it (``master_repl_offset``)."""
-    second: SecondId | None = None
-    """The history that this one grew out of, if it is known."""
+    id: str  # {@core}
+    """The previous replication ID (`master_replid2`)."""
+    offset: int  # {@core}
+    """The first offset at which the two histories differ (`second_repl_offset`)."""
+
+
+@dataclass(frozen=True, slots=True)
+class History:  # {@core replication::History}
+    """A server's position in the replication history: its replication IDs and offset."""
+
+    id: str  # {@core}
+    """The current replication ID (`master_replid`)."""
+    offset: int  # {@core}
+    """The replication offset, in bytes (`master_repl_offset`)."""
+    second: SecondId | None = None  # {@core}
+    """The previous replication ID, from which this history forked, if known."""
 
     def fork(self, id: str) -> History:
-        """A history of another name, which has all of this one up to here: what a server that is promoted begins."""
+        """Returns the history that a promoted server starts: a new replication ID, with this history as the previous one."""
         return History(id, self.offset, SecondId(self.id, self.offset + 1))
 
 
 @dataclass(frozen=True, slots=True)
-class Stored:
-    """What of a history survives a restart: a snapshot on the disk holds it (``repl-id``, ``repl-offset`` of an RDB file)."""
+class Stored:  # {@core replication::Stored}
+    """The replication state that survives a restart in a snapshot (`repl-id` and `repl-offset` of an RDB file)."""
 
-    id: str
-    """The history that the data is of."""
-    offset: int
-    """How many bytes of the stream are behind the data."""
+    id: str  # {@core}
+    """The replication ID of the stored data."""
+    offset: int  # {@core}
+    """The replication offset of the stored data, in bytes."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Config:
-    """Settings of a `Server`, which checks them. Names and defaults are those of ``redis.conf`` of version 7.0."""
+class Config:  # {@core replication::Config}
+    """The settings of a replication `Server`. Names and defaults follow `redis.conf` of Redis 7.0. An empty string
+    counts as unset.
+    """
 
-    port: int = 6379
-    """Where the server listens, as it tells its primary. Default 6379."""
-    announce_ip: str | None = None
-    """``replica-announce-ip``: the address by which others are to know it. Default: the one that its connection comes from."""
-    announce_port: int | None = None
-    """``replica-announce-port``. Default: `port`."""
-    primary_user: str | None = None
-    """``masteruser``: who it is to its primary. Default: the default user."""
-    primary_password: str | None = field(default=None, repr=False)
-    """``masterauth``: its password there. Default: none is asked for."""
-    backlog_size: int = 1 << 20
-    """``repl-backlog-size``, in bytes. Default 1 MiB; at least 16 KiB."""
-    backlog_ttl_s: int = 3_600
-    """``repl-backlog-ttl``: seconds without a replica after which a primary forgets its backlog and its history. Default 3,600;
-    0 is never."""
-    timeout_s: int = 60
-    """``repl-timeout``: seconds of silence after which either side gives the other up. Default 60; at least 1."""
-    ping_period_s: int = 10
-    """``repl-ping-replica-period``: seconds between two pings in the stream. Default 10; at least 1."""
-    min_replicas_to_write: int = 0
-    """``min-replicas-to-write``: how many good replicas a primary must have to be written to. Default 0: none."""
-    min_replicas_max_lag_s: int = 10
-    """``min-replicas-max-lag``: for how many whole seconds without a word a replica is good. Default 10; 0 for no such rule."""
-    diskless: bool = True
-    """``repl-diskless-sync``: whether snapshots go to replicas without a detour over the disk. Default true."""
-    diskless_delay_s: int = 5
-    """``repl-diskless-sync-delay``: seconds that such a snapshot waits for further replicas. Default 5."""
-    diskless_max_replicas: int = 0
-    """``repl-diskless-sync-max-replicas``: as soon as so many wait, it starts. Default 0: it always waits."""
-    held_limit: int = 256 << 20
-    """How many bytes of the stream are held for one replica while it is sent a snapshot. Default 256 MiB."""
-    priority: int = 100
-    """``replica-priority``: the lower, the sooner it is promoted; 0 is never. Default 100."""
-    announced: bool = True
-    """``replica-announced``: whether a sentinel tells of it. Default true."""
-    read_only: bool = True
-    """``replica-read-only``. Default true."""
-    serve_stale: bool = True
-    """``replica-serve-stale-data``: whether it answers while its primary is away. Default true."""
-    max_replicas: int = 10_000
-    """The most connections of replicas at once. Default 10,000."""
-    seed: int = 0
-    """From which replication ids are drawn. No two servers should share it."""
-    trace: bool = False
-    """Put out `Trace` events. Default false."""
+    port: int = 6379  # {@core}
+    """The port on which the server listens, which it reports to its primary. Default 6379."""
+    announce_ip: str | None = None  # {@core}
+    """`replica-announce-ip`: the address that this replica announces. Default: the source address of its connection."""
+    announce_port: int | None = None  # {@core}
+    """`replica-announce-port`: the port that this replica announces. Default: `port`."""
+    primary_user: str | None = None  # {@core}
+    """`masteruser`: the user name for authenticating to the primary. Default: the default user."""
+    primary_password: str | None = field(default=None, repr=False)  # {@core}
+    """`masterauth`: the password for authenticating to the primary. Default: no authentication."""
+    backlog_size: int = 1 << 20  # {@core}
+    """`repl-backlog-size`: the size of the replication backlog, in bytes. Default 1 MiB; at least 16 KiB."""
+    backlog_ttl_s: int = 3_600  # {@core}
+    """`repl-backlog-ttl`: the seconds without a replica after which a primary frees its backlog and changes its
+    replication ID. Default 3,600; 0 means never.
+    """
+    timeout_s: int = 60  # {@core}
+    """`repl-timeout`: the seconds of silence after which either side closes the link. Default 60; at least 1."""
+    ping_period_s: int = 10  # {@core}
+    """`repl-ping-replica-period`: the seconds between pings in the replication stream. Default 10; at least 1."""
+    min_replicas_to_write: int = 0  # {@core}
+    """`min-replicas-to-write`: the number of good replicas that a primary needs to accept writes. Default 0: none."""
+    min_replicas_max_lag_s: int = 10  # {@core}
+    """`min-replicas-max-lag`: the whole seconds since its last acknowledgement for which a replica counts as good.
+    Default 10; 0 disables the check.
+    """
+    diskless: bool = True  # {@core}
+    """`repl-diskless-sync`: whether snapshots are streamed to replicas without being written to disk. Default true."""
+    diskless_delay_s: int = 5  # {@core}
+    """`repl-diskless-sync-delay`: the seconds that a diskless snapshot waits for more replicas. Default 5."""
+    diskless_max_replicas: int = 0  # {@core}
+    """`repl-diskless-sync-max-replicas`: the number of waiting replicas at which a diskless snapshot starts early.
+    Default 0: always wait for the full delay.
+    """
+    held_limit: int = 256 << 20  # {@core}
+    """The hard limit of `client-output-buffer-limit replica`: the maximum bytes of the stream buffered for one
+    replica while it receives a snapshot. Default 256 MiB.
+    """
+    priority: int = 100  # {@core}
+    """`replica-priority`: Sentinel prefers to promote replicas with a lower value, and never one with 0. Default
+    100.
+    """
+    announced: bool = True  # {@core}
+    """`replica-announced`: whether Sentinel reports this replica to clients. Default true."""
+    read_only: bool = True  # {@core}
+    """`replica-read-only`: whether a replica rejects client writes. Default true."""
+    serve_stale: bool = True  # {@core}
+    """`replica-serve-stale-data`: whether a replica serves clients while its link to the primary is down. Default
+    true.
+    """
+    max_replicas: int = 10_000  # {@core}
+    """The maximum number of replica connections. Default 10,000 (`maxclients`)."""
+    seed: int = 0  # {@core} Give each server a different seed.
+    """The seed from which replication IDs are generated. Give each server a different seed."""
+    trace: bool = False  # {@core}
+    """Whether to emit `Trace` events. Default false."""
 
 
-# ---- what comes out
+# ---- outputs
 
 
 @dataclass(frozen=True, slots=True)
-class Send:
-    """Send these bytes on a replica's connection, behind what was sent before."""
+class Send:  # {@core replication::Output::Send}
+    """Send these bytes on a replica's connection, after all bytes sent before."""
 
-    replica: int
-    """Whose connection."""
+    replica: int  # {@core}
+    """The ID of the replica's connection."""
     data: bytes
-    """An answer, or a piece of the stream."""
+    """A reply, or a part of the replication stream."""
 
 
 @dataclass(frozen=True, slots=True)
-class Close:
-    """Close a replica's connection. It is forgotten already."""
+class Close:  # {@core replication::Output::Close}
+    """Close a replica's connection. The server has already removed it, so there is no need to report that it closed."""
 
-    replica: int
-    """Whose connection."""
-
-
-@dataclass(frozen=True, slots=True)
-class TakeSnapshot:
-    """Freeze the data as it is now, then call `Server.snapshot_taken`."""
-
-    offset: int
-    """How many bytes of the stream are behind this data."""
+    replica: int  # {@core}
+    """The ID of the replica's connection."""
 
 
 @dataclass(frozen=True, slots=True)
-class Framing:
-    """What stands around a snapshot on the wire.
+class TakeSnapshot:  # {@core replication::Output::TakeSnapshot}
+    """Take a snapshot of the data as it is now, then call `Server.snapshot_taken`."""
+
+    offset: int  # {@core}
+    """The replication offset of the data. Store it in the snapshot, with the ID from `Server.history` and with
+    `Server.stream_database`, so that a server that loads the snapshot can continue replicating from there.
+    """
+
+
+@dataclass(frozen=True, slots=True)
+class Framing:  # {@members replication::Framing}
+    """The framing around a snapshot on the wire.
 
     >>> from quorate.replication import Framing
     >>> Framing().head(5), Framing().tail()
@@ -148,139 +164,145 @@ class Framing:
     """
 
     mark: str | None = None
-    """40 characters that stand before and behind it, where its length is not known ahead; `None`: its length is before it."""
+    """The 40-character delimiter around a snapshot of unknown length, or `None` if the length is sent first."""
 
     def head(self, length: int) -> bytes:
-        """What is sent before a snapshot of `length` bytes."""
+        """Returns the bytes to send before a snapshot of `length` bytes."""
         return (f"${length}\r\n" if self.mark is None else f"$EOF:{self.mark}\r\n").encode()
 
     def tail(self) -> bytes:
-        """What is sent behind it."""
+        """Returns the bytes to send after the snapshot."""
         return (self.mark or "").encode()
 
 
 @dataclass(frozen=True, slots=True)
-class SendSnapshot:
-    """Send the frozen data on a replica's connection, framed so, then call `Server.snapshot_sent`."""
+class SendSnapshot:  # {@core replication::Output::SendSnapshot}
+    """Send the snapshot on a replica's connection with the given framing, then call `Server.snapshot_sent`. Send
+    nothing else on that connection in the meantime.
+    """
 
-    replica: int
-    """Whose connection."""
-    framing: Framing
-    """What stands around it."""
-
-
-@dataclass(frozen=True, slots=True)
-class Connect:
-    """Open a connection to the primary, then call `Server.connected` or `Server.closed`. Any earlier one is closed already."""
-
-    attempt: int
-    """What the connection is called from now on."""
-    host: str
-    """The primary's address or name."""
-    port: int
-    """Its port."""
+    replica: int  # {@core}
+    """The ID of the replica's connection."""
+    framing: Framing  # {@core}
+    """The framing to send before and after the snapshot."""
 
 
 @dataclass(frozen=True, slots=True)
-class Disconnect:
-    """Close that connection. Nothing needs to be said of it again."""
+class Connect:  # {@core replication::Output::Connect}
+    """Open a connection to the primary, then call `Server.connected` or `Server.closed`. Any earlier connection to a
+    primary is already closed.
+    """
 
-    attempt: int
-    """Which connection."""
+    attempt: int  # {@core}
+    """The attempt number, which identifies the new connection."""
+    host: str  # {@core}
+    """The primary's IP address or hostname."""
+    port: int  # {@core}
+    """The primary's port."""
 
 
 @dataclass(frozen=True, slots=True)
-class SendToPrimary:
-    """Send these bytes on that connection."""
+class Disconnect:  # {@core replication::Output::Disconnect}
+    """Close the connection to the primary. There is no need to report that it closed."""
 
-    attempt: int
-    """Which connection."""
+    attempt: int  # {@core}
+    """The attempt number of the connection."""
+
+
+@dataclass(frozen=True, slots=True)
+class SendToPrimary:  # {@core replication::Output::SendToPrimary}
+    """Send these bytes to the primary."""
+
+    attempt: int  # {@core}
+    """The attempt number of the connection."""
     data: bytes
-    """One or more commands."""
+    """One or more encoded commands."""
 
 
 @dataclass(frozen=True, slots=True)
-class SnapshotBegins:
-    """A snapshot begins: keep the pieces that follow, apart from the data."""
+class SnapshotBegins:  # {@core replication::Output::SnapshotBegins}
+    """A snapshot transfer from the primary begins. Store the chunks that follow separately from the current data."""
 
-    size: int | None
-    """How long it is in bytes, if the primary says so."""
+    size: int | None  # {@core}
+    """The snapshot's length in bytes, if the primary announced it. It is untrusted: do not allocate from it."""
 
 
 @dataclass(frozen=True, slots=True)
-class SnapshotBytes:
-    """The next piece of the snapshot."""
+class SnapshotBytes:  # {@core replication::Output::SnapshotBytes}
+    """The next chunk of the snapshot that the primary is sending."""
 
     data: bytes
-    """The piece."""
+    """The bytes of the chunk."""
 
 
 @dataclass(frozen=True, slots=True)
-class LoadSnapshot:
-    """The snapshot is whole. Throw away all data, load it in its place, then call `Server.snapshot_loaded`."""
+class LoadSnapshot:  # {@members replication::Output::LoadSnapshot}
+    """The snapshot is complete. Discard all data, load the snapshot, then call `Server.snapshot_loaded`."""
 
 
 @dataclass(frozen=True, slots=True)
-class SnapshotAborted:
-    """The snapshot that began will not come to its end: throw its pieces away."""
+class SnapshotAborted:  # {@core replication::Output::SnapshotAborted}
+    """The snapshot transfer failed. Discard the chunks received so far."""
 
 
 @dataclass(frozen=True, slots=True)
-class Apply:
-    """Apply this command of the primary's to the data."""
+class Apply:  # {@core replication::Output::Apply}
+    """Apply this command from the primary to the data."""
 
-    args: Sequence[bytes]
+    args: Sequence[bytes]  # {@core}
     """The command's name and arguments."""
-    offset: int
-    """How many bytes of the stream are behind the data then."""
+    offset: int  # {@core}
+    """The replication offset after the command."""
 
 
 @dataclass(frozen=True, slots=True)
-class Waited:
-    """``WAIT`` is over for that client: answer it with the number."""
+class Waited:  # {@core replication::Output::Waited}
+    """A client's `WAIT` has completed. Reply with the number of replicas."""
 
-    client: int
-    """Who waited."""
-    replicas: int
-    """How many replicas have what it wrote."""
-    timed_out: bool
-    """Whether the time ran out."""
-
-
-@dataclass(frozen=True, slots=True)
-class WaitBroken:
-    """The server became a replica while that client waited: answer with the error ``UNBLOCKED`` and close its connection."""
-
-    client: int
-    """Who waited."""
+    client: int  # {@core}
+    """The ID of the waiting client."""
+    replicas: int  # {@core}
+    """The number of replicas that acknowledged the client's writes."""
+    timed_out: bool  # {@core}
+    """Whether the timeout expired before enough replicas acknowledged."""
 
 
 @dataclass(frozen=True, slots=True)
-class HistoryChanged:
-    """The server's history has another name, or is another one."""
+class WaitBroken:  # {@core replication::Output::WaitBroken}
+    """The server became a replica while a client was blocked in `WAIT`. Reply with the error `UNBLOCKED`, and close
+    the client's connection.
+    """
 
-    history: History
-    """What the data is the result of now."""
-    cause: Literal["promoted", "continued", "renewed", "loaded"]
-    """How that came to be: see `HistoryCause`."""
-
-
-@dataclass(frozen=True, slots=True)
-class LinkChanged:
-    """The link to the primary came up or went down (``master_link_status``)."""
-
-    up: bool
-    """Whether it is up."""
+    client: int  # {@core}
+    """The ID of the waiting client."""
 
 
 @dataclass(frozen=True, slots=True)
-class Trace:
-    """Why something happened, or did not. Only with `Config.trace`."""
+class HistoryChanged:  # {@core replication::Output::HistoryChanged}
+    """The server's replication ID changed, or it loaded a snapshot."""
+
+    history: History  # {@core}
+    """The new replication IDs and offset."""
+    cause: Literal["promoted", "continued", "renewed", "loaded"]  # {@core} See `HistoryCause`.
+    """The reason for the change. See `HistoryCause`."""
+
+
+@dataclass(frozen=True, slots=True)
+class LinkChanged:  # {@core replication::Output::LinkChanged}
+    """The link to the primary came up or went down (`master_link_status`)."""
+
+    up: bool  # {@core}
+    """Whether the link is up now."""
+
+
+@dataclass(frozen=True, slots=True)
+class Trace:  # {@core replication::Output::Trace}
+    """A diagnostic event that explains a decision. Emitted only with `Config.trace`."""
 
     kind: str
-    """What happened, in snake case: ``psync_decided``, ``replica_timed_out``."""
+    """The event's name in snake case, such as ``psync_decided`` or ``replica_timed_out``."""
     fields: Mapping[str, Any]
-    """What goes with it, by name."""
+    """The event's details, by name."""
 
 
 Output: TypeAlias = (
@@ -302,94 +324,96 @@ Output: TypeAlias = (
     | LinkChanged
     | Trace
 )
-"""Any output of a server, for annotations."""
+"""Any output of a `Server`, for annotations."""
 
 
-# ---- what is known
-
-
-@dataclass(frozen=True, slots=True)
-class Replica:
-    """A replica, as the server that it is attached to knows it."""
-
-    id: int
-    """Its connection."""
-    ip: str
-    """The address that it goes by."""
-    port: int
-    """The port at which it says that it listens, or 0."""
-    state: Literal["handshake", "wait_snapshot_start", "wait_snapshot_end", "send_snapshot", "online"]
-    """How it stands."""
-    ack_offset: int
-    """How far it said that it is."""
-    ack_s: int
-    """When it was last heard to say so, in seconds of Unix time."""
+# ---- status
 
 
 @dataclass(frozen=True, slots=True)
-class Replicated:
-    """More than one server has the write, and none is in a history that left its own before it."""
+class Replica:  # {@core replication::Replica}
+    """A connected replica, as its primary sees it."""
 
-    servers: int
-    """How many servers have it."""
+    id: int  # {@core}
+    """The ID of the replica's connection."""
+    ip: str  # {@core}
+    """The replica's address: the one that it announced, or else the source address of its connection."""
+    port: int  # {@core}
+    """The listening port that the replica announced, or 0."""
+    state: Literal["handshake", "wait_snapshot_start", "wait_snapshot_end", "send_snapshot", "online"]  # {@core}
+    """The replica's synchronization state."""
+    ack_offset: int  # {@core}
+    """The highest replication offset that the replica has acknowledged."""
+    ack_s: int  # {@core}
+    """The time of the replica's last acknowledgement, in seconds of Unix time."""
 
 
 @dataclass(frozen=True, slots=True)
-class AtRisk:
-    """The write is there, but not safe."""
+class Replicated:  # {@core replication::WriteStatus::Replicated}
+    """More than one server has the write, and no server's history forked off before it."""
+
+    servers: int  # {@core}
+    """The number of servers that have the write."""
+
+
+@dataclass(frozen=True, slots=True)
+class AtRisk:  # {@core replication::WriteStatus::AtRisk}
+    """The write still exists, but could be lost."""
 
     risk: Literal["one_copy", "forked"]
-    """``one_copy``: one server has it. ``forked``: a server was promoted without it, and who follows that one loses it."""
+    """The reason. ``one_copy``: only one server has the write. ``forked``: a server was promoted without the write, and
+    every server that replicates it loses the write too.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class Lost:
+class Lost:  # {@core replication::WriteStatus::Lost}
     """No server has the write any more."""
 
-    at_ms: int
-    """When the last copy went."""
+    at_ms: int  # {@core}
+    """The time when the last copy was lost, in milliseconds."""
 
 
 WriteStatus: TypeAlias = Replicated | AtRisk | Lost
-"""How an acknowledged write stands, for annotations."""
+"""The durability status of an acknowledged write, for annotations."""
 
 
 @dataclass(frozen=True, slots=True)
-class Counts:
-    """How many writes stand how."""
+class Counts:  # {@core replication::Counts}
+    """The number of acknowledged writes, by status."""
 
-    acknowledged: int
-    """All that were told of."""
-    replicated: int
-    """Those that are `Replicated`."""
-    at_risk: int
-    """Those that are `AtRisk`."""
-    lost: int
-    """Those that are `Lost`."""
+    acknowledged: int  # {@core}
+    """The total number of acknowledged writes."""
+    replicated: int  # {@core}
+    """The number of writes that are safely replicated (`Replicated`)."""
+    at_risk: int  # {@core}
+    """The number of writes that could still be lost (`AtRisk`)."""
+    lost: int  # {@core}
+    """The number of writes that no server has any more (`Lost`)."""
 
 
 @dataclass(frozen=True, slots=True)
-class Loss:
-    """Writes that were lost at one moment, all of one history."""
+class Loss:  # {@core replication::Loss}
+    """A group of acknowledged writes of one history that were lost at the same moment."""
 
-    history: str
-    """The history that they were in."""
+    history: str  # {@core}
+    """The replication ID under which the writes were made."""
     server: int | None
-    """The server that had the last copy, if one had and it was not told late."""
-    writes: int
-    """How many writes."""
-    first_offset: int
-    """The offset of the first of them."""
-    last_offset: int
-    """The offset of the last."""
-    first_ack_ms: int
-    """When the first of them was acknowledged."""
-    last_ack_ms: int
-    """When the last was."""
-    lost_at_ms: int
-    """When they were lost."""
+    """The server that had the last copy. `None` if the write was already lost when its acknowledgement was recorded."""
+    writes: int  # {@core}
+    """The number of lost writes."""
+    first_offset: int  # {@core}
+    """The replication offset of the first lost write."""
+    last_offset: int  # {@core}
+    """The replication offset of the last lost write."""
+    first_ack_ms: int  # {@core}
+    """The time when the first lost write was acknowledged, in milliseconds."""
+    last_ack_ms: int  # {@core}
+    """The time when the last lost write was acknowledged, in milliseconds."""
+    lost_at_ms: int  # {@core}
+    """The time when the writes were lost, in milliseconds."""
 
     @property
     def window_ms(self) -> int:
-        """For how long clients were promised what was not kept."""
+        """The milliseconds between the acknowledgements of the first and the last lost write."""
         return max(self.last_ack_ms - self.first_ack_ms, 0)

@@ -1,4 +1,4 @@
-"""Messages of etcd, and what stores and clients say, as plain Python classes. Names and fields are etcd's own."""
+"""The messages of etcd, with etcd's own names and fields, and the outputs of `quorate.revision` and its clients."""
 
 from __future__ import annotations
 
@@ -10,75 +10,77 @@ from typing import Final, Literal, TypeAlias
 from ._errors import RevisionError
 
 Data: TypeAlias = bytes | bytearray | memoryview | str
-"""Bytes that go in. Text is UTF-8."""
+"""A key or value as an argument. A `str` is encoded as UTF-8."""
 
 
 @dataclass(frozen=True, slots=True)
-class Config:
+class Config:  # {@core revision::Config}
     """Settings of a `Store`."""
 
-    profile: Literal["latest", "v3_4", "v3_5", "v3_6", "v3_7"] = field(default="latest", kw_only=True)
-    """Whose rules hold where versions of etcd differ: those of the latest, or of one from 3.4 to 3.7. Default ``"latest"``."""
-    cluster_id: int = field(default=0, kw_only=True)
-    """What answers say which cluster it is. Default 0."""
-    member_id: int = field(default=0, kw_only=True)
-    """What answers say which member it is. Default 0."""
-    max_txn_ops: int = field(default=128, kw_only=True)
-    """The most requests, or conditions, of a transaction; those of one within count too. Default 128."""
-    min_lease_ttl_s: int = field(default=2, kw_only=True)
-    """What a lease lasts at least, in seconds: longer than an election. Default 2."""
-    progress_notify_ms: int = field(default=600_000, kw_only=True)
-    """After how long without news a watch that wants it is told how far it is. Default 600,000."""
-    max_response_bytes: int = field(default=2 << 20, kw_only=True)
-    """The most bytes of events in an answer that may be cut in parts. Default 2 MiB."""
-    max_batch_revisions: int = field(default=1_000, kw_only=True)
-    """The most revisions in an answer to a watch that is behind. Default 1,000."""
-    sweep_per_write: int = field(default=16, kw_only=True)
-    """How many superseded changes are dropped with each write, after history is forgotten. Default 16."""
+    profile: Literal["latest", "v3_4", "v3_5", "v3_6", "v3_7"] = field(default="latest", kw_only=True)  # {@core}
+    """The etcd version whose behaviour the store follows. Default `"latest"`."""
+    cluster_id: int = field(default=0, kw_only=True)  # {@core}
+    """The cluster ID in response headers. Default 0."""
+    member_id: int = field(default=0, kw_only=True)  # {@core}
+    """The member ID in response headers. Default 0."""
+    max_txn_ops: int = field(default=128, kw_only=True)  # {@core}
+    """The maximum number of operations, or of comparisons, in a transaction, including nested ones. Default 128."""
+    min_lease_ttl_s: int = field(default=2, kw_only=True)  # {@core}
+    """The minimum lease TTL in seconds. It should be longer than an election takes. Default 2."""
+    progress_notify_ms: int = field(default=600_000, kw_only=True)  # {@core}
+    """The idle time in milliseconds after which a watch with `progress_notify` gets a progress notification. Default
+    600,000.
+    """
+    max_response_bytes: int = field(default=2 << 20, kw_only=True)  # {@core}
+    """The maximum bytes of events in one response to a watch that allows fragments. Default 2 MiB."""
+    max_batch_revisions: int = field(default=1_000, kw_only=True)  # {@core}
+    """The maximum number of revisions in one response to a watch that is catching up. Default 1,000."""
+    sweep_per_write: int = field(default=16, kw_only=True)  # {@core}
+    """The number of compacted changes that each write removes from memory. Default 16."""
 
 
 @dataclass(frozen=True, slots=True)
-class ResponseHeader:
-    """What every answer says of the store that gave it."""
+class ResponseHeader:  # {@core revision::ResponseHeader}
+    """The header of every response. It identifies the responding member and its revision."""
 
-    cluster_id: int
-    """Which cluster it belongs to."""
-    member_id: int
-    """Which member it is."""
-    revision: int
-    """Its revision."""
-    raft_term: int
-    """The term of the Raft group that it applies to."""
+    cluster_id: int  # {@core}
+    """The cluster ID."""
+    member_id: int  # {@core}
+    """The ID of the responding member."""
+    revision: int  # {@core}
+    """The store's revision."""
+    raft_term: int  # {@core}
+    """The member's Raft term."""
 
 
 @dataclass(frozen=True, slots=True)
 class KeyValue:
-    """A key as it was at one revision."""
+    """A key with its value and metadata at one revision."""
 
     key: bytes
     """The key."""
     create_revision: int
-    """The revision in which it was created last. 0 in the event of its deletion."""
+    """The revision in which the key was last created. 0 in a delete event."""
     mod_revision: int
-    """The revision in which it was changed last."""
+    """The revision in which the key was last modified."""
     version: int
-    """How often it was put since it was created. 0 in the event of its deletion."""
+    """The number of puts since the key was created. 0 in a delete event."""
     value: bytes
-    """Its value."""
+    """The value."""
     lease: int
-    """The lease that it lives by; 0 for none."""
+    """The ID of the lease attached to the key; 0 for none."""
 
 
 @dataclass(frozen=True, slots=True)
 class Event:
-    """A change."""
+    """A change to a key, as reported by a watch."""
 
     type: Literal["PUT", "DELETE"]
-    """Of which kind. A key whose lease ended is deleted."""
+    """Whether the key was put or deleted. A key is also deleted when its lease expires or is revoked."""
     kv: KeyValue
-    """The key as it is now; of a deleted one only its name and the revision."""
+    """The key-value pair after the change. For a deletion, only the key and `mod_revision` are set."""
     prev_kv: KeyValue | None
-    """What it was before, if that was asked for and is known."""
+    """The previous key-value pair, if it was requested and has not been compacted."""
 
 
 # ---- requests
@@ -86,151 +88,189 @@ class Event:
 
 @dataclass(frozen=True, slots=True)
 class RangeRequest:
-    """Which keys, and what of them: `Store.range` says what the fields mean."""
+    """A request to read a key or a range of keys."""
 
     key: Data
+    """The key, or the start of the range."""
     range_end: Data = b""
+    """The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on."""
     limit: int = field(default=0, kw_only=True)
+    """The maximum number of keys to return. 0 or less for no limit."""
     revision: int = field(default=0, kw_only=True)
+    """The revision to read at. 0 or less for the current revision."""
     sort_order: Literal["NONE", "ASCEND", "DESCEND"] = field(default="NONE", kw_only=True)
-    """``"NONE"`` is as the target says: ascending, if it is not the key."""
+    """The order of the returned keys. ``"NONE"`` sorts ascending by `sort_target`."""
     sort_target: Literal["KEY", "VERSION", "CREATE", "MOD", "VALUE"] = field(default="KEY", kw_only=True)
-    """Ties are in the order of keys."""
+    """The field to sort by. Ties are in key order."""
     serializable: bool = field(default=False, kw_only=True)
+    """Whether any member may respond from its local state, which may be stale. A store ignores this field."""
     keys_only: bool = field(default=False, kw_only=True)
+    """Whether to omit the values."""
     count_only: bool = field(default=False, kw_only=True)
+    """Whether to return only the number of keys."""
     min_mod_revision: int = field(default=0, kw_only=True)
+    """The lowest `mod_revision` to return. 0 for no bound."""
     max_mod_revision: int = field(default=0, kw_only=True)
+    """The highest `mod_revision` to return. 0 for no bound."""
     min_create_revision: int = field(default=0, kw_only=True)
+    """The lowest `create_revision` to return. 0 for no bound."""
     max_create_revision: int = field(default=0, kw_only=True)
+    """The highest `create_revision` to return. 0 for no bound."""
 
 
 @dataclass(frozen=True, slots=True)
 class PutRequest:
-    """A key to be written."""
+    """A request to write a key."""
 
     key: Data
+    """The key. It must not be empty."""
     value: Data = b""
+    """The new value."""
     lease: int = field(default=0, kw_only=True)
-    """The lease that it lives by from now on; 0 for none."""
+    """The ID of the lease to attach to the key; 0 for none."""
     prev_kv: bool = field(default=False, kw_only=True)
-    """Answer with what it was before."""
+    """Whether to return the previous key-value pair."""
     ignore_value: bool = field(default=False, kw_only=True)
-    """Keep the value that it has."""
+    """Whether to keep the key's current value."""
     ignore_lease: bool = field(default=False, kw_only=True)
-    """Keep the lease that it has."""
+    """Whether to keep the key's current lease."""
 
 
 @dataclass(frozen=True, slots=True)
 class DeleteRangeRequest:
-    """Keys to be deleted."""
+    """A request to delete a key or a range of keys."""
 
     key: Data
+    """The key, or the start of the range."""
     range_end: Data = b""
+    """The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on."""
     prev_kv: bool = field(default=False, kw_only=True)
-    """Answer with what they were before."""
+    """Whether to return the deleted key-value pairs."""
 
 
 @dataclass(frozen=True, slots=True)
 class Compare:
-    """A condition of a transaction. Of the operands only that of the target counts."""
+    """A comparison in a transaction. Only the operand that matches `target` is used."""
 
     key: Data
+    """The key, or the start of the range."""
     target: Literal["VERSION", "CREATE", "MOD", "VALUE", "LEASE"] = "VERSION"
-    """What is compared. Of a key that is not there the value fulfils nothing, and all others are 0."""
+    """The field of the key to compare. For a missing key, a ``"VALUE"`` comparison fails and the other fields are 0."""
     result: Literal["EQUAL", "GREATER", "LESS", "NOT_EQUAL"] = "EQUAL"
-    """How it is compared."""
+    """The comparison operator."""
     version: int = field(default=0, kw_only=True)
+    """The operand for comparing the key's version."""
     create_revision: int = field(default=0, kw_only=True)
+    """The operand for comparing the key's create revision."""
     mod_revision: int = field(default=0, kw_only=True)
+    """The operand for comparing the key's mod revision."""
     value: Data = field(default=b"", kw_only=True)
+    """The operand for comparing the key's value."""
     lease: int = field(default=0, kw_only=True)
+    """The operand for comparing the key's lease ID."""
     range_end: Data = field(default=b"", kw_only=True)
-    """All keys of a range must fulfil it."""
+    """The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on. The comparison
+    must hold for every key in the range.
+    """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class SnowflakeConfig:
-    """How ids are made. All who make ids of one kind have the same epoch and bits, at most 64 in all."""
+class SnowflakeConfig:  # {@core revision::client::SnowflakeConfig}
+    """Settings of a `Snowflake`. All generators of one kind of ID must use the same epoch and bit widths."""
 
-    epoch_ms: int = 1_577_836_800_000
-    """The Unix time from which milliseconds are counted. Default the beginning of 2020."""
-    time_bits: int = 41
-    worker_bits: int = 10
-    sequence_bits: int = 12
+    epoch_ms: int = 1_577_836_800_000  # {@core}
+    """The Unix time in milliseconds from which timestamps count. Default the start of 2020."""
+    time_bits: int = 41  # {@core}
+    """The width of the timestamp in bits. Default 41, which lasts 69 years. The three widths may total at most 64;
+    63 bits fit a signed integer, and 53 a JavaScript number.
+    """
+    worker_bits: int = 10  # {@core}
+    """The width of the worker number in bits, at most 16. Default 10."""
+    sequence_bits: int = 12  # {@core}
+    """The width of the per-millisecond sequence number in bits. Default 12."""
     when_behind: Literal["wait", "borrow", "refuse"] = "wait"
-    """When the clock is behind the last id: raise `IdNotDue`, go on with times that are yet to come, or refuse."""
-    tolerance_ms: int = 10_000
-    """How far the clock may go back before that is refused in any case, and how much time is borrowed."""
+    """The policy for when the clock is behind the last ID. ``"wait"``, the default, raises `IdNotDue`; ``"borrow"``
+    uses future timestamps; ``"refuse"`` fails.
+    """
+    tolerance_ms: int = 10_000  # {@core}
+    """The limit in milliseconds on how far the clock may go back under any policy, and on how far IDs may run ahead
+    of it. Default 10,000.
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class TxnRequest:
-    """Several requests as one: those of `success` if all conditions hold, else those of `failure`."""
+    """A transaction: atomically runs `success` if all comparisons hold, and `failure` otherwise."""
 
     compare: Sequence[Compare]
+    """The comparisons that select the branch."""
     success: Sequence[RequestOp]
+    """The operations to run if all comparisons hold."""
     failure: Sequence[RequestOp] = ()
+    """The operations to run if any comparison fails."""
 
 
 @dataclass(frozen=True, slots=True)
 class CompactionRequest:
-    """History to be forgotten."""
+    """A request to compact the history."""
 
     revision: int
-    """What was superseded before that revision goes."""
+    """The revision to compact to. Earlier revisions can no longer be read."""
     physical: bool = field(default=False, kw_only=True)
-    """Answer only when it has gone."""
+    """Whether to respond only after the compacted data has been removed."""
 
 
 @dataclass(frozen=True, slots=True)
 class HashKvRequest:
-    """A question for the hash of all that is stored."""
+    """A request for the hash of the stored keys and their history."""
 
     revision: int = 0
-    """Up to which revision. 0 for the present one."""
+    """The last revision to include. 0 for the current revision."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseGrantRequest:
-    """A lease to be granted."""
+    """A request to create a lease."""
 
     TTL: int
-    """How long it lasts without being kept alive, in seconds."""
+    """The time to live (TTL) in seconds: how long the lease lasts without a keep-alive."""
     ID: int = 0
-    """Its number. 0 to have one chosen."""
+    """The lease ID. 0 lets the server choose one."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseRevokeRequest:
-    """A lease to be ended, with the keys that live by it."""
+    """A request to revoke a lease and delete its attached keys."""
 
     ID: int
+    """The lease ID."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseKeepAliveRequest:
-    """A lease to be kept alive."""
+    """A request to renew a lease."""
 
     ID: int
+    """The lease ID."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseTimeToLiveRequest:
-    """A question about a lease."""
+    """A request for a lease's remaining TTL."""
 
     ID: int
+    """The lease ID."""
     keys: bool = False
-    """Whether its keys are wanted."""
+    """Whether to return the attached keys."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseLeasesRequest:
-    """A question for all leases."""
+    """A request to list all leases."""
 
 
 RequestOp: TypeAlias = RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest
-"""A request of a transaction."""
+"""An operation in a transaction, for annotations."""
 Request: TypeAlias = (
     RequestOp
     | CompactionRequest
@@ -244,138 +284,145 @@ Request: TypeAlias = (
 """Any request, for annotations."""
 
 
-# ---- answers
+# ---- responses
 
 
 @dataclass(frozen=True, slots=True)
 class RangeResponse:
-    """What there is."""
+    """The response to a range request."""
 
     header: ResponseHeader
-    """The store's revision, not the one that was asked about."""
+    """The header. It has the store's current revision, not the requested one."""
     kvs: Sequence[KeyValue]
-    """The keys."""
+    """The matching keys with their values."""
     more: bool
-    """Whether there are more than the limit."""
+    """Whether the limit cut off further keys."""
     count: int
-    """How many keys are in the range, whatever filters and limit leave out."""
+    """The number of keys in the range, regardless of filters and limit."""
 
 
 @dataclass(frozen=True, slots=True)
 class PutResponse:
-    """A key was written."""
+    """The response to a put request."""
 
     header: ResponseHeader
-    """The revision in which it was."""
+    """The header, with the revision of the write."""
     prev_kv: KeyValue | None
-    """What it was before, if that was asked for and it was there."""
+    """The previous key-value pair, if it was requested and the key existed."""
 
 
 @dataclass(frozen=True, slots=True)
 class DeleteRangeResponse:
-    """Keys were deleted."""
+    """The response to a delete request."""
 
     header: ResponseHeader
-    """The revision in which they were; the present one if there were none."""
+    """The header, with the revision of the deletion, or the current revision if no key was deleted."""
     deleted: int
-    """How many there were."""
+    """The number of keys deleted."""
     prev_kvs: Sequence[KeyValue]
-    """What they were before, if that was asked for."""
+    """The deleted key-value pairs, if they were requested."""
 
 
 @dataclass(frozen=True, slots=True)
 class TxnResponse:
-    """What a transaction did."""
+    """The response to a transaction."""
 
     header: ResponseHeader
-    """The revision behind it."""
+    """The header, with the revision after the transaction."""
     succeeded: bool
-    """Whether the conditions held."""
+    """Whether all comparisons held."""
     responses: Sequence[ResponseOp]
-    """The answers to the requests that were carried out."""
+    """The responses to the operations that ran, in order."""
 
 
 @dataclass(frozen=True, slots=True)
 class CompactionResponse:
-    """History is forgotten."""
+    """The response to a compaction request."""
 
     header: ResponseHeader
+    """The header, with the current revision."""
 
 
 @dataclass(frozen=True, slots=True)
 class HashKvResponse:
-    """A hash by which members can be compared."""
+    """The response to a hash request. Consistent members with the same compacted revision return the same hash."""
 
     header: ResponseHeader
+    """The header, with the current revision."""
     hash: int
     """CRC-32C over the bytes that etcd stores."""
     compact_revision: int
-    """Up to where history is forgotten."""
+    """The revision of the last compaction."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseGrantResponse:
-    """A lease was granted."""
+    """The response to a lease grant request."""
 
     header: ResponseHeader
+    """The header, with the current revision."""
     ID: int
-    """Its number."""
+    """The lease ID."""
     TTL: int
-    """How long it really lasts, in seconds."""
+    """The granted TTL in seconds, which may be longer than requested."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseRevokeResponse:
-    """A lease was ended."""
+    """The response to a lease revoke request."""
 
     header: ResponseHeader
-    """The revision in which its keys were deleted; the present one if it had none."""
+    """The header, with the revision in which the lease's keys were deleted, or the current revision if it had none."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseKeepAliveResponse:
-    """A lease that was kept alive."""
+    """The response to a lease keep-alive request."""
 
     header: ResponseHeader
+    """The header, with the current revision."""
     ID: int
-    """Which."""
+    """The lease ID."""
     TTL: int
-    """How long it lasts from now on, in seconds. 0 if there is no such lease any more."""
+    """The new TTL in seconds. 0 if the lease no longer exists."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseTimeToLiveResponse:
-    """How a lease stands."""
+    """The response to a lease time-to-live request."""
 
     header: ResponseHeader
+    """The header, with the current revision."""
     ID: int
-    """Which."""
+    """The lease ID."""
     TTL: int
-    """How many seconds are left. -1 if there is no such lease."""
+    """The remaining TTL in seconds. -1 if the lease does not exist."""
     grantedTTL: int
-    """How many it was granted."""
+    """The TTL in seconds that the lease was granted."""
     keys: Sequence[bytes]
-    """The keys that live by it, in order, if they were asked for."""
+    """The attached keys in sorted order, if they were requested."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseStatus:
-    """A lease in a list."""
+    """An entry in the list of leases."""
 
     ID: int
+    """The lease ID."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaseLeasesResponse:
-    """All leases."""
+    """The response to a request to list all leases."""
 
     header: ResponseHeader
+    """The header, with the current revision."""
     leases: Sequence[LeaseStatus]
-    """In the order of their numbers."""
+    """The leases, sorted by ID."""
 
 
 ResponseOp: TypeAlias = RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse
-"""What a request of a transaction did."""
+"""The response to an operation in a transaction, for annotations."""
 Response: TypeAlias = (
     ResponseOp
     | CompactionResponse
@@ -386,69 +433,73 @@ Response: TypeAlias = (
     | LeaseTimeToLiveResponse
     | LeaseLeasesResponse
 )
-"""Any answer, for annotations."""
+"""Any response, for annotations."""
 
 
 @dataclass(frozen=True, slots=True)
 class WatchResponse:
-    """News of a watch."""
+    """A message on a watch stream: events, a progress notification, or the creation or cancellation of a watch."""
 
     header: ResponseHeader
-    """If there are no events, and its revision is not 0: all up to that revision were told."""
+    """The header. In a progress notification, which has no events, a nonzero revision means that all events up to it
+    have been sent.
+    """
     watch_id: int
-    """Which watch; -1 for all of the stream."""
+    """The watch ID; -1 for all watches of the stream."""
     created: bool
-    """The watch was made."""
+    """Whether this is the response to a request to create the watch."""
     canceled: bool
-    """The watch has ended."""
+    """Whether the watch was canceled. No more events follow for it."""
     compact_revision: int
-    """Not 0 if the watch ended because what it wanted is forgotten: up to there."""
+    """The compacted revision, if the watch was canceled because its next revision has been compacted; otherwise 0."""
     cancel_reason: str
-    """Why it ended, in words."""
+    """The reason for the cancellation, as text."""
     fragment: bool
-    """Whether the rest of these events comes with the next answer."""
+    """Whether this is a fragment whose events continue in the next response."""
     events: Sequence[Event]
-    """What changed, in order."""
+    """The events, in order."""
 
 
-# ---- what a store says
-
-
-@dataclass(frozen=True, slots=True)
-class News:
-    """Send this over a stream of watches."""
-
-    stream: int
-    """Which."""
-    response: WatchResponse
-    """What."""
+# ---- outputs of a store
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseEnded:
-    """A lease's time is over. Have it revoked: by the group, if the store is one of several. Comes again if it is not."""
+class News:  # {@core revision::Output::News}
+    """Send a response on a watch stream."""
 
-    id: int
-    """Which."""
+    stream: int  # {@core}
+    """The ID of the watch stream."""
+    response: WatchResponse  # {@core}
+    """The watch response to send."""
+
+
+@dataclass(frozen=True, slots=True)
+class LeaseEnded:  # {@core revision::Output::LeaseEnded}
+    """A lease has expired. Revoke it, through the Raft log if the store is replicated. This output repeats until the
+    lease is revoked.
+    """
+
+    id: int  # {@core}
+    """The lease ID."""
 
 
 StoreOutput: TypeAlias = News | LeaseEnded
-"""Any output of a store, for annotations."""
+"""Any output of a `Store`, for annotations."""
 
 
-# ---- what clients want done
+# ---- outputs of clients: requests to the driver
 
 
 @dataclass(frozen=True, slots=True)
-class Call:
-    """Send this to etcd's gateway by ``POST``, and hand over the body of its answer with `Client.answer`."""
+class Call:  # {@members revision::client::Call}
+    """Send a request to etcd's JSON gateway with ``POST``, and pass the response body to `Client.answer`."""
 
-    id: int
-    """What to answer with."""
+    id: int  # {@core}
+    """The call ID, to pass to `answer` with the result."""
     path: str
-    """Where the gateway takes it: ``/v3/kv/txn``."""
+    """The gateway path, such as ``/v3/kv/txn``."""
     body: str
-    """The JSON."""
+    """The request's JSON body."""
 
 
 def _requires_leader() -> Mapping[str, str]:
@@ -456,183 +507,202 @@ def _requires_leader() -> Mapping[str, str]:
 
 
 @dataclass(frozen=True, slots=True)
-class Watch:
-    """Make a watch on a new stream (``/v3/watch``), in place of the last one.
+class Watch:  # {@members revision::client::Output::Watch}
+    """Create a watch on a new stream (``/v3/watch``), replacing the previous stream.
 
-    Hand over each line that comes with `Client.watched`, or say `Client.watch_lost`.
+    Pass each line of the response to `Client.watched`, and call `Client.watch_lost` if the stream breaks.
     """
 
     body: str
-    """The JSON."""
+    """The request's JSON body."""
     headers: Mapping[str, str] = field(default_factory=_requires_leader, hash=False)
-    """What HTTP sends with it; for gRPC it is the metadata ``hasleader``. The server ends the stream then when it has lost its
-    leader; else it says nothing, and keeps it open."""
+    """The HTTP headers to send; for gRPC, send the metadata ``hasleader``. They make a member end the stream when it
+    loses its leader. Without them, it keeps the stream open and sends nothing.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class RequestProgress:
-    """Ask on that stream how far the watch is. Where one cannot, leave it: the watch is made anew when no answer comes."""
+class RequestProgress:  # {@members revision::client::Output::RequestProgress}
+    """Send a progress request on the watch stream.
+
+    Ignore this output if the transport cannot do that: without a response, the client creates the watch again.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class EndWatch:
-    """Close that stream."""
+class EndWatch:  # {@core revision::client::Output::EndWatch}
+    """Close the watch stream."""
 
 
-# ---- what they say
-
-
-@dataclass(frozen=True, slots=True)
-class Started:
-    """The lease of a `Session` is there."""
-
-    lease: int
-    """Its number."""
+# ---- outputs of clients: events
 
 
 @dataclass(frozen=True, slots=True)
-class Ended:
-    """A `Session` is over. Nothing that rests on the lease holds any more: stop at once."""
+class Started:  # {@core revision::client::Output::Started}
+    """A `Session` has obtained its lease."""
+
+    lease: int  # {@core}
+    """The lease ID."""
+
+
+@dataclass(frozen=True, slots=True)
+class Ended:  # {@core revision::client::Output::Ended}
+    """A `Session` has ended. Immediately stop all work that depends on its lease."""
 
     reason: Literal["closed", "expired", "unsure"]
-    """It was closed; the server has no such lease any more; or it was not heard in time that the lease lives on."""
-
-
-@dataclass(frozen=True, slots=True)
-class Held:
-    """A `Mutex` is held."""
-
-    token: int
-    """Greater than that of everybody who held it before. What the lock protects must refuse a lesser one.
-
-    `Fence` does, and so does a transaction with `Mutex.guard`.
+    """The reason that the session ended. ``closed``: the application closed it. ``expired``: the lease no longer
+    exists. ``unsure``: no keep-alive was acknowledged in time, so the lease may have expired.
     """
-    revision: int
-    """The store's revision when that was found."""
 
 
 @dataclass(frozen=True, slots=True)
-class Released:
-    """A `Mutex` is given back."""
+class Held:  # {@core revision::client::Output::Held}
+    """A `Mutex` has acquired its lock, or a `Worker` its worker number."""
+
+    token: int  # {@core}
+    """The fencing token, which is greater than that of every earlier holder. The protected resource must reject
+    lower tokens (`Fence`, `Mutex.guard`). Without that check there is no mutual exclusion, because an earlier
+    holder may not know yet that it lost the lock.
+    """
+    revision: int  # {@core}
+    """The store's revision when the acquisition was confirmed."""
+
+
+@dataclass(frozen=True, slots=True)
+class Released:  # {@core revision::client::Output::Released}
+    """A `Mutex` has released its lock, or a `Worker` its worker number."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaderKey:
-    """The key by which somebody leads, as etcd's election service names it."""
+    """The key that identifies the leader of an election, as in etcd's election service."""
 
     name: Data
-    """The election."""
+    """The name of the election."""
     key: Data
-    """The key."""
+    """The key that represents the leader in the store."""
     rev: int
-    """The revision in which it was made: the fencing token."""
+    """The key's create revision, which serves as the fencing token."""
     lease: int
-    """The lease that it lives by."""
+    """The ID of the lease attached to the key."""
 
 
 @dataclass(frozen=True, slots=True)
-class Elected:
-    """An `Election` is won."""
+class Elected:  # {@core revision::client::Output::Elected}
+    """The candidate has won its `Election`."""
 
-    leader: LeaderKey
-    """By which key."""
-    revision: int
-    """The store's revision when it became a candidate."""
-
-
-@dataclass(frozen=True, slots=True)
-class Proclaimed:
-    """The new value of a leader is there."""
-
-    revision: int
-    """Since which revision."""
+    leader: LeaderKey  # {@core}
+    """The key that identifies the new leader."""
+    revision: int  # {@core}
+    """The store's revision when the candidate joined the election."""
 
 
 @dataclass(frozen=True, slots=True)
-class Resigned:
-    """It is no leader and no candidate any more, because it wanted so."""
+class Proclaimed:  # {@core revision::client::Output::Proclaimed}
+    """The leader's new value has been stored."""
+
+    revision: int  # {@core}
+    """The revision of the write."""
 
 
 @dataclass(frozen=True, slots=True)
-class NotLeader:
-    """It does not lead: it wanted to say something, and somebody else does."""
+class Resigned:  # {@core revision::client::Output::Resigned}
+    """The candidate has resigned, and is now neither the leader nor a candidate."""
 
 
 @dataclass(frozen=True, slots=True)
-class Leader:
-    """An `Observer` sees that somebody leads, or says something else."""
+class NotLeader:  # {@core revision::client::Output::NotLeader}
+    """A proclamation failed, because the candidate is not the leader. etcd's clients report this as `election: not
+    leader`.
+    """
+
+
+@dataclass(frozen=True, slots=True)
+class Leader:  # {@core revision::client::Output::Leader}
+    """An `Observer` has seen a change of the leader or of its value."""
 
     kv: KeyValue | None
-    """The leader's key; `None` if nobody leads."""
+    """The leader's key and value, or `None` if there is no leader."""
 
 
 @dataclass(frozen=True, slots=True)
-class Answered:
-    """What an `Stm` read last is known now: read it again."""
+class Answered:  # {@core revision::client::Output::Answered}
+    """The pending read of an `Stm` has completed, so repeat the read to get its result. From a `WatchCache`, the
+    refresh has completed.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class Committed:
-    """An `Stm` is done."""
+class Committed:  # {@core revision::client::Output::Committed}
+    """An `Stm` transaction has committed."""
 
-    revision: int
-    """In which revision, if it wrote something."""
-
-
-@dataclass(frozen=True, slots=True)
-class Conflict:
-    """What an `Stm` read has changed: run it again from its first read. Its writes are forgotten."""
+    revision: int  # {@core}
+    """The revision of the commit, or the current revision if it wrote nothing."""
 
 
 @dataclass(frozen=True, slots=True)
-class Unknown:
-    """The commit of an `Stm` has no answer: it may be done, and may not. Look before it is run again."""
+class Conflict:  # {@core revision::client::Output::Conflict}
+    """An `Stm` transaction conflicted with another write. Its writes were discarded; run it again from its first
+    read.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class Relisting:
-    """A `WatchTracker` asks what there is, instead of going on."""
+class Unknown:  # {@core revision::client::Output::Unknown}
+    """The outcome of an `Stm` commit is unknown. Check whether it was applied before running it again."""
+
+
+@dataclass(frozen=True, slots=True)
+class Relisting:  # {@core revision::client::Output::Relisting}
+    """A `WatchTracker` is listing all its keys, because it has no revision to resume from."""
 
     reason: Literal["start", "compacted", "behind", "other_cluster"]
-    """It begins; what it wants next is forgotten; the server is behind what was told already; or it is another cluster."""
+    """The reason for the listing. ``start``: the tracker is starting. ``compacted``: its next revision has been
+    compacted. ``behind``: the server's revision is lower than one already reported. ``other_cluster``: the cluster ID
+    has changed.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class Changed:
-    """All that changed in one revision, or since the last one."""
+class Changed:  # {@core revision::client::Output::Changed}
+    """All events of one revision. If `relisted` is set, the net changes since the last reported revision instead:
+    several changes to a key are merged, and keys that were created and deleted in between are missing.
+    """
 
-    revision: int
-    """Up to which revision everything is told now."""
-    events: Sequence[Event]
-    """The changes, in order."""
-    relisted: bool
-    """Whether they are a difference between then and now: then several changes of a key are one."""
-
-
-@dataclass(frozen=True, slots=True)
-class Progress:
-    """Nothing else happened up to that revision."""
-
-    revision: int
-    """Which."""
+    revision: int  # {@core}
+    """The revision up to which all changes have now been reported."""
+    events: Sequence[Event]  # {@core}
+    """The events, in order."""
+    relisted: bool  # {@core}
+    """Whether the events are a diff computed from a listing."""
 
 
 @dataclass(frozen=True, slots=True)
-class Restarted:
-    """Revisions begin anew below the last one: the store was restored, or is another. The next changes are the difference."""
+class Progress:  # {@core revision::client::Output::Progress}
+    """The watched keys had no further changes up to a revision."""
 
-    from_: int
-    """Up to where everything was told."""
-    to: int
-    """Where it is now."""
+    revision: int  # {@core}
+    """The revision up to which all changes have now been reported."""
 
 
 @dataclass(frozen=True, slots=True)
-class Failed:
-    """The client gave up. It holds nothing, waits for nothing, and may be begun again."""
+class Restarted:  # {@core revision::client::Output::Restarted}
+    """The history was reset: the store was restored from a backup, or is a different cluster. The next changes are
+    the diff to the new state.
+    """
+
+    from_: int  # {@core}
+    """The last revision reported from the old history."""
+    to: int  # {@core}
+    """The current revision of the new history."""
+
+
+@dataclass(frozen=True, slots=True)
+class Failed:  # {@core revision::client::Output::Failed}
+    """The client has failed. It holds nothing, waits for nothing, and may be started again."""
 
     error: RevisionError
-    """Why: to be raised where it was begun."""
+    """The exception to raise in the caller."""
 
 
 ClientOutput: TypeAlias = (
@@ -675,7 +745,7 @@ class Asked(enum.Enum):
 
 
 ASKED: Final = Asked.ASKED
-"""What `Stm.read` returns when the key has to be asked for first. It is the only object of its type, so test it with ``is``."""
+"""The result of `Stm.read` when the key must be fetched first. It is a singleton, so test for it with ``is``."""
 
-RECORDS = tuple(name for name, thing in globals().items() if isinstance(thing, type) and is_dataclass(thing))
-"""The classes that are made where the core is."""
+RECORDS = tuple(name for name, value in globals().items() if isinstance(value, type) and is_dataclass(value))
+"""The names of the dataclasses, which the extension module converts to and from the core's types."""

@@ -1,4 +1,4 @@
-"""What goes into a sentinel and comes out of it, as plain Python classes: comparable, picklable, and made for `match`."""
+"""The settings, outputs and status records of `quorate.sentinel`."""
 
 from __future__ import annotations
 
@@ -8,223 +8,267 @@ from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple, TypeAlias, TypedDict
 
 
-class Address(NamedTuple):
-    """Where somebody is reached. A plain pair goes in as well."""
+class Address(NamedTuple):  # {@members sentinel::Address}
+    """The network address of a server or a sentinel. A plain ``(host, port)`` tuple is accepted wherever one is expected."""
 
     host: str
-    """An IP address, or a name."""
-    port: int
-    """The port."""
+    """An IP address or a hostname."""
+    port: int  # {@core}
+    """The TCP port."""
 
     def __str__(self) -> str:
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
 
 
-class Profile(enum.StrEnum):
-    """Whether epochs are handled as real sentinels do, or as they should be."""
+class Profile(enum.StrEnum):  # {@core sentinel::Profile}
+    """The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races."""
 
-    COMPAT = "compat"
-    """As real sentinels do: votes are counted by the one epoch that all masters share. Failovers of several masters at once
-    then disturb each other, and one outage may see two leaders (redis/redis#12865). And a leader that hears of a newer
-    configuration may give its epoch to the replica that it promoted itself."""
-    STRICT = "strict"
-    """Votes are counted by the epoch of the attempt itself, and a newer configuration is taken over whole: there is at most one
-    leader, and one new master, for a master and an epoch. Safe among real sentinels; of use to all where everybody does it."""
+    COMPAT = "compat"  # {@core}
+    """The behaviour of Redis: votes are requested and counted in the current epoch, which all masters share.
+    Concurrent failovers of several masters therefore interfere, and one outage may have two leaders
+    (redis/redis#12865). Also, a leader that learns of a newer configuration may assign that epoch to the replica
+    that it promoted itself.
+    """
+    STRICT = "strict"  # {@core}
+    """Stricter rules: votes are requested and counted in the epoch of the failover attempt, so there is at most one
+    leader per master and epoch. A newer configuration is adopted as a whole and ends an older failover, so there
+    is one master per epoch. This is safe alongside real sentinels, but the guarantees need all sentinels to use
+    it.
+    """
 
 
-# ---- what goes in
+# ---- inputs
 
 
 @dataclass(frozen=True, slots=True)
-class MasterConfig:
-    """Settings of one master. `Sentinel` checks them, and raises `SettingError`. Times are milliseconds."""
+class MasterConfig:  # {@core sentinel::MasterConfig} `Sentinel` raises `SettingError` if one is invalid.
+    """Settings for one monitored master. `Sentinel` raises `SettingError` if one is invalid."""
 
-    name: str
-    """What the group is called, by all sentinels and clients alike. No spaces or commas."""
-    host: str
-    """Its host: an IP address, or a name with `Config.resolve_hostnames`."""
-    port: int
-    """Its port."""
-    quorum: int
-    """How many sentinels must hold it for down before a failover is tried. At least 1. Electing a leader needs a majority of
-    all sentinels besides."""
-    down_after: int = field(default=30_000, kw_only=True)
-    """``down-after-milliseconds``: silence after which an instance counts as down. Default 30,000; at least 1."""
-    failover_timeout: int = field(default=180_000, kw_only=True)
-    """``failover-timeout``. Default 180,000; at least 1."""
-    parallel_syncs: int = field(default=1, kw_only=True)
-    """``parallel-syncs``: how many replicas are pointed to the new master at once. Default 1; at least 1."""
-    master_reboot_down_after: int = field(default=0, kw_only=True)
-    """``master-reboot-down-after-period``: how long a master that restarted may load before it counts as down; 0 says for ever.
-    Default 0."""
-    auth_user: str | None = field(default=None, kw_only=True)
-    """``auth-user``: as whom to log in at the master and its replicas. Default: the default user."""
-    auth_pass: str | None = field(default=None, kw_only=True, repr=False)
-    """``auth-pass``: the password there. Default: none."""
-    notification_script: str | None = field(default=None, kw_only=True)
-    """``notification-script``: run for each event that is a warning. Default: none."""
-    client_reconfig_script: str | None = field(default=None, kw_only=True)
-    """``client-reconfig-script``: run when the master's address changes. Default: none."""
+    name: str  # {@core}
+    """The master name, by which all sentinels and clients refer to it. It must not contain spaces or commas."""
+    host: str  # {@core}
+    """The master's IP address, or its hostname if `Config.resolve_hostnames` is set."""
+    port: int  # {@core}
+    """The master's TCP port."""
+    quorum: int  # {@core}
+    """The number of sentinels that must consider the master down before a failover is attempted. At least 1.
+    Electing a leader also needs a majority of all sentinels.
+    """
+    down_after: int = field(default=30_000, kw_only=True)  # {@core}
+    """The time without a valid reply after which an instance is considered down (`down-after-milliseconds`). Default
+    30,000 ms; at least 1.
+    """
+    failover_timeout: int = field(default=180_000, kw_only=True)  # {@core}
+    """The time limit for each stage of a failover (`failover-timeout`). Attempts are at least twice this far apart.
+    Default 180,000 ms; at least 1.
+    """
+    parallel_syncs: int = field(default=1, kw_only=True)  # {@core}
+    """The number of replicas that a failover reconfigures at the same time (`parallel-syncs`). Default 1; at least
+    1.
+    """
+    master_reboot_down_after: int = field(default=0, kw_only=True)  # {@core}
+    """The time that a restarted master may spend loading before it is considered down
+    (`master-reboot-down-after-period`). Default 0 ms, which means no limit.
+    """
+    auth_user: str | None = field(default=None, kw_only=True)  # {@core}
+    """The username for authenticating to the master and its replicas (`auth-user`)."""
+    auth_pass: str | None = field(default=None, kw_only=True, repr=False)  # {@core}
+    """The password for authenticating to the master and its replicas (`auth-pass`)."""
+    notification_script: str | None = field(default=None, kw_only=True)  # {@core}
+    """The path of a script to run for each warning-level event (`notification-script`)."""
+    client_reconfig_script: str | None = field(default=None, kw_only=True)  # {@core}
+    """The path of a script to run when the master's address changes (`client-reconfig-script`)."""
     renamed_commands: Mapping[str, str] = field(default_factory=dict, kw_only=True, hash=False)
-    """``rename-command``: what commands are called at the master and its replicas, by their own names. Default: as they are."""
+    """The commands that are renamed on the master and its replicas, from the original name to the new one
+    (``rename-command``).
+    """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Timing:
-    """Periods and limits in milliseconds, all at least 1: constants of real sentinels, but for ``SENTINEL DEBUG``."""
+class Timing:  # {@core sentinel::Timing} Each must be at least 1.
+    """Periods and timeouts in milliseconds. In Redis they are constants that only `SENTINEL DEBUG` can change. Each
+    must be at least 1.
+    """
 
-    ping: int = 1_000
-    """The longest time between two PINGs."""
-    info: int = 10_000
-    """The time between two INFOs; one second while a failover may need it."""
-    ask: int = 1_000
-    """The time between two questions whether a master is down."""
-    publish: int = 2_000
-    """The time between two hellos."""
-    default_down_after: int = 30_000
-    """What a master that ``SENTINEL MONITOR`` adds begins with."""
-    default_failover_timeout: int = 180_000
-    """Likewise."""
-    tilt_trigger: int = 2_000
-    """The longest time between two ticks that is believed."""
-    tilt_period: int = 30_000
-    """How long nothing is done after one that was not."""
-    slave_reconf_timeout: int = 10_000
-    """How long a replica may take to follow the new master."""
-    min_link_reconnect: int = 15_000
-    """How old a connection must be before it is closed for its silence."""
-    election_timeout: int = 10_000
-    """How long an attempt waits to be elected, if the failover timeout is not less."""
-    script_max_runtime: int = 60_000
-    """How long a script may run."""
-    script_retry_delay: int = 30_000
-    """The time before a script is tried again; it doubles with each try."""
+    ping: int = 1_000  # {@core}
+    """The maximum interval between PINGs to an instance (`ping-period`). Default 1,000 ms."""
+    info: int = 10_000  # {@core}
+    """The interval between INFO requests (`info-period`). A replica is polled every second instead while its master
+    is objectively down or failing over, or its replication link is down. Default 10,000 ms.
+    """
+    ask: int = 1_000  # {@core}
+    """The interval between requests that ask another sentinel whether a master is down (`ask-period`). Default 1,000
+    ms.
+    """
+    publish: int = 2_000  # {@core}
+    """The interval between hello messages (`publish-period`). Default 2,000 ms."""
+    default_down_after: int = 30_000  # {@core}
+    """The initial `down-after-milliseconds` of a master added by `SENTINEL MONITOR` (`default-down-after`). Default
+    30,000 ms.
+    """
+    default_failover_timeout: int = 180_000  # {@core}
+    """The initial `failover-timeout` of a master added by `SENTINEL MONITOR` (`default-failover-timeout`). Default
+    180,000 ms.
+    """
+    tilt_trigger: int = 2_000  # {@core}
+    """The longest gap between two ticks that does not trigger TILT mode (`tilt-trigger`). Default 2,000 ms."""
+    tilt_period: int = 30_000  # {@core}
+    """The duration of TILT mode, in which the sentinel takes no action (`tilt-period`). Default 30,000 ms."""
+    slave_reconf_timeout: int = 10_000  # {@core}
+    """The time that a replica may take to switch to the new master (`slave-reconf-timeout`). Default 10,000 ms."""
+    min_link_reconnect: int = 15_000  # {@core}
+    """The minimum age of a connection before it may be closed for inactivity (`min-link-reconnect-period`). Default
+    15,000 ms.
+    """
+    election_timeout: int = 10_000  # {@core}
+    """The time that a failover attempt waits to win its election, capped by `failover-timeout` (`election-timeout`).
+    Default 10,000 ms.
+    """
+    script_max_runtime: int = 60_000  # {@core}
+    """The time after which a running script is killed (`script-max-runtime`). Default 60,000 ms."""
+    script_retry_delay: int = 30_000  # {@core}
+    """The delay before the first retry of a script, doubled for each further retry (`script-retry-delay`). Default
+    30,000 ms.
+    """
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Config:
-    """Settings of a sentinel. `Sentinel` checks them, and raises `SettingError`."""
+class Config:  # {@core sentinel::Config} Its constructor raises `SettingError` if one is invalid.
+    """Settings of a `Sentinel`. Its constructor raises `SettingError` if one is invalid."""
 
-    id: str
-    """Its run id: 40 lower-case hexadecimal digits, its own for good. A line that was persisted goes before it."""
-    seed: int
-    """Where its randomness comes from, from 0 to 2**64 - 1. No two sentinels should share it."""
-    ip: str = "127.0.0.1"
-    """The IP address at which others reach it. Default 127.0.0.1."""
-    port: int = 26379
-    """The port at which others reach it. Default 26379."""
-    profile: Profile = Profile.COMPAT
-    """Which epoch an election is counted by. Default `Profile.COMPAT`."""
-    masters: Sequence[MasterConfig] = ()
-    """The masters that are monitored from the start. Given any sequence, it keeps a tuple. Default none."""
-    announce_ip: str | None = None
-    """``announce-ip``: the host that hellos name instead of `ip`. Default: none."""
-    announce_port: int | None = None
-    """``announce-port``: the port that hellos name instead of `port`. Default: none."""
-    resolve_hostnames: bool = False
-    """``resolve-hostnames``: whether names may stand where addresses do. Default false."""
-    announce_hostnames: bool = False
-    """``announce-hostnames``: whether to name hosts by their names. Default false."""
-    requirepass: str | None = field(default=None, repr=False)
-    """``requirepass``: what clients must say, and what other sentinels are told without a `sentinel_pass`. Default: none."""
-    sentinel_user: str | None = None
-    """``sentinel-user``: as whom to log in at other sentinels. Default: the default user."""
-    sentinel_pass: str | None = field(default=None, repr=False)
-    """``sentinel-pass``: the password at other sentinels. Default: `requirepass`."""
-    deny_scripts_reconfig: bool = True
-    """``deny-scripts-reconfig``: whether ``SENTINEL SET`` may not change scripts. Default true."""
-    timing: Timing = Timing()
-    """Periods and limits that are the same in every real sentinel."""
-    trace: bool = False
-    """Put out `Trace` events. Default false."""
-    max_instances: int = 100_000
-    """The most instances that are kept, of all kinds together; more are ignored. Default 100,000."""
+    id: str  # {@core}
+    """The sentinel's permanent run ID: 40 lower-case hexadecimal digits. A `sentinel myid` line overrides it."""
+    seed: int  # {@core} From 0 to 2**64 - 1.
+    """The random seed for the jitter of ticks and of failover start times. Give each sentinel a different seed. From
+    0 to 2**64 - 1.
+    """
+    ip: str = "127.0.0.1"  # {@core}
+    """The IP address at which others reach this sentinel. `announce_ip` overrides it. Default 127.0.0.1.
+    """
+    port: int = 26379  # {@core}
+    """The port at which others reach this sentinel. `announce_port` overrides it. Default 26379.
+    """
+    profile: Profile = Profile.COMPAT  # {@core}
+    """The rules for epochs and votes. Default `Profile.COMPAT`."""
+    masters: Sequence[MasterConfig] = ()  # {@core}
+    """The masters to monitor from the start. `SENTINEL MONITOR` and configuration lines can add more. A master
+    removed with `SENTINEL REMOVE` stays removed after a restart, because the persisted lines record the removal.
+    """
+    announce_ip: str | None = None  # {@core}
+    """The host to announce in hello messages instead of `ip` (`sentinel announce-ip`)."""
+    announce_port: int | None = None  # {@core}
+    """The port to announce in hello messages instead of `port` (`sentinel announce-port`)."""
+    resolve_hostnames: bool = False  # {@core}
+    """Whether hostnames are accepted as well as IP addresses (`sentinel resolve-hostnames`). Default false."""
+    announce_hostnames: bool = False  # {@core}
+    """Whether replies, hello messages and commands use hostnames instead of IP addresses (`sentinel
+    announce-hostnames`). Default false.
+    """
+    requirepass: str | None = field(default=None, repr=False)  # {@core}
+    """The password that clients must authenticate with (`requirepass`). It is also used to authenticate to other
+    sentinels, unless `sentinel_pass` is set.
+    """
+    sentinel_user: str | None = None  # {@core}
+    """The username for authenticating to other sentinels (`sentinel sentinel-user`)."""
+    sentinel_pass: str | None = field(default=None, repr=False)  # {@core}
+    """The password for authenticating to other sentinels (`sentinel sentinel-pass`)."""
+    deny_scripts_reconfig: bool = True  # {@core}
+    """Whether `SENTINEL SET` is forbidden to change script paths (`sentinel deny-scripts-reconfig`). Default true."""
+    timing: Timing = Timing()  # {@core}
+    """The periods and timeouts that are constant in a real sentinel unless `SENTINEL DEBUG` changes them."""
+    trace: bool = False  # {@core}
+    """Whether to emit `Trace` diagnostics. Default false."""
+    max_instances: int = 100_000  # {@core}
+    """The maximum total number of masters, replicas and sentinels to track. Further ones are ignored. Default
+    100,000.
+    """
 
     def __post_init__(self) -> None:
         object.__setattr__(self, "masters", tuple(self.masters))
         object.__setattr__(self, "profile", Profile(self.profile))
 
 
-# ---- what comes out
+# ---- outputs
 
 
 @dataclass(frozen=True, slots=True)
-class Connect:
-    """Open a connection, then say `Sentinel.connected`, or `Sentinel.disconnected` if it did not come about.
-
-    Commands for it follow at once: keep them until it stands.
+class Connect:  # {@core sentinel::Output::Connect}
+    """A request to open a connection. Commands for it follow immediately: buffer them until it is established.
+    Report the result with `Sentinel.connected` or `Sentinel.disconnected`.
     """
 
-    link: int
-    """What the connection is called. No other will be called so."""
+    link: int  # {@core}
+    """The ID of the new connection."""
     address: Address
-    """Where to."""
-    kind: Literal["command", "pub_sub"]
-    """What for."""
-    instance: Literal["master", "replica", "sentinel"]
-    """What is there."""
+    """The address of the instance to connect to."""
+    kind: Literal["command", "pub_sub"]  # {@core}
+    """The purpose of the connection: commands or Pub/Sub."""
+    instance: Literal["master", "replica", "sentinel"]  # {@core}
+    """The kind of instance at the address: a master, a replica or a sentinel."""
 
 
 @dataclass(frozen=True, slots=True)
-class Close:
-    """Close the connection. Nothing needs to be said of it again."""
+class Close:  # {@core sentinel::Output::Close}
+    """A request to close a connection. Do not report it as disconnected afterwards."""
 
-    link: int
-    """Which."""
+    link: int  # {@core}
+    """The ID of the connection to close."""
 
 
 @dataclass(frozen=True, slots=True)
-class Send:
-    """Send a command over a connection.
+class Send:  # {@members sentinel::Output::Send}
+    """A request to send a command on a connection.
 
     >>> from quorate.sentinel import Send
     >>> Send(1, (b"PING",)).data
     b'*1\\r\\n$4\\r\\nPING\\r\\n'
     """
 
-    link: int
-    """Over which connection."""
-    argv: Sequence[bytes]
+    link: int  # {@core}
+    """The ID of the connection to send on."""
+    argv: Sequence[bytes]  # {@core}
     """The command and its arguments."""
 
     @property
     def data(self) -> bytes:
-        """The command's bytes."""
+        """The command, encoded as RESP."""
         from . import _quorate
 
         return _quorate.encode_command(list(self.argv))
 
 
 @dataclass(frozen=True, slots=True)
-class Persist:
-    """Make these lines durable in place of all before, then call `Sentinel.persisted` or `Sentinel.persist_failed`.
+class Persist:  # {@members sentinel::Output::Persist}
+    """A request to durably replace all previously persisted configuration lines with these.
 
-    Other outputs wait until then: a vote leaves only when it cannot be forgotten any more.
+    Afterwards, call `Sentinel.persisted` or `Sentinel.persist_failed`. Other outputs are held back until then, so that
+    a vote is never sent before it is durable. Pass the lines to the `Sentinel` constructor after a restart.
+    `rewrite_config` merges them into a configuration file.
     """
 
-    ticket: int
-    """What to answer with."""
-    lines: Sequence[str]
-    """What `Sentinel` starts from again, without line ends. `rewrite_config` puts them into a configuration file."""
+    ticket: int  # {@core}
+    """The ID with which to acknowledge this write."""
+    lines: Sequence[str]  # {@core}
+    """The configuration lines, without line endings."""
 
 
 @dataclass(frozen=True, slots=True)
-class Reply:
-    """Send a client the answer to its command, or a message that it has subscribed to.
+class Reply:  # {@members sentinel::Output::Reply}
+    """A request to send a client the reply to its command, or a pub/sub message.
 
     >>> from quorate.sentinel import Reply
     >>> Reply(7, b"+PONG\\r\\n").value
     b'PONG'
     """
 
-    client: int
-    """Which client."""
+    client: int  # {@core}
+    """The ID of the client to send to."""
     data: bytes
-    """The bytes, in the protocol that the client speaks."""
+    """The bytes to send, encoded in the client's RESP version."""
 
     @property
     def value(self) -> Any:
-        """What they say, as `quorate.resp.Decoder` makes it."""
+        """The reply, as decoded by `quorate.resp.Decoder`."""
         from . import _quorate
 
         decoder = _quorate.Decoder()
@@ -233,10 +277,10 @@ class Reply:
 
 
 @dataclass(frozen=True)
-class CloseClient(Reply):
-    """Close a client's connection after the replies before this: ``CLIENT KILL``, a deleted user, or ``maxclients``.
-
-    It is a `Reply` without data, so match it first.
+class CloseClient(Reply):  # {@core sentinel::Output::CloseClient} It is a `Reply` without data, so match it first.
+    """A request to close a client's connection once the preceding replies are sent. The cause is `CLIENT KILL`, a
+    deleted user or `maxclients`. The sentinel has already dropped the client's state. It is a `Reply` without
+    data, so match it first.
     """
 
     data: bytes = b""
@@ -244,205 +288,214 @@ class CloseClient(Reply):
 
 
 @dataclass(frozen=True, slots=True)
-class Event:
-    """Something happened that a real sentinel publishes and logs. Clients that subscribed are told by a `Reply`."""
+class Event:  # {@members sentinel::Event}
+    """An event that a real sentinel publishes and logs. Subscribed clients receive it through a `Reply`."""
 
     kind: str
-    """What, which is the channel that it is published on: ``+sdown``, ``+switch-master``."""
-    message: str
-    """The payload, exactly as real sentinels print it."""
-    level: Literal["debug", "verbose", "notice", "warning"]
-    """How loud they are about it. Those of level ``debug`` are not published."""
-    master: str | None
-    """The name of the group that it is about, if it is about one."""
+    """The type of the event, which is also its pub/sub channel, such as ``+sdown`` or ``+switch-master``."""
+    message: str  # {@core}
+    """The payload, exactly as Redis formats it."""
+    level: Literal["debug", "verbose", "notice", "warning"]  # {@core} Events of level `debug` are not published.
+    """The log level that Redis uses for the event. Events of level `debug` are not published."""
+    master: str | None  # {@core}
+    """The name of the master that the event concerns, if any."""
 
 
 @dataclass(frozen=True, slots=True)
-class RunScript:
-    """Run a program, then call `Sentinel.script_finished`."""
+class RunScript:  # {@core sentinel::Output::RunScript}
+    """A request to run a script. Call `Sentinel.script_finished` when it exits."""
 
-    script: int
-    """What the run is called."""
-    path: str
-    """The program."""
-    args: Sequence[str]
-    """Its arguments."""
-
-
-@dataclass(frozen=True, slots=True)
-class KillScript:
-    """Kill a program that ran for too long. It still has to be said that it ended."""
-
-    script: int
-    """Which run."""
+    script: int  # {@core}
+    """The ID of this run."""
+    path: str  # {@core}
+    """The path of the executable."""
+    args: Sequence[str]  # {@core}
+    """The command-line arguments, without the path."""
 
 
 @dataclass(frozen=True, slots=True)
-class Resolve:
-    """Look a name up, then call `Sentinel.resolved`."""
+class KillScript:  # {@core sentinel::Output::KillScript}
+    """A request to kill a script that has timed out. Its exit must still be reported with
+    `Sentinel.script_finished`.
+    """
 
-    host: str
-    """The name."""
-
-
-@dataclass(frozen=True, slots=True)
-class Exit:
-    """Stop at once."""
-
-    code: int
-    """The exit code: 0 for ``SHUTDOWN``, 99 for a failure that ``SENTINEL SIMULATE-FAILURE`` asked for."""
+    script: int  # {@core}
+    """The ID of the run to kill."""
 
 
 @dataclass(frozen=True, slots=True)
-class Trace:
-    """Why something happened, or did not. Only with `Config.trace`."""
+class Resolve:  # {@core sentinel::Output::Resolve}
+    """A request to resolve a hostname. Report the result with `Sentinel.resolved`."""
+
+    host: str  # {@core}
+    """The hostname to resolve."""
+
+
+@dataclass(frozen=True, slots=True)
+class Exit:  # {@core sentinel::Output::Exit}
+    """A request to exit immediately, after `SHUTDOWN` or for a crash set up by `SENTINEL SIMULATE-FAILURE`."""
+
+    code: int  # {@core}
+    """The exit code: 0 for `SHUTDOWN`, 99 for a simulated crash."""
+
+
+@dataclass(frozen=True, slots=True)
+class Trace:  # {@members sentinel::Output::Trace}
+    """A diagnostic event that explains a decision. Emitted only if the setting ``trace`` is on."""
 
     kind: str
-    """What happened, in snake case: ``vote_given``, ``replica_passed_over``."""
+    """The event's name in snake case, such as ``vote_given`` or ``replica_passed_over``."""
     fields: Mapping[str, Any]
-    """What goes with it, by name."""
+    """The event's details, by name."""
 
 
 Output: TypeAlias = Connect | Close | Send | Persist | Reply | Event | RunScript | KillScript | Resolve | Exit | Trace
-"""Any output of a sentinel, for annotations."""
+"""Any output of a `Sentinel`, for annotations."""
 
 
-# ---- what is known
+# ---- status
 
 
-class AddressStatus(TypedDict):
-    """Where an instance is."""
+class AddressStatus(TypedDict):  # {@core sentinel::Address}
+    """The network address of a Redis server or a sentinel (`sentinelAddr`)."""
 
-    host: str
-    """The host as it was given."""
-    ip: str
-    """Its IP address; empty while a name is not resolved."""
-    port: int
-    """The port."""
-
-
-class InstanceStatus(TypedDict):
-    """What is known of any instance. Times are as they came in."""
-
-    kind: Literal["master", "replica", "sentinel"]
-    """What it is held for."""
-    name: str
-    """Its name in events."""
-    run_id: str | None
-    """Its run id, if it is known."""
-    address: AddressStatus
-    """Where it is."""
-    flags: list[str]
-    """The words of its flags, as ``SENTINEL MASTER`` has them: ``s_down``, ``o_down``."""
-    disconnected: bool
-    """Whether one of its connections is missing."""
-    ping_pending_since: int | None
-    """When the oldest PING without an answer was sent."""
-    last_avail: int | None
-    """When it last answered well."""
-    s_down_since: int | None
-    """Since when it is down for this sentinel; also of the last time that it was."""
-    o_down_since: int | None
-    """Since when it is down for a quorum; also of the last time that it was."""
-    info_refresh: int | None
-    """When the last INFO came."""
-    role_reported: Literal["master", "replica", "unknown"]
-    """What it says that it is."""
-    role_reported_since: int
-    """Since when."""
+    host: str  # {@core}
+    """The host as given: an IP address, or a hostname if hostname resolution is enabled."""
+    ip: str  # {@core}
+    """The IP address of the host. Empty until a hostname is resolved."""
+    port: int  # {@core}
+    """The TCP port."""
 
 
-class ReplicaStatus(TypedDict):
-    """What is known of a replica."""
+class InstanceStatus(TypedDict):  # {@core sentinel::InstanceStatus} Times are in milliseconds on the driver's clock.
+    """The state common to all monitored instances: masters, replicas and sentinels. Times are in milliseconds on the
+    driver's clock.
+    """
 
-    instance: InstanceStatus
-    """What is known of any instance."""
-    priority: int
-    """``replica-priority``: the lower, the sooner it is promoted; 0 says never."""
-    offset: int
-    """How much of the stream it has."""
-    link_down_time: int
-    """For how many milliseconds its link to its master is down, as it says."""
-    link_up: bool
-    """Whether that link is up."""
-    master_host: str | None
-    """Whom it follows."""
-    master_port: int
-    """At which port."""
-
-
-class SentinelStatus(TypedDict):
-    """What is known of another sentinel."""
-
-    instance: InstanceStatus
-    """What is known of any instance."""
-    master_down: bool
-    """Whether it holds the master for down."""
-    last_down_reply: int
-    """When it last said whether."""
-    last_hello: int
-    """When its last hello came."""
-    leader: str | None
-    """Whom it voted for."""
-    leader_epoch: int
-    """The epoch of that vote."""
+    kind: Literal["master", "replica", "sentinel"]  # {@core}
+    """The kind of instance, according to the sentinel's configuration."""
+    name: str  # {@core}
+    """The name used in events: the master name, a replica's `host:port`, or a sentinel's run ID."""
+    run_id: str | None  # {@core}
+    """The instance's run ID, if known."""
+    address: AddressStatus  # {@core}
+    """The instance's network address."""
+    flags: list[str]  # {@core}
+    """The names of the flags that are set, such as `s_down`, as shown by `SENTINEL MASTER`."""
+    disconnected: bool  # {@core}
+    """Whether the command connection or the Pub/Sub connection to the instance is missing."""
+    ping_pending_since: int | None  # {@core}
+    """The time at which the oldest unanswered PING was sent."""
+    last_avail: int | None  # {@core}
+    """The time of the last valid PING reply, or the start of monitoring if there was none."""
+    s_down_since: int | None  # {@core}
+    """The time at which the instance last became subjectively down. It is kept after the instance recovers."""
+    o_down_since: int | None  # {@core}
+    """The time at which the instance last became objectively down. It is kept after the instance recovers."""
+    info_refresh: int | None  # {@core}
+    """The time of the last INFO reply."""
+    role_reported: Literal["master", "replica", "unknown"]  # {@core}
+    """The role that the instance reports in INFO."""
+    role_reported_since: int  # {@core}
+    """The time at which the reported role last changed."""
 
 
-class MasterStatus(TypedDict):
-    """One master and what hangs on it."""
+class ReplicaStatus(TypedDict):  # {@core sentinel::ReplicaStatus}
+    """The state of a monitored replica."""
 
-    name: str
-    """What the group is called."""
-    instance: InstanceStatus
-    """The master itself. Its address is the old one until a failover has ended."""
-    current_address: AddressStatus
-    """Where clients are sent: the promoted replica as soon as it serves."""
-    quorum: int
-    """How many sentinels must hold it for down."""
-    majority: int
-    """How many must vote for one leader: of all that were ever known."""
-    agree: int
-    """How many hold it for down at present, this one included."""
-    config_epoch: int
-    """The epoch of the configuration."""
-    leader: str | None
-    """Whom this sentinel voted for."""
-    leader_epoch: int
-    """The epoch of that vote."""
+    instance: InstanceStatus  # {@core}
+    """The replica's address, flags and liveness."""
+    priority: int  # {@core}
+    """The replica's `replica-priority`. Lower values are promoted first, and 0 means never."""
+    offset: int  # {@core}
+    """The replica's replication offset, in bytes."""
+    link_down_time: int  # {@core}
+    """The time for which the replica reports its link to the master as down, in milliseconds."""
+    link_up: bool  # {@core}
+    """Whether the replica reports its link to the master as up."""
+    master_host: str | None  # {@core}
+    """The host of the master that the replica reports replicating from."""
+    master_port: int  # {@core}
+    """The port of the master that the replica reports replicating from."""
+
+
+class SentinelStatus(TypedDict):  # {@core sentinel::SentinelStatus}
+    """The state of another sentinel that monitors the same master."""
+
+    instance: InstanceStatus  # {@core}
+    """The other sentinel's address, flags and liveness."""
+    master_down: bool  # {@core}
+    """Whether the other sentinel reports the master as down."""
+    last_down_reply: int  # {@core}
+    """The time of the other sentinel's last reply to `SENTINEL IS-MASTER-DOWN-BY-ADDR`."""
+    last_hello: int  # {@core}
+    """The time of the other sentinel's last hello message."""
+    leader: str | None  # {@core}
+    """The run ID that the other sentinel voted for as failover leader."""
+    leader_epoch: int  # {@core}
+    """The epoch of the other sentinel's vote."""
+
+
+class MasterStatus(TypedDict):  # {@core sentinel::MasterStatus}
+    """The state of a monitored master, with its replicas, its other sentinels and its failover."""
+
+    name: str  # {@core}
+    """The master name."""
+    instance: InstanceStatus  # {@core}
+    """The state of the master instance. It keeps the old master's address until a failover has ended."""
+    current_address: AddressStatus  # {@core}
+    """The master address given to clients. During a failover, it changes as soon as the promotion is confirmed."""
+    quorum: int  # {@core}
+    """The number of sentinels that must consider the master down before a failover is attempted."""
+    majority: int  # {@core}
+    """The number of votes that make a majority of all sentinels ever known for this master."""
+    agree: int  # {@core}
+    """The number of sentinels that currently consider the master down, including this one."""
+    config_epoch: int  # {@core}
+    """The epoch of the master's current configuration."""
+    leader: str | None  # {@core}
+    """The run ID of the sentinel that this one last voted for as failover leader."""
+    leader_epoch: int  # {@core}
+    """The epoch of this sentinel's last vote."""
     failover_state: Literal[
         "none", "wait_start", "select_slave", "send_slaveof_noone", "wait_promotion", "reconf_slaves", "update_config"
     ]
-    """How far a failover is here."""
-    failover_epoch: int
-    """The epoch of the last attempt."""
-    failover_start: int | None
-    """When the last attempt began, by this sentinel or by one that it voted for."""
-    next_failover: int | None
-    """Before this time no other attempt is made."""
-    failover_state_change: int | None
-    """When the failover came to where it is."""
-    promoted: str | None
-    """The replica that is promoted, by its name."""
-    down_after: int
-    """``down-after-milliseconds``."""
-    failover_timeout: int
-    """``failover-timeout``."""
-    parallel_syncs: int
-    """``parallel-syncs``."""
-    replicas: list[ReplicaStatus]
-    """The replicas, in the order of their names."""
-    sentinels: list[SentinelStatus]
-    """The other sentinels, in the order of their run ids."""
+    """The stage of this sentinel's failover of the master, or ``none``."""
+    failover_epoch: int  # {@core}
+    """The epoch of this sentinel's last failover attempt."""
+    failover_start: int | None  # {@core}
+    """The start time of the last failover attempt, by this sentinel or by one that it voted for."""
+    next_failover: int | None  # {@core}
+    """The earliest time at which this sentinel starts another automatic failover."""
+    failover_state_change: int | None  # {@core}
+    """The time at which the failover entered its current stage."""
+    promoted: str | None  # {@core}
+    """The name (`host:port`) of the replica selected for promotion."""
+    down_after: int  # {@core}
+    """The time without a valid reply after which an instance is considered down, in milliseconds
+    (`down-after-milliseconds`).
+    """
+    failover_timeout: int  # {@core}
+    """The time limit for each stage of a failover, in milliseconds (`failover-timeout`)."""
+    parallel_syncs: int  # {@core}
+    """The number of replicas that a failover reconfigures at the same time (`parallel-syncs`)."""
+    replicas: list[ReplicaStatus]  # {@core}
+    """The master's replicas, sorted by name."""
+    sentinels: list[SentinelStatus]  # {@core}
+    """The other sentinels that monitor this master, sorted by run ID."""
 
 
-class Status(TypedDict):
-    """All that a sentinel knows."""
+class Status(TypedDict):  # {@members sentinel::Status}
+    """A snapshot of a sentinel's state.
 
-    id: str
-    """Its run id."""
-    current_epoch: int
-    """The epoch that all masters share."""
+    Timestamps are in milliseconds on the driver's clock, and are `None` if the event has never happened.
+    """
+
+    id: str  # {@core}
+    """This sentinel's run ID."""
+    current_epoch: int  # {@core}
+    """The current epoch, which all monitored masters share."""
     tilt_since: int | None
-    """When TILT began, while it lasts."""
-    masters: list[MasterStatus]
-    """The masters, in the order of their names."""
+    """The time at which TILT mode began, or `None` outside TILT mode."""
+    masters: list[MasterStatus]  # {@core}
+    """The monitored masters, sorted by name."""

@@ -1,4 +1,4 @@
-"""What simulated worlds are made with and show, as plain Python classes and typed dicts."""
+"""The settings, views and events of `quorate.sim`."""
 
 from __future__ import annotations
 
@@ -12,545 +12,549 @@ if TYPE_CHECKING:
     from ._quorate import World
 
 MILLISECOND: Final = 1_000
-"""A millisecond, in the microseconds that worlds count."""
+"""One millisecond in microseconds, the time unit of a `World`."""
 
 SECOND: Final = 1_000_000
-"""A second, likewise."""
+"""One second in microseconds, the time unit of a `World`."""
 
 Duration: TypeAlias = int | str
-"""A time that something takes: microseconds, or text with a unit (``"10ms"``, ``"2s"``, ``"30us"``)."""
+"""A duration: microseconds, or text with a unit (``"10ms"``, ``"2s"``, ``"30us"``)."""
 
 Share: TypeAlias = float | str
-"""A share of all: 0 to 1, or text (``"5%"``, ``"300ppm"``)."""
+"""A fraction: a number from 0 to 1, or text with a unit (``"5%"``, ``"300ppm"``)."""
 
 
 class Settings(TypedDict, total=False):
-    """Settings of a world of kind ``raft``, each by its name, as `World` takes them."""
+    """The settings of a world of kind ``raft``, as keyword arguments of `World`."""
 
     seed: int
-    """Where all randomness comes from. Default 1."""
+    """The seed of all randomness in the run. Default 1."""
     nodes: int
-    """How many machines form the group at first: 1 to 9. Default 5."""
+    """The initial number of members, from 1 to 9. Default 5."""
     spares: int
-    """How many more machines run that are not in the group yet. Default 0."""
+    """The number of additional machines that run but are not members yet. Default 0."""
     tick: Duration
     """The time between two ticks of a machine's clock. Default 10 ms."""
     election_ticks: int
-    """Ticks without word from a leader after which a follower stands for election: from here to twice as many, less one.
-    Default 15."""
+    """The election timeout in ticks. The actual timeout is random, from this value to twice this value minus one.
+    Default 15.
+    """
     heartbeat_ticks: int
-    """Ticks between heartbeats. Default 5."""
+    """The number of ticks between heartbeats. Default 5."""
     timers: bool
-    """Whether machines stand for election of themselves; if not, only when told to. Default true."""
+    """Whether election timers run. If not, a node starts an election only on a ``timeout`` action. Default true."""
     prevote: bool
-    """Ask before standing for election. Default false."""
+    """Whether a node runs a pre-vote before it starts an election. Default false."""
     check_quorum: bool
-    """Step down without a quorum, and ignore candidates while there is a leader. Default false."""
+    """Whether a leader steps down without a quorum, and a follower with a leader ignores candidates. Default false."""
     step_down_on_removal: bool
-    """A leader that is removed follows at once. Default false."""
+    """Whether a leader that is removed from the group steps down at once. Default false."""
     forwarding: bool
-    """Followers send proposals on to the leader; if not, they refuse them. Default true."""
+    """Whether followers forward proposals to the leader instead of refusing them. Default true."""
     reads: Literal["index", "lease", "log", "local"]
-    """How the clients' reads are answered. Default ``index``; ``lease`` needs `check_quorum`, ``local`` is not linearizable."""
+    """The method that serves reads. Default ``index``; ``lease`` needs `check_quorum`, and ``local`` is not linearizable."""
     max_message_size: int
-    """The most bytes of entries in one message. Default 1 MiB."""
+    """The maximum size of the entries in one message, in bytes. Default 1 MiB."""
     max_inflight: int
-    """The most messages to a member that are not acknowledged. Default 256."""
+    """The maximum number of unacknowledged append messages to one member. Default 256."""
     snapshot_every: int
-    """After how many applied entries a machine takes a snapshot; 0 for never. Default 0."""
+    """The number of applied entries between two snapshots. Default 0: no automatic snapshots."""
     snapshot_keep: int
-    """How many entries before its snapshot a machine keeps. Default 2."""
+    """The number of entries before its snapshot that a node keeps in its log. Default 2."""
     latency: Duration
-    """The least time that a message takes. Default 5 ms."""
+    """The minimum time for a message to arrive. Default 5 ms."""
     jitter: Duration
-    """How much more it may take. Default 10 ms."""
+    """The maximum random delay that is added to a message's latency. Default 10 ms."""
     loss: Share
-    """How many messages are lost. Default none."""
+    """The share of messages that are lost. Default 0."""
     duplicates: Share
-    """How many messages arrive twice. Default none."""
+    """The share of messages that arrive twice. Default 0."""
     reordering: Share
-    """How many messages are held up, so that others overtake them. Default none."""
+    """The share of messages that are delayed so that others overtake them. Default 0."""
     reordering_delay: Duration
-    """By how much at the most. Default 100 ms."""
+    """The maximum extra delay of a reordered message. Default 100 ms."""
     wire: bool
-    """Messages go through the bytes of the wire. Default false."""
+    """Whether each message is encoded to the wire format and decoded again. Default false."""
     disk: Duration
-    """How long a write takes to be durable. Default 1 ms."""
+    """The minimum time for a disk write to become durable. Default 1 ms."""
     disk_jitter: Duration
-    """How much longer it may take. Default 0."""
+    """The maximum random delay that is added to a disk write. Default 0."""
     torn_writes: bool
-    """A crash in the middle of writes may leave any first part of them; if not, it leaves none. Default true."""
+    """Whether a crash may keep any prefix of the writes in flight. If not, it loses all of them. Default true."""
     clients: int
-    """How many clients put, append and get of themselves, all the time. Default 0."""
+    """The number of clients that continuously issue puts, appends and gets on their own. Default 0."""
     keys: int
-    """How many keys they share. Default 2."""
+    """The number of keys that the clients share. Default 2."""
     think: Duration
-    """How long a client waits between two operations, at the most. Default 50 ms."""
+    """The maximum time that a client waits between two operations. Default 50 ms."""
     client_timeout: Duration
-    """How long a client waits for an answer. Default 300 ms."""
+    """The time that a client waits for a reply. Default 300 ms."""
     retries: int
-    """How often a client tries again, elsewhere, before it gives up. Default 3."""
+    """The number of times that a client retries, on another machine, before it gives up. Default 3."""
     sessions: bool
-    """Machines know a request that they have seen. Default true."""
+    """Whether the state machine uses client sessions to detect repeated requests. Default true."""
     driver: Literal["prompt", "worst"]
     """Whether machines handle outputs at once, or delay and lose all that a Raft driver may. Default ``prompt``."""
 
 
 @dataclass(frozen=True, slots=True)
-class Moment:
-    """A moment: a time, the events that were processed, and the actions that were done. Several may share a time."""
+class Moment:  # {@core quorate_simulator::Moment}
+    """A point in a run: a time, a number of events and a number of actions. Several moments may have the same time."""
 
-    at: int
-    """When, in microseconds since the world began."""
-    events: int
-    """How many events had been processed."""
-    actions: int
-    """How many actions had been done."""
-
-
-@dataclass(frozen=True, slots=True)
-class Failure:
-    """What was not as a script expected."""
-
-    line: int
-    """The line of the script; 0 if it is about the whole."""
-    text: str
-    """What was expected, and what was found."""
+    at: int  # {@core}
+    """The time, in microseconds since the world began."""
+    events: int  # {@core}
+    """The number of events processed."""
+    actions: int  # {@core}
+    """The number of actions applied."""
 
 
 @dataclass(frozen=True, slots=True)
-class Report:
-    """How a script went. As text it is what was not as expected, a line each, and a summary."""
+class Failure:  # {@core quorate_simulator::Failure}
+    """A failed step or expectation of a script."""
+
+    line: int  # {@core}
+    """The line number in the script, or 0 for a failure of the run as a whole."""
+    text: str  # {@core}
+    """A message that gives the expected and the actual result."""
+
+
+@dataclass(frozen=True, slots=True)
+class Report:  # {@core quorate_simulator::Report} `str(report)` has one line for each failure, and a summary.
+    """The result of running a script. `str(report)` has one line for each failure, and a summary."""
 
     ok: bool
-    """Whether all was as expected, and no invariant violated but those that the script speaks of."""
-    failures: Sequence[Failure]
-    """What was not as expected."""
-    expectations: int
-    """How many expectations were looked at."""
-    hashes: Sequence[tuple[int, str]]
-    """The hashes that were asked for, each with its line."""
-    hash: str
-    """The hash of the state at the end: 16 hexadecimal digits."""
-    at: int
-    """When that is, in microseconds."""
-    events: int
-    """After how many events."""
+    """Whether every expectation held, and no invariant was violated except those that the script expects."""
+    failures: Sequence[Failure]  # {@core}
+    """The steps and expectations that failed."""
+    expectations: int  # {@core}
+    """The number of expectations that were checked."""
+    hashes: Sequence[tuple[int, str]]  # {@core}
+    """The line number and the actual state hash for each `hash` line."""
+    hash: str  # {@core} It has 16 hexadecimal digits.
+    """The state hash at the end. It has 16 hexadecimal digits."""
+    at: int  # {@core}
+    """The time at the end, in microseconds."""
+    events: int  # {@core}
+    """The number of events processed by the end."""
     _text: str = field(default="", repr=False, compare=False)
 
     def __str__(self) -> str:
         return self._text
 
 
-# ---- what is shown
+# ---- views
 
 Link = TypedDict("Link", {"from": str, "to": str})
-Link.__doc__ = """A way from one to another: machines are ``"1"``, ``"2"``, clients ``"c1"``."""
+Link.__doc__ = """A one-way link between two addresses, such as the machine ``"1"`` or the client ``"c1"``."""
 
 RuleView = TypedDict("RuleView", {"rule": str, "kind": str | None, "from": str, "to": str})
-RuleView.__doc__ = """What is done (``"hold"``, ``"drop"``, ``"delay 50ms"``) to messages of a kind, or of all, on a link."""
+RuleView.__doc__ = """A rule (``"hold"``, ``"drop"``, ``"delay 50ms"``) for one or all kinds of message on a link."""
 
 InFlight = TypedDict(
     "InFlight",
     {"id": int, "kind": str, "from": str, "to": str, "sent": int, "arrives": int, "held": bool, "text": str},
 )
-InFlight.__doc__ = """A message on its way: actions name it by its `id`, as in ``"drop #17"``."""
+InFlight.__doc__ = """A message in flight. Actions refer to it by its `id`, as in ``"drop #17"``."""
 
 
-class Slow(TypedDict):
-    """Whose messages take longer."""
+class Slow(TypedDict):  # {@core quorate_simulator::Slow}
+    """A slowdown of all messages from and to one address."""
 
-    address: str
-    """Whose."""
-    by: int
-    """By how much."""
+    address: str  # {@core}
+    """The slow machine or client."""
+    by: int  # {@core}
+    """The extra delay of each message, in microseconds."""
 
 
-class Operation(TypedDict):
+class Operation(TypedDict):  # {@core quorate_simulator::Operation}
     """One operation of a client."""
 
-    client: int
-    """Whose."""
-    serial: int
-    """Its number among the client's operations, from 1 on."""
+    client: int  # {@core}
+    """The client's number."""
+    serial: int  # {@core}
+    """The sequence number among the client's operations, starting at 1."""
     op: str
-    """What was asked: ``"x=1"``, ``"x+=1"``, ``"x?"``."""
-    asked: int
-    """When."""
-    ended: int | None
-    """When it ended, if it did."""
-    fate: Literal["pending", "ok", "refused", "unknown"]
-    """How."""
+    """The requested operation: ``"x=1"`` is a put, ``"x+=1"`` an append, and ``"x?"`` a get."""
+    asked: int  # {@core}
+    """The time at which it started, in microseconds."""
+    ended: int | None  # {@core}
+    """The time at which it ended, in microseconds, if it has."""
+    fate: Literal["pending", "ok", "refused", "unknown"]  # {@core}
+    """The outcome."""
     answer: str | None
-    """What it was answered, if it was."""
+    """The operation's result, if the client received one."""
 
 
-class ClientView(TypedDict):
-    """A client that asks of itself, or ever asked."""
+class ClientView(TypedDict):  # {@core quorate_simulator::ClientView}
+    """The state of a simulated client."""
 
-    client: int
-    """Its number, from 1 on."""
-    busy: bool
-    """Whether it asks of itself."""
-    target: int
-    """Whom it asks, or asked last."""
-    attempts: int
-    """How often it asked for what it waits for; 0 if it waits for nothing."""
-    last: Operation | None
-    """Its last operation, with its fate."""
-    doing: str
-    """What else it does, in words: ``"holds 11"``, ``"waits for the lock"``, ``"told up to 17"``. Empty for one that only
-    asks."""
+    client: int  # {@core}
+    """The client's number, starting at 1."""
+    busy: bool  # {@core}
+    """Whether the client starts operations on its own."""
+    target: int  # {@core}
+    """The machine that the client is using, or used last."""
+    attempts: int  # {@core}
+    """The number of attempts for the pending operation, or 0 if there is none."""
+    last: Operation | None  # {@core}
+    """The client's last operation, with its outcome."""
+    doing: str  # {@core}
+    """A description of any other activity, such as `holds 11`, `waits for the lock` or `told up to 17`. Empty for a
+    client that only reads and writes.
+    """
 
 
-class Violation(TypedDict):
-    """Something that does not hold, and who and what shows it."""
+class Violation(TypedDict):  # {@core quorate_simulator::Violation}
+    """A violation of an invariant, with the evidence for it."""
 
     invariant: str
-    """What does not hold: ``election-safety``, ``linearizability``."""
-    nodes: list[int]
-    """The machines that show it."""
-    term: int
-    """The term that it is about, or 0."""
-    index: int
-    """The index that it is about, or 0."""
-    text: str
-    """In words."""
+    """The name of the violated invariant, such as ``election-safety`` or ``linearizability``."""
+    nodes: list[int]  # {@core}
+    """The numbers of the nodes involved."""
+    term: int  # {@core}
+    """The term or epoch involved, or 0."""
+    index: int  # {@core}
+    """The Raft log index involved, or 0."""
+    text: str  # {@core}
+    """A description of the violation."""
 
 
-class EntryView(TypedDict):
-    """An entry of a log."""
+class EntryView(TypedDict):  # {@core quorate_simulator::EntryView}
+    """An entry of a Raft log."""
 
-    index: int
-    """Its index."""
-    term: int
-    """Its term."""
-    kind: Literal["normal", "conf-change"]
-    """What it holds."""
-    text: str
-    """What it says: ``"c1#2 x=1"``, ``"+4 -1"``, or ``"-"`` for nothing."""
-
-
-class VoteView(TypedDict):
-    """A vote."""
-
-    voter: int
-    """Whose."""
-    granted: bool
-    """Whether it was given."""
+    index: int  # {@core}
+    """The entry's log index."""
+    term: int  # {@core}
+    """The term in which the entry was created."""
+    kind: Literal["normal", "conf-change"]  # {@core}
+    """The kind of entry: `normal` or `conf-change`."""
+    text: str  # {@core}
+    """A description of the contents: `c1#2 x=1`, `+4 -1`, or `-` for an empty entry."""
 
 
-class ProgressView(TypedDict):
-    """What a leader knows of a member."""
+class VoteView(TypedDict):  # {@core quorate_simulator::VoteView}
+    """A response to a candidate's vote request."""
 
-    peer: int
-    """The member."""
-    matched: int
-    """The last entry that it is known to have."""
-    next: int
-    """The next entry that is sent to it."""
-    state: Literal["probe", "replicate", "snapshot"]
-    """How entries are sent."""
-    pending_snapshot: int
-    """The index of the snapshot on its way, or 0."""
-    recent_active: bool
-    """Whether it was heard of since the leader last looked."""
-    paused: bool
-    """Whether nothing is sent before an answer comes."""
-    inflight: int
-    """How many messages are not acknowledged."""
-    learner: bool
-    """Whether it has no vote."""
+    voter: int  # {@core}
+    """The voter's node ID."""
+    granted: bool  # {@core}
+    """Whether the vote was granted."""
 
 
-class MembersView(TypedDict):
-    """The members of a group."""
+class ProgressView(TypedDict):  # {@core quorate_simulator::ProgressView}
+    """A leader's replication progress for one member."""
 
-    voters: list[int]
-    """The voters; in a joint configuration those of the incoming half."""
-    outgoing: list[int]
-    """The voters of the outgoing half; none if the configuration is not joint."""
-    learners: list[int]
-    """Those who receive the log and have no vote."""
-    learners_next: list[int]
-    """Voters of the outgoing half that will be learners."""
+    peer: int  # {@core}
+    """The member's node ID."""
+    matched: int  # {@core}
+    """The index of the last entry that the member is known to have."""
+    next: int  # {@core}
+    """The index of the next entry to send to the member."""
+    state: Literal["probe", "replicate", "snapshot"]  # {@core}
+    """The replication state: `probe`, `replicate` or `snapshot`."""
+    pending_snapshot: int  # {@core}
+    """The index of the snapshot in flight to the member, or 0."""
+    recent_active: bool  # {@core}
+    """Whether the leader has heard from the member since its last quorum check."""
+    paused: bool  # {@core}
+    """Whether appends to the member are paused until it replies."""
+    inflight: int  # {@core}
+    """The number of unacknowledged append messages."""
+    learner: bool  # {@core}
+    """Whether the member is a learner, which has no vote."""
 
 
-class WriteView(TypedDict):
-    """What goes to a disk at once."""
+class MembersView(TypedDict):  # {@core quorate_simulator::MembersView}
+    """The membership of a Raft group."""
 
-    first: int
+    voters: list[int]  # {@core}
+    """The voters. In a joint configuration, those of the incoming half."""
+    outgoing: list[int]  # {@core}
+    """The voters of the outgoing half. Empty unless the configuration is joint."""
+    learners: list[int]  # {@core}
+    """The learners, which receive the log but do not vote."""
+    learners_next: list[int]  # {@core}
+    """The voters of the outgoing half that become learners when the joint configuration ends."""
+
+
+class WriteView(TypedDict):  # {@core quorate_simulator::WriteView}
+    """A disk write in flight."""
+
+    first: int  # {@core}
     """The index of the first entry that is written, or 0."""
-    last: int
+    last: int  # {@core}
     """The index of the last entry that is written, or 0."""
-    term: int
-    """The term that is written, or 0 where the hard state stays as it is."""
-    vote: int
-    """The vote that is written with it, or 0."""
-    snapshot: int
+    term: int  # {@core}
+    """The term that is written, or 0 if the hard state is unchanged."""
+    vote: int  # {@core}
+    """The vote that is written with the term, or 0."""
+    snapshot: int  # {@core}
     """The index of the snapshot that is written, or 0."""
 
 
-class AnyMachineView(TypedDict):
-    """What any machine shows, whichever kind it is."""
+class AnyMachineView(TypedDict):  # {@core quorate_simulator::MachineView}
+    """The state of a machine of any kind."""
 
-    node: int
-    """Its number, from 1 on."""
-    up: bool
-    """Whether it runs."""
-    paused: bool
-    """Whether it stands still."""
-    drift: int
-    """By how many parts in a million its clock is too fast; below 0, too slow."""
-    slow_disk: int
-    """How much longer its writes take."""
-    next_tick: int | None
-    """When its clock ticks next, if it runs."""
-    durable_at: list[int]
-    """When its writes that are under way will be durable, the oldest first."""
-    backlog: int
-    """What came while it stood still, and waits."""
+    node: int  # {@core}
+    """The machine's number, starting at 1."""
+    up: bool  # {@core}
+    """Whether the machine is running."""
+    paused: bool  # {@core}
+    """Whether the machine is paused."""
+    drift: int  # {@core}
+    """The clock drift in parts per million: positive if the clock is fast, negative if it is slow."""
+    slow_disk: int  # {@core}
+    """The extra delay of each disk write, in microseconds."""
+    next_tick: int | None  # {@core}
+    """The time of the machine's next tick, if one is scheduled."""
+    durable_at: list[int]  # {@core}
+    """The times at which the disk writes in flight become durable, oldest first."""
+    backlog: int  # {@core}
+    """The number of inputs that have queued up while the machine is paused."""
 
 
-class AnyRaftView(AnyMachineView):
-    """What is shown of any node of Raft. Of one that is down it is what its disk holds."""
+class AnyRaftView(AnyMachineView):  # {@core quorate_simulator::RaftView}
+    """The state of a member of a Raft group. For a member that is down, it shows the contents of its disk."""
 
-    role: Literal["follower", "pre-candidate", "candidate", "leader", "down"]
-    """Its role."""
-    term: int
-    """Its term."""
-    vote: int
-    """Whom it voted for in this term, or 0."""
-    lead: int
-    """Who leads, as it believes, or 0."""
-    commit: int
-    """How far it knows the log to be committed."""
-    applied: int
-    """How far it has applied it."""
-    first: int
-    """The index of the first entry that its log has: what comes before is in its snapshot."""
-    last: int
-    """The index of its last entry."""
-    durable: int
-    """Up to which index its log is durable."""
-    snapshot: int
-    """The index of its snapshot."""
-    log: list[EntryView]
-    """The entries that its log has."""
-    election_elapsed: int
-    """Ticks since it last heard of a leader; of a leader, since it last looked whether a quorum hears it."""
-    election_timeout: int
-    """After how many of them it stands for election."""
-    votes: list[VoteView]
-    """The votes that it was given or refused in this election, by voter."""
-    progress: list[ProgressView]
-    """What a leader knows of each member."""
-    transferee: int
-    """Whom it is about to hand leadership to, or 0."""
-    members: MembersView
-    """The members, as it knows them."""
-    values: dict[str, str]
-    """What its state machine holds."""
-    writes: list[WriteView]
-    """What is being written to its disk, the oldest first."""
-    fenced: str | None
-    """Why it takes no more input, if so."""
+    role: Literal["follower", "pre-candidate", "candidate", "leader", "down"]  # {@core}
+    """The role: `follower`, `pre-candidate`, `candidate`, `leader`, or `down`."""
+    term: int  # {@core}
+    """The current term."""
+    vote: int  # {@core}
+    """The node that it voted for in this term, or 0."""
+    lead: int  # {@core}
+    """The leader that it knows, or 0."""
+    commit: int  # {@core}
+    """The commit index."""
+    applied: int  # {@core}
+    """The index of the last applied entry."""
+    first: int  # {@core}
+    """The index of the first entry in the log. Earlier entries are in the snapshot."""
+    last: int  # {@core}
+    """The index of the last entry in the log."""
+    durable: int  # {@core}
+    """The index of the last durable entry."""
+    snapshot: int  # {@core}
+    """The index of the last entry that the snapshot covers."""
+    log: list[EntryView]  # {@core}
+    """The entries in the log."""
+    election_elapsed: int  # {@core}
+    """The ticks since the node last heard from a leader. For a leader, the ticks since its last quorum check."""
+    election_timeout: int  # {@core}
+    """The number of elapsed ticks at which the node starts an election."""
+    votes: list[VoteView]  # {@core}
+    """The votes granted to or withheld from the node in this election, ordered by voter."""
+    progress: list[ProgressView]  # {@core}
+    """A leader's replication progress for each member."""
+    transferee: int  # {@core}
+    """The target of a leadership transfer in progress, or 0."""
+    members: MembersView  # {@core}
+    """The membership that the node knows."""
+    values: dict[str, str]  # {@core}
+    """The values in the state machine, by key."""
+    writes: list[WriteView]  # {@core}
+    """The disk writes in flight, oldest first."""
+    fenced: str | None  # {@core}
+    """The reason why the node is fenced and rejects all input, if it is."""
 
 
 class MachineView(AnyRaftView):
-    """A member of a Raft group."""
+    """The state of a member of a Raft group, in a world of kind ``raft``."""
 
     kind: Literal["raft"]
-    """What it is."""
+    """The tag that identifies this type of view."""
 
 
-class KeyView(TypedDict):
-    """A key of etcd's store."""
+class KeyView(TypedDict):  # {@core quorate_simulator::KeyView}
+    """A key in an etcd member's store."""
 
-    key: str
-    """Its name."""
-    value: str
-    """Its value."""
-    create_revision: int
-    """The revision in which it was created last."""
-    mod_revision: int
-    """The revision in which it was changed last."""
-    version: int
-    """How often it was put since it was created."""
-    owner: int
-    """Whose lease it lives by: the client's number, or 0."""
-
-
-class LeaseView(TypedDict):
-    """A lease of etcd's store."""
-
-    id: int
-    """Its number."""
-    owner: int
-    """Whose it is: the client's number."""
-    left_s: int
-    """How many seconds it has left, as this member would have it. Only the leader's word counts."""
+    key: str  # {@core}
+    """The key, as text."""
+    value: str  # {@core}
+    """The value, as text."""
+    create_revision: int  # {@core}
+    """The revision of the key's last creation."""
+    mod_revision: int  # {@core}
+    """The revision of the key's last modification."""
+    version: int  # {@core}
+    """The number of puts since the key was created."""
+    owner: int  # {@core}
+    """The number of the client whose lease the key is attached to; 0 if it has no lease."""
 
 
-class StoreView(AnyRaftView):
-    """A member of etcd: its node, and what its store holds."""
+class LeaseView(TypedDict):  # {@core quorate_simulator::LeaseView}
+    """A lease in an etcd member's store."""
+
+    id: int  # {@core}
+    """The lease ID."""
+    owner: int  # {@core}
+    """The number of the client that owns the lease."""
+    left_s: int  # {@core}
+    """The remaining TTL in seconds, according to this member. Only the leader's value is authoritative."""
+
+
+class StoreView(AnyRaftView):  # {@core quorate_simulator::StoreView}
+    """The state of a simulated etcd member: its Raft node and its store."""
 
     kind: Literal["store"]
-    """What it is."""
-    revision: int
-    """The store's revision."""
-    compact_revision: int
-    """Up to which revision history is forgotten; -1 if it never was."""
-    keys: list[KeyView]
-    """The keys, in order."""
-    leases: list[LeaseView]
-    """The leases, in the order of their numbers."""
-    watches: int
-    """How many watches it serves."""
+    """The tag that identifies this type of view."""
+    revision: int  # {@core}
+    """The store's current revision."""
+    compact_revision: int  # {@core}
+    """The revision up to which the history is compacted; -1 if it never was."""
+    keys: list[KeyView]  # {@core}
+    """The current keys, in sorted order."""
+    leases: list[LeaseView]  # {@core}
+    """The leases, sorted by ID."""
+    watches: int  # {@core}
+    """The number of watch streams that the member serves."""
 
 
-class AttachedView(TypedDict):
-    """What a server knows of one of its replicas."""
+class AttachedView(TypedDict):  # {@core quorate_simulator::ReplicaView}
+    """A replica, as its master sees it."""
 
-    host: str
-    """Its host."""
-    state: Literal["handshake", "wait_bgsave", "send_bulk", "online"]
-    """How it stands."""
-    offset: int
-    """How much of the history it has said that it has."""
-
-
-class WrittenView(TypedDict):
-    """A client's write that a server has."""
-
-    write: str
-    """Which: ``"c1#5"``."""
-    status: Literal["unacknowledged", "replicated", "one-copy", "forked", "lost"]
-    """How it stands."""
+    host: str  # {@core}
+    """The replica's IP address or announced host name."""
+    state: Literal["handshake", "wait_bgsave", "send_bulk", "online"]  # {@core}
+    """The synchronization state: `handshake`, `wait_bgsave`, `send_bulk` or `online`."""
+    offset: int  # {@core}
+    """The replication offset that the replica has acknowledged, in bytes."""
 
 
-class AnyServerView(AnyMachineView):
-    """What is shown of any Redis server."""
+class WrittenView(TypedDict):  # {@core quorate_simulator::WrittenView}
+    """A client write in a server's dataset."""
 
-    group: str
-    """The name of its group; in a cluster, the number of the master whose slots it serves or copies."""
-    role: Literal["master", "slave", "down"]
-    """Its role."""
-    clock_ms: int
-    """What its clock reads, in milliseconds."""
-    follows: int | None
-    """The machine that it follows; none for a master."""
-    link: Literal["none", "connect", "connecting", "handshake", "sync", "connected"]
-    """How far it is with following."""
-    history: str
-    """The id of the history that its data is of; empty while it is down."""
-    offset: int
-    """How many bytes of that history are behind its data."""
-    second: list[str | int] | None
-    """The id of the history that its own grew out of, and up to which offset."""
-    replicas: list[AttachedView]
-    """Its replicas, as it knows them."""
-    good_replicas: int
-    """How many of them count for ``min-replicas-to-write``."""
-    priority: int
-    """``replica-priority``."""
-    connections: int
-    """How many connections it serves."""
-    values: dict[str, str]
-    """Its registers."""
-    writes: list[WrittenView]
-    """Clients' writes that it has, by client, the latest of each last: at most 64 of them."""
-    write_count: int
-    """How many clients' writes it has."""
-    refused: int
-    """How many writes it refused for want of replicas."""
+    write: str  # {@core}
+    """The name of the write: `c1#5` is operation 5 of client 1."""
+    status: Literal["unacknowledged", "replicated", "one-copy", "forked", "lost"]  # {@core}
+    """The durability status: `unacknowledged`, `replicated`, `one-copy`, `forked` or `lost`."""
+
+
+class AnyServerView(AnyMachineView):  # {@core quorate_simulator::ServerView}
+    """The state of a simulated Redis server."""
+
+    group: str  # {@core}
+    """The server's group: the monitored master's name, such as `m1`, or in a cluster the master's node number."""
+    role: Literal["master", "slave", "down"]  # {@core}
+    """The role: `master`, `slave`, or `down` if the server is not running."""
+    clock_ms: int  # {@core}
+    """The server's clock, in milliseconds of Unix time."""
+    follows: int | None  # {@core}
+    """The node number of the server's master; none if it is a master."""
+    link: Literal["none", "connect", "connecting", "handshake", "sync", "connected"]  # {@core}
+    """The state of the link to the master: `none`, `connect`, `connecting`, `handshake`, `sync` or `connected`."""
+    history: str  # {@core}
+    """The replication ID (`master_replid`); empty while the server is down."""
+    offset: int  # {@core}
+    """The replication offset in bytes (`master_repl_offset`)."""
+    second: list[str | int] | None  # {@core}
+    """The previous replication ID and the first offset at which the histories differ (`master_replid2`,
+    `second_repl_offset`).
+    """
+    replicas: list[AttachedView]  # {@core}
+    """The replicas connected to this server."""
+    good_replicas: int  # {@core}
+    """The number of replicas that count toward `min-replicas-to-write`."""
+    priority: int  # {@core}
+    """The server's `replica-priority`."""
+    connections: int  # {@core}
+    """The number of inbound connections."""
+    values: dict[str, str]  # {@core}
+    """The keys and values that the simulated clients wrote."""
+    writes: list[WrittenView]  # {@core}
+    """The client writes in the dataset, sorted by client and then by age, oldest first. Only the last 64 are listed."""
+    write_count: int  # {@core}
+    """The total number of client writes in the dataset."""
+    refused: int  # {@core}
+    """The number of writes refused because of `min-replicas-to-write`."""
 
 
 class ServerView(AnyServerView):
-    """A Redis server, in a world of kind ``sentinel``."""
+    """The state of a Redis server, in a world of kind ``sentinel``."""
 
     kind: Literal["server"]
-    """What it is."""
+    """The tag that identifies this type of view."""
 
 
-class PeerView(TypedDict):
-    """What a node of a cluster knows of another."""
+class PeerView(TypedDict):  # {@core quorate_simulator::PeerView}
+    """A cluster node, as another node sees it."""
 
-    node: int | None
-    """Which machine it is; none for one whose name is not known yet."""
-    flags: str
-    """Its flags, as ``CLUSTER NODES`` has them: ``"master"``, ``"slave,fail?"``..."""
-    config_epoch: int
-    """Since which epoch it has its slots."""
-    slot_count: int
-    """How many slots it has."""
+    node: int | None  # {@core}
+    """The peer's node number; none while its node ID is unknown, as during a handshake."""
+    flags: str  # {@core}
+    """The peer's flags as in `CLUSTER NODES`, such as `master` or `slave,fail?`."""
+    config_epoch: int  # {@core}
+    """The peer's `configEpoch`, the version of its claim to slots."""
+    slot_count: int  # {@core}
+    """The number of hash slots that the peer owns."""
 
 
-class MemberView(AnyServerView):
-    """A member of a cluster: its server, and what its node knows."""
+class MemberView(AnyServerView):  # {@core quorate_simulator::MemberView}
+    """The state of a Redis Cluster member: its server, and its view of the cluster."""
 
     kind: Literal["member"]
-    """What it is."""
-    name: str
-    """What it is called on the bus."""
-    state: Literal["ok", "fail", "down"]
-    """Whether it takes the cluster to be working."""
-    epoch: int
-    """The epoch that it knows of."""
-    config_epoch: int
-    """Since which epoch it has its slots."""
-    vote_epoch: int
-    """The epoch in which it gave its last vote."""
-    slots: list[list[int]]
-    """Its slots, as first and last of each range. A replica has none."""
-    slot_count: int
-    """How many there are."""
-    open: list[str]
-    """The slots that it gives away or takes over: ``"12182->2"``, ``"12182<-1"``."""
-    peers: list[PeerView]
-    """What it knows of the others."""
+    """The tag that identifies this type of view."""
+    name: str  # {@core}
+    """The node ID, as in `CLUSTER MYID`."""
+    state: Literal["ok", "fail", "down"]  # {@core}
+    """The cluster state as this node sees it: `ok` or `fail`; `down` if the node is not running."""
+    epoch: int  # {@core}
+    """The node's `currentEpoch`."""
+    config_epoch: int  # {@core}
+    """The node's `configEpoch`, the version of its claim to slots."""
+    vote_epoch: int  # {@core}
+    """The last epoch in which the node voted (`lastVoteEpoch`)."""
+    slots: list[list[int]]  # {@core}
+    """The node's hash slots, as inclusive ranges. A replica has none."""
+    slot_count: int  # {@core}
+    """The number of hash slots that the node owns."""
+    open: list[str]  # {@core}
+    """The open slots: `12182->2` is migrating to node 2, and `12182<-1` is importing from node 1."""
+    peers: list[PeerView]  # {@core}
+    """The other nodes, as this node sees them."""
 
 
-class SentinelView(AnyMachineView):
-    """A sentinel. Of one that is down it shows what its disk holds."""
+class SentinelView(AnyMachineView):  # {@core quorate_simulator::SentinelView}
+    """The state of a simulated sentinel. While it is down, only its clock and its saved configuration are shown."""
 
     kind: Literal["sentinel"]
-    """What it is."""
-    clock_ms: int
-    """What its clock reads, in milliseconds: times in `status` are of this clock."""
-    status: Status | None
-    """All that it knows; none while it is down."""
-    lines: list[str]
-    """The lines of its configuration that are durable."""
+    """The tag that identifies this type of view."""
+    clock_ms: int  # {@core}
+    """The sentinel's clock, in milliseconds of Unix time. The times in `status` use this clock."""
+    status: Status | None  # {@core}
+    """The sentinel's view of its masters, replicas and peers; none while it is down."""
+    lines: list[str]  # {@core}
+    """The durable lines of the sentinel's configuration file."""
 
 
-class View(TypedDict):
-    """A world at one moment: all that a drawing of it needs. Times are microseconds since the world began."""
+class View(TypedDict):  # {@members quorate_simulator::View}
+    """The state of a world at one moment, as `World.view` returns it. Times are microseconds since the world began."""
 
-    kind: Literal["raft", "sentinel", "cluster", "revision"]
-    """The kind of the world: the first line of its script."""
-    now: int
-    """The time."""
-    events: int
-    """How many events were processed."""
-    actions: int
-    """How many actions were done."""
-    next: int | None
-    """When the next thing happens, if anything does."""
+    kind: Literal["raft", "sentinel", "cluster", "revision"]  # {@core}
+    """The kind of world, as in the first line of its script."""
+    now: int  # {@core}
+    """Microseconds since the world began."""
+    events: int  # {@core}
+    """The number of events processed."""
+    actions: int  # {@core}
+    """The number of actions applied."""
+    next: int | None  # {@core}
+    """The time of the next scheduled event or action, if there is one."""
     machines: list[MachineView | ServerView | SentinelView | MemberView | StoreView]
-    """The machines, in the order of their numbers. The `kind` of each says which it is."""
-    flights: list[InFlight]
-    """The messages on their way, in the order in which they were sent."""
-    cuts: list[Link]
+    """The machines, in the order of their numbers. The `kind` of each identifies its type."""
+    flights: list[InFlight]  # {@core}
+    """The messages in flight, in the order in which they were sent."""
+    cuts: list[Link]  # {@core}
     """The links that are cut."""
-    rules: list[RuleView]
-    """What is done to messages of a kind on a link."""
-    slow: list[Slow]
-    """Whose messages take longer."""
-    clients: list[ClientView]
-    """The clients that ask of themselves, or ever asked."""
-    violations: list[Violation]
-    """What does not hold: the first violation of each invariant."""
+    rules: list[RuleView]  # {@core}
+    """The rules that drop, hold or delay messages."""
+    slow: list[Slow]  # {@core}
+    """The machines and clients whose messages are slowed down."""
+    clients: list[ClientView]  # {@core}
+    """The clients that act on their own or have ever started an operation."""
+    violations: list[Violation]  # {@core}
+    """The first violation of each invariant."""
 
 
 Event = TypedDict(
@@ -579,17 +583,17 @@ Event = TypedDict(
         "invariant": NotRequired[str],
     },
 )
-Event.__doc__ = """Something that happened: `what` says what, and which of the other fields it has.
+Event.__doc__ = """An event of a run. `what` is its type, which determines the other fields that it has.
 
 ``sent``, ``lost`` and ``delivered`` are about messages; ``durable``, ``role``, ``committed``, ``applied``, ``snapshot``,
 ``configured``, ``refused``, ``crashed``, ``started``, ``paused`` and ``told`` about machines; ``asked``, ``answered`` and
-``learned`` about clients; ``acted`` and ``violated`` about the world. `number` is how many events the world had processed
-before.
+``learned`` about clients; ``acted`` and ``violated`` about the world. `number` is the number of events that the world had
+processed before it.
 """
 
 
 def again(script: str) -> World:
-    """The world that a pickle holds, as the script that leads to it."""
+    """Restores a pickled world by replaying its script. Existing pickles refer to this function by name."""
     from . import _quorate
 
     world = _quorate.World.from_script(script)

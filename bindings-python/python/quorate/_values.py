@@ -1,4 +1,4 @@
-"""The values that go in and come out, as plain Python classes: comparable, printable, picklable, and made for `match`."""
+"""The values, tokens and limits of `quorate.resp`."""
 
 from __future__ import annotations
 
@@ -35,15 +35,17 @@ class NeedMore(enum.Enum):
 
 
 NEED_MORE: Final = NeedMore.NEED_MORE
-"""What `poll` returns when no reply is complete: feed more bytes. It is false, and the only object of its type, so test it
-with ``is``: `None`, `0` and the empty values are replies like any other."""
+"""The result of `poll` while no reply is complete: feed more bytes.
+
+It is a falsy singleton. Test for it with ``is``, because `None`, `0` and empty values are valid replies.
+"""
 
 
 class Pairs(list[tuple[Any, Any]]):
-    """A map as a list of ``(key, value)`` tuples, in the order in which they were sent.
+    """A map as a list of ``(key, value)`` tuples, in wire order.
 
-    A decoder returns it in place of a `dict` where a `dict` would lose something: two keys are equal, or one cannot be hashed
-    (a list, say). With ``maps="pairs"`` it returns nothing else.
+    A decoder returns it instead of a `dict` if two keys are equal, or if a key is unhashable, such as a list. With
+    ``maps="pairs"``, every map is a `Pairs`.
 
     >>> from quorate.resp import Decoder
     >>> decoder = Decoder()
@@ -55,11 +57,11 @@ class Pairs(list[tuple[Any, Any]]):
     __slots__ = ()
 
     def items(self) -> Iterable[tuple[Any, Any]]:
-        """The pairs, so that ``for key, value in reply.items()`` reads a `dict` and a `Pairs` alike."""
+        """Returns the pairs, so that ``for key, value in reply.items()`` works for both a `dict` and a `Pairs`."""
         return iter(self)
 
     def get_all(self, key: object) -> list[Any]:
-        """The values of every pair whose key equals `key`, in order."""
+        """Returns the values of all pairs whose key equals `key`, in order."""
         return [value for other, value in self if other == key]
 
     def __repr__(self) -> str:
@@ -67,10 +69,10 @@ class Pairs(list[tuple[Any, Any]]):
 
 
 class Push(list[Any]):
-    """A message that the server sent on its own account, between replies: a published message, an invalidation.
+    """A RESP3 push: an out-of-band message from the server, such as a pub/sub message or an invalidation.
 
-    It is a list whose first element names its kind. It answers no command, so a client must not count it as a reply; but for
-    `is_confirmation`.
+    It is a list whose first element names its kind. A client must not count it as the reply to a command, unless
+    `is_confirmation` is true.
 
     >>> from quorate.resp import Push
     >>> match Push([b"invalidate", [b"user:7"]]):
@@ -83,11 +85,11 @@ class Push(list[Any]):
 
     @property
     def is_confirmation(self) -> bool:
-        """Whether it answers a command: ``SUBSCRIBE``, ``UNSUBSCRIBE``, or one of their like for patterns and shards. Such a
-        command has no other answer but an error.
+        """Whether the push confirms ``SUBSCRIBE``, ``UNSUBSCRIBE``, or one of their pattern and sharded variants.
 
-        There is one for each channel that the command names. To a command that ends subscriptions and names none, there is one
-        for each that there was, and one if there was none. In RESP2 the same comes as a `list`.
+        These commands get no other reply unless they fail. The server sends one confirmation for each channel in the
+        command. For an unsubscribe without channels, it sends one for each subscription, or a single one if there were
+        none. In RESP2, a confirmation is a plain `list`.
         """
         return bool(self) and self[0] in _CONFIRMATIONS
 
@@ -96,15 +98,18 @@ class Push(list[Any]):
 
 
 _CONFIRMATIONS: Final = tuple(
-    word for name in ("subscribe", "unsubscribe") for way in ("", "p", "s") for word in (way + name, (way + name).encode())
+    word
+    for name in ("subscribe", "unsubscribe")
+    for prefix in ("", "p", "s")
+    for word in (prefix + name, (prefix + name).encode())
 )
 
 
-@disjoint_base  # Its format makes its instances larger than those of `bytes`, which type checkers of old versions must know.
+@disjoint_base  # Before Python 3.12, `_format` gives it another instance layout than `bytes`.
 class Verbatim(bytes):
-    """A string with a three-character format, such as ``txt`` or ``mkd``: what a RESP3 server sends to be shown as it is.
+    """A RESP3 verbatim string: text to display unchanged, with a three-character format such as ``txt`` or ``mkd``.
 
-    It is the `bytes` of the text, equal to them and usable like them.
+    It is a subclass of `bytes`, and compares equal to the bytes of its text.
 
     >>> from quorate.resp import Verbatim
     >>> Verbatim(b"# Title", "mkd")
@@ -114,14 +119,14 @@ class Verbatim(bytes):
     _format: str
 
     def __new__(cls, data: bytes = b"", format: str = "txt") -> Verbatim:
-        """Makes one of `data`, with a `format` of three Latin-1 characters."""
+        """Creates a verbatim string from `data`. `format` must be three Latin-1 characters."""
         value = super().__new__(cls, data)
         value._format = _checked_format(format)
         return value
 
     @property
     def format(self) -> str:
-        """The three characters of the format, each standing for the byte of its number."""
+        """The three-byte format, such as ``txt``, decoded as Latin-1."""
         return self._format
 
     def __repr__(self) -> str:
@@ -132,19 +137,19 @@ class Verbatim(bytes):
 
 
 class VerbatimStr(str):
-    """A `Verbatim` of a decoder that has an ``encoding``: the `str` of the text, equal to it and usable like it."""
+    """A `Verbatim` from a decoder with an ``encoding``. It is a subclass of `str`, and compares equal to its text."""
 
     _format: str
 
     def __new__(cls, text: str = "", format: str = "txt") -> VerbatimStr:
-        """Makes one of `text`, with a `format` of three Latin-1 characters."""
+        """Creates a verbatim string from `text`. `format` must be three Latin-1 characters."""
         value = super().__new__(cls, text)
         value._format = _checked_format(format)
         return value
 
     @property
     def format(self) -> str:  # type: ignore[override]  # the format of the reply is of more use here than str.format
-        """The three characters of the format, each standing for the byte of its number."""
+        """The three-byte format, such as ``txt``, decoded as Latin-1."""
         return self._format
 
     def __repr__(self) -> str:
@@ -156,13 +161,13 @@ class VerbatimStr(str):
 
 def _checked_format(format: str) -> str:
     if len(format) != 3 or not all(ord(character) < 256 for character in format):
-        raise ValueError(f"a format is three characters of Latin-1, found {format!r}")
+        raise ValueError(f"format must be three characters of Latin-1, found {format!r}")
     return format
 
 
 @dataclass(frozen=True, slots=True)
 class Attributed:
-    """A value with what the server said about it. Decoders return it only with ``attributes=True``.
+    """A value with its RESP3 attributes. Decoders return it only with ``attributes=True``.
 
     >>> from quorate.resp import Attributed, Decoder
     >>> decoder = Decoder(attributes=True)
@@ -172,13 +177,13 @@ class Attributed:
     """
 
     value: Any
-    """The value itself."""
+    """The value that the attributes describe."""
     attributes: dict[Any, Any] | Pairs
-    """The attributes, in the shape that the decoder gives to maps."""
+    """The attributes, in the type that the decoder uses for maps."""
 
 
 class Request(list[bytes]):
-    """A command that a client sent: the list of its arguments, the command's name first.
+    """A command from a client, as a list of the command name and its arguments.
 
     >>> from quorate.resp import RequestDecoder
     >>> decoder = RequestDecoder()
@@ -192,9 +197,9 @@ class Request(list[bytes]):
     __slots__ = ("inline", "offset")
 
     inline: bool
-    """Whether it came as a line of text, as a person types it, and not as an array of strings."""
+    """Whether it is an inline command, a line of text, rather than an array of bulk strings."""
     offset: int
-    """Where it began: how many bytes were fed before it, since the decoder was made or reset."""
+    """The stream offset of its first byte, counted since the decoder was created or reset."""
 
     def __init__(self, arguments: Iterable[bytes] = (), inline: bool = False, offset: int = 0) -> None:
         super().__init__(arguments)
@@ -205,75 +210,77 @@ class Request(list[bytes]):
         return f"Request({list.__repr__(self)}, inline={self.inline}, offset={self.offset})"
 
 
-class Kind(enum.StrEnum):
-    """What a `Token` is, by the byte that it begins with."""
+class Kind(enum.StrEnum):  # {@members resp::Kind}
+    """The RESP type of a `Token`."""
 
-    SIMPLE_STRING = "simple_string"
-    """``+``"""
-    SIMPLE_ERROR = "simple_error"
-    """``-``"""
-    INTEGER = "integer"
-    """``:``"""
-    BULK_STRING = "bulk_string"
-    """``$``"""
-    NULL = "null"
-    """``_``"""
-    NULL_BULK = "null_bulk"
-    """``$-1``"""
-    NULL_ARRAY = "null_array"
-    """``*-1``"""
-    BOOLEAN = "boolean"
-    """``#``"""
-    DOUBLE = "double"
-    """``,``"""
-    BIG_NUMBER = "big_number"
-    """``(``"""
-    BULK_ERROR = "bulk_error"
-    """``!``"""
-    VERBATIM = "verbatim"
-    """``=``"""
-    ARRAY = "array"
-    """``*``"""
-    MAP = "map"
-    """``%``"""
-    SET = "set"
-    """``~``"""
-    PUSH = "push"
-    """``>``"""
-    ATTRIBUTE = "attribute"
-    """``|``"""
-    STREAMED_STRING = "streamed_string"
-    """``$?``"""
-    CHUNK = "chunk"
-    """``;``"""
-    END = "end"
-    """``.``"""
+    SIMPLE_STRING = "simple_string"  # {@core}
+    """A simple string: `+OK\\r\\n`."""
+    SIMPLE_ERROR = "simple_error"  # {@core}
+    """A simple error: `-ERR message\\r\\n`."""
+    INTEGER = "integer"  # {@core}
+    """An integer: `:1\\r\\n`."""
+    BULK_STRING = "bulk_string"  # {@core}
+    """A bulk string: `$5\\r\\nhello\\r\\n`."""
+    NULL = "null"  # {@core}
+    """The null of RESP3: `_\\r\\n`."""
+    NULL_BULK = "null_bulk"  # {@core}
+    """The null bulk string of RESP2: `$-1\\r\\n`."""
+    NULL_ARRAY = "null_array"  # {@core}
+    """The null array of RESP2: `*-1\\r\\n`."""
+    BOOLEAN = "boolean"  # {@core}
+    """A boolean: `#t\\r\\n`."""
+    DOUBLE = "double"  # {@core}
+    """A double: `,1.5\\r\\n`."""
+    BIG_NUMBER = "big_number"  # {@core}
+    """A big number: `(12345678901234567890\\r\\n`."""
+    BULK_ERROR = "bulk_error"  # {@core}
+    """A bulk error: `!8\\r\\nERR a\\r\\nb\\r\\n`."""
+    VERBATIM = "verbatim"  # {@core}
+    """A verbatim string: `=7\\r\\ntxt:abc\\r\\n`."""
+    ARRAY = "array"  # {@core}
+    """An array: `*1\\r\\n`, followed by its elements."""
+    MAP = "map"  # {@core}
+    """A map: `%1\\r\\n`, followed by its keys and values."""
+    SET = "set"  # {@core}
+    """A set: `~1\\r\\n`, followed by its elements."""
+    PUSH = "push"  # {@core}
+    """A push: `>1\\r\\n`, followed by its elements."""
+    ATTRIBUTE = "attribute"  # {@core}
+    """An attribute: `|1\\r\\n`, followed by its keys and values, and then by the value that it describes."""
+    STREAMED_STRING = "streamed_string"  # {@core}
+    """A streamed string: `$?\\r\\n`, followed by its chunks."""
+    CHUNK = "chunk"  # {@core}
+    """A chunk of a streamed string: `;3\\r\\nabc\\r\\n`. A chunk of length 0 ends the string."""
+    END = "end"  # {@core}
+    """The end of a streamed aggregate: `.\\r\\n`."""
 
 
-class Token(NamedTuple):
-    """One token of the wire: a header, a leaf or a chunk, and where it lies."""
+class Token(NamedTuple):  # {@core resp::Token}
+    """A RESP token with its position and size on the wire, for protocol inspectors."""
 
-    kind: Kind
-    """What it is."""
-    streamed: bool
-    """Whether it is an aggregate or a string that is sent without a length, and closed by an end marker."""
-    offset: int
-    """Where its type byte is: how many bytes were fed before it, since the decoder was made or reset."""
-    depth: int
-    """How many aggregates it lies in; 0 for a reply."""
-    header: int
-    """Bytes from the type byte to the payload."""
-    length: int
-    """Bytes of payload, without the line break that closes it. 0 for aggregates."""
-    elements: int
-    """Values announced by an aggregate's header, two for each pair of a map; of a streamed one, values so far."""
-    size: int
-    """All of its own bytes on the wire."""
+    kind: Kind  # {@core}
+    """The token's RESP type."""
+    streamed: bool  # {@core}
+    """Whether this is a streamed aggregate or string, without a declared length."""
+    offset: int  # {@core} It counts the bytes fed since the decoder was created or reset.
+    """The stream offset of the token's type byte. It counts the bytes fed since the decoder was created or reset."""
+    depth: int  # {@core}
+    """The nesting depth: the number of enclosing aggregates, attributes and streamed strings."""
+    header: int  # {@core}
+    """The number of bytes from the type byte to the payload."""
+    length: int  # {@core}
+    """The payload's length in bytes, without its CR LF. 0 for a token with children."""
+    elements: int  # {@core}
+    """The number of child values (`2n` in maps and attributes) or chunks: as declared or, if streamed, as counted so
+    far.
+    """
+    size: int  # {@core}
+    """The token's own size on the wire in bytes, without its children."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class _Checked:
-    """Settings whose numbers must be whole and not negative."""
+    """The base of settings whose numbers must be unsigned 64-bit integers."""
 
     def __post_init__(self) -> None:
         for field in fields(self):
@@ -296,11 +303,11 @@ _DEFAULT_LINE: Final = _DefaultLine(64 * 1024)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Limits(_Checked):
-    """How much one reply may be. `None` turns a limit off. A reply that goes past one is a `ProtocolError`.
+class Limits(_Checked):  # {@members resp::Limits}
+    """The limits on one reply. `None` disables a limit. A reply that exceeds one raises `ProtocolError`.
 
-    Memory is never reserved by an announced number, with or without limits: a decoder's memory is a small multiple of the
-    bytes that it was fed.
+    A decoder never allocates memory for a declared length, even without limits: it uses a small multiple of the bytes
+    that it was fed.
 
     >>> from quorate.resp import Decoder, Limits
     >>> decoder = Decoder(limits=Limits(max_depth=8, max_bulk=1024))
@@ -311,17 +318,27 @@ class Limits(_Checked):
     quorate.resp.ProtocolError: ...
     """
 
-    max_depth: int | None = 1024
-    """Aggregates in each other. Default 1,024."""
-    max_bulk: int | None = 512 * 1024 * 1024
-    """Bytes of one string with a length. Default 512 MiB, as redis-server's ``proto-max-bulk-len``."""
+    max_depth: int | None = 1024  # {@core}
+    """The maximum nesting depth of aggregates, including attributes. Default 1,024, as in hiredis."""
+    max_bulk: int | None = 512 * 1024 * 1024  # {@core}
+    """The maximum length of a bulk string, bulk error, verbatim string or streamed string, in bytes. Default 512
+    MiB, like the server's `proto-max-bulk-len`.
+    """
     max_line: int | None = _DEFAULT_LINE
-    """Bytes of one line: headers, numbers, simple strings and errors. If it is not given: 64 KiB, but the last two may be as
-    long as `max_bulk`, because servers write whole values in them (``MONITOR``, the status reply of a script)."""
-    max_elements: int | None = 1 << 27
-    """Values in one reply, at all depths. Default 2**27."""
-    max_reply: int | None = 1024 * 1024 * 1024
-    """Bytes of one reply. Default 1 GiB."""
+    """The maximum length of a header, number, simple string or simple error, in bytes.
+
+    Default 64 KiB. Unless this limit is given explicitly, simple strings and errors may be as long as `max_bulk`,
+    because servers write whole values in them (``MONITOR``, the status reply of a script).
+    """
+    max_elements: int | None = 1 << 27  # {@core}
+    """The maximum number of values in one reply, at all depths. Default 2^27. Even when disabled the limit is 2^30,
+    because token indexes have 32 bits.
+
+    Values count when their aggregate declares them or, in streamed aggregates, as they arrive. A map or attribute
+    of `n` pairs counts `2n`, and an empty attribute counts 1. The values of pushes inside the reply count too.
+    """
+    max_reply: int | None = 1024 * 1024 * 1024  # {@core}
+    """The maximum size of one reply in bytes, including its attributes. Default 1 GiB."""
 
     @property
     def _has_default_line(self) -> bool:
@@ -346,18 +363,22 @@ Limits.__setstate__ = _load_positional_limits  # type: ignore[attr-defined]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class RequestLimits(_Checked):
-    """How much one request may be, as a Redis server has it. `None` turns a limit off."""
+class RequestLimits(_Checked):  # {@core resp::RequestLimits}
+    """The limits on one request.
 
-    max_args: int | None = (1 << 31) - 1
-    """Arguments of one request. Default 2**31 - 1."""
-    max_bulk: int | None = 512 * 1024 * 1024
-    """Bytes of one argument. Default 512 MiB, as ``proto-max-bulk-len``."""
-    max_line: int | None = 64 * 1024
-    """Bytes of one line: headers and inline commands. Default 64 KiB."""
-    authenticated: bool = True
-    """Whether the client may send what it likes. Before that a server takes at most 10 arguments of at most 16,384 bytes each.
-    Default true."""
+    `None` disables a limit.
+    """
+
+    max_args: int | None = (1 << 31) - 1  # {@core}
+    """The maximum number of arguments. Default 2^31 - 1, the server's own limit, which also caps any higher value."""
+    max_bulk: int | None = 512 * 1024 * 1024  # {@core}
+    """The maximum length of an argument in bytes. Default 512 MiB, like the server's `proto-max-bulk-len`."""
+    max_line: int | None = 64 * 1024  # {@core}
+    """The maximum length of a header or inline command in bytes. Default 64 KiB, the server's own limit."""
+    authenticated: bool = True  # {@core}
+    """Whether the client is authenticated, or needs no authentication. Otherwise it may send at most 10 arguments of
+    at most 16,384 bytes each (CVE-2021-32675). Default true.
+    """
 
 
 Value: TypeAlias = (

@@ -93,15 +93,15 @@ class Redis:
         return replies
 
     async def get(self, key: str | bytes) -> Any:
-        """The value of a key, or `None`."""
+        """Returns the value of a key, or `None` if it does not exist."""
         return await self.call("GET", key)
 
     async def set(self, key: str | bytes, value: str | bytes | float, *, ex: float | None = None) -> None:
-        """Sets a key; with `ex` it ends after so many seconds."""
+        """Sets a key. `ex` is its expiry in seconds."""
         await self.call("SET", key, value, *(() if ex is None else ("PX", round(ex * 1000))))
 
     async def delete(self, *keys: str | bytes) -> int:
-        """Deletes keys, and returns how many there were."""
+        """Deletes keys, and returns the number of keys deleted."""
         count: int = await self.call("DEL", *keys)
         return count
 
@@ -232,7 +232,7 @@ class Session:
         self._state = state
 
     async def call(self, *argv: str | bytes | float) -> Any:
-        """As `Redis.call`, but also accepts ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD``."""
+        """Sends a command like `Redis.call`, and also accepts ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD``."""
         return await self._redis._execute(Driver.submit_in_session, (self._state, argv))
 
 

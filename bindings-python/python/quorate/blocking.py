@@ -64,15 +64,15 @@ class Redis:
         return replies
 
     def get(self, key: str | bytes) -> Any:
-        """The value of a key, or `None`."""
+        """Returns the value of a key, or `None` if it does not exist."""
         return self.call("GET", key)
 
     def set(self, key: str | bytes, value: str | bytes | float, *, ex: float | None = None) -> None:
-        """Sets a key; with `ex` it ends after so many seconds."""
+        """Sets a key. `ex` is its expiry in seconds."""
         self.call("SET", key, value, *(() if ex is None else ("PX", round(ex * 1000))))
 
     def delete(self, *keys: str | bytes) -> int:
-        """Deletes keys, and returns how many there were."""
+        """Deletes keys, and returns the number of keys deleted."""
         count: int = self.call("DEL", *keys)
         return count
 
@@ -168,7 +168,7 @@ class Session:
         self._state = state
 
     def call(self, *argv: str | bytes | float) -> Any:
-        """As `Redis.call`, but also accepts ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD``."""
+        """Sends a command like `Redis.call`, and also accepts ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD``."""
         state = self._state
         return self._redis._dispatcher().find(state.driver).execute(Call(Driver.submit_in_session, (state, argv), state))
 

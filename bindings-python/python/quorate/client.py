@@ -1,6 +1,6 @@
-"""A client of Redis or Valkey without its sockets: greeting, pipelines, deadlines, and what a lost connection means.
+"""A client of Redis or Valkey without IO: handshakes, pipelining, deadlines and recovery from lost connections.
 
-`quorate.aio` is a `Client` with asyncio around it. Whoever brings sockets of another kind begins here.
+`quorate.aio` drives a `Client` with asyncio. Use this module to drive one with any other kind of sockets.
 """
 
 from ._client import (

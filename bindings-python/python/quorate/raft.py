@@ -1,24 +1,24 @@
-"""Raft: a member of a group that keeps one log, whoever of it fails.
+"""Raft: one member of a group that replicates a log despite failures.
 
-A `Node` follows etcd-io/raft message for message, so that it can take a seat in a group of etcd's or raft-rs' members. It does
-no IO: time comes in as ticks, randomness as a seed, and storage as "persist this" followed by "it is persisted". Tell it what
-happened with its methods; after each, do what its outputs say, in order. What must not leave before a write is durable is held
-back until `Node.persisted`, so it cannot be sent too early.
+A `Node` matches etcd-io/raft message for message, so it can join a group of etcd or raft-rs members. It does no IO:
+time comes in as ticks, randomness as a seed, and storage is a `Persist` output that you confirm. Call a method for each
+input, then process the outputs in order. Messages that depend on a write are held back until `Node.persisted`, so they
+cannot be sent too early.
 
 >>> from quorate.raft import Apply, Config, Node, Persist, Send, Stored
->>> node = Node(Config(id=1, seed=42), Stored.group([1]))       # 1. make it, of what is stored
+>>> node = Node(Config(id=1, seed=42), Stored.group([1]))       # 1. create it from the stored state
 >>> def work():
-...     while (output := node.poll()) is not None:              # 3. do what it says
+...     while (output := node.poll()) is not None:              # 3. process its outputs
 ...         match output:
 ...             case Send(message):
-...                 print("to", message.to, message.encode())   # nobody else is there
+...                 print("to", message.to, message.encode())   # this group has no other members
 ...             case Persist(ticket):
-...                 node.persisted(ticket)                      # once it is on the disk
+...                 node.persisted(ticket)                      # once the write is durable
 ...             case Apply(entries):
 ...                 for entry in entries:
 ...                     print(entry.index, entry.data)
 ...                 node.applied(entries[-1].index)
->>> node.campaign()                                             # 2. tell it what happened
+>>> node.campaign()                                             # 2. give it an input
 >>> work()
 2 b''
 >>> node.propose(b"x = 1")
@@ -26,12 +26,12 @@ Proposed(index=3, term=2)
 >>> work()
 3 b'x = 1'
 
-The same config, stored state and inputs give the same outputs everywhere; `Node.state_hash` tells two nodes apart in any
-language. `copy.copy` makes one that goes its own way, and a pickle, or `Node.state`, one that goes on elsewhere.
+The same config, stored state and inputs give the same outputs everywhere, and `Node.state_hash` compares nodes across
+languages. `copy.copy` makes an independent copy; a pickle or `Node.state` saves a node to resume elsewhere.
 
-Everything that takes bytes takes any object with a buffer, and `str` as UTF-8. Ids, terms and indices are from 0 to 2**64 - 1:
-others are an `OverflowError`. Where an enum's member is wanted, its value does too: ``Message("app", to=2)``. A node may be
-shared between threads: each call waits for the one before it.
+Arguments of bytes accept any buffer object, and `str` as UTF-8. IDs, terms and indexes are from 0 to 2**64 - 1; other
+values raise `OverflowError`. An enum argument also accepts the member's value: ``Message("app", to=2)``. A node may be
+shared between threads: its calls are serialized.
 """
 
 from ._errors import (
@@ -160,7 +160,7 @@ __all__ = [
     "WireError",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._raft"):
         _class.__module__ = __name__

@@ -1,11 +1,11 @@
-"""Replication between Redis servers: offsets, histories, who may go on and who starts anew, and what is lost.
+"""Replication between Redis servers: offsets, replication IDs, partial and full resynchronization, and lost writes.
 
-A `Server` is the replication of one ``redis-server``. It is a plain value that holds no data and opens no connection; what it
-says to others is the real wire, so a real server may be at the other end. Tell it what happened, then `Server.drain` it and do
-what the outputs say, in order. Times are milliseconds of Unix time, of the server's own clock.
+A `Server` is the replication logic of one ``redis-server``. It holds no data and opens no connection. It speaks the
+real protocol, so its peer may be a real server. Call a method for each input, then call `Server.drain` and process the
+outputs in order. Times are milliseconds of Unix time on the server's own clock.
 
-Replication is asynchronous: a write that is acknowledged may yet be lost. A `Ledger` is told what clients were promised and
-where each server is, and says of every write whether it is replicated, at risk or lost.
+Replication is asynchronous, so an acknowledged write may still be lost. A `Ledger` records acknowledged writes and each
+server's position, and reports whether each write is replicated, at risk or lost.
 
 >>> from quorate.replication import *
 >>> from quorate.resp import RequestDecoder
@@ -114,7 +114,7 @@ __all__ = [
     "WriteStatus",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._replication"):
         _class.__module__ = __name__

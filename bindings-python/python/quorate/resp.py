@@ -1,13 +1,13 @@
-"""RESP, the wire protocol of Redis and Valkey: replies, commands and requests, in both of its versions.
+"""RESP2 and RESP3, the wire protocol of Redis and Valkey: replies, commands and requests.
 
-Feed a decoder whatever arrived, in pieces of any size; it gives back whole replies as plain Python values, and `NEED_MORE` when
-there is none yet. Nothing here does IO.
+Feed a decoder the received bytes in chunks of any size. It returns complete replies as plain Python values, and
+`NEED_MORE` while there is none. This module does no IO.
 
 >>> from quorate.resp import NEED_MORE, Decoder, Push, ReplyError, encode_command
 >>> encode_command("SET", "greeting", b"hello", "EX", 60)       # 1. send this
 b'*5\\r\\n$3\\r\\nSET\\r\\n$8\\r\\ngreeting\\r\\n$5\\r\\nhello\\r\\n$2\\r\\nEX\\r\\n$2\\r\\n60\\r\\n'
 >>> decoder = Decoder()
->>> decoder.feed(b"+OK\\r\\n*2\\r\\n:1\\r\\n$3\\r\\nab")              # 2. feed what came back
+>>> decoder.feed(b"+OK\\r\\n*2\\r\\n:1\\r\\n$3\\r\\nab")              # 2. feed the received bytes
 >>> decoder.poll()                                             # 3. take the replies
 b'OK'
 >>> decoder.poll()
@@ -25,15 +25,15 @@ NEED_MORE
 | error | `ReplyError`, returned and never raised |
 | verbatim string | `Verbatim`; `VerbatimStr` with ``encoding=`` |
 | array | `list` |
-| set | `list`; `set` with ``sets="set"``, where its elements can be hashed and differ |
-| map | `dict`; `Pairs` where a `dict` would lose something, or with ``maps="pairs"`` |
+| set | `list`; `set` with ``sets="set"``, if its elements are hashable and distinct |
+| map | `dict`; `Pairs` if a key is repeated or unhashable, or with ``maps="pairs"`` |
 | push | `Push`, a `list` |
 | attribute | dropped; an `Attributed` around the value that it decorates with ``attributes=True`` |
 
 A server, a proxy or a test writes replies with `encode` or an `Encoder`, and reads commands with a `RequestDecoder`.
 
-Everything that takes bytes takes any object with a buffer (`bytes`, `bytearray`, `memoryview`, `mmap`), and `str` as UTF-8.
-Decoders and encoders may be shared between threads: each call waits for the one before it.
+Arguments of bytes accept any buffer object (`bytes`, `bytearray`, `memoryview`, `mmap`), and `str` as UTF-8. Decoders
+and encoders may be shared between threads: their calls are serialized.
 """
 
 from ._errors import (
@@ -102,7 +102,7 @@ __all__ = [
     "split_inline",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in (
     Attributed,
     CommitError,

@@ -1,21 +1,21 @@
-"""Simulated worlds: the machines of this package, their disks, a network and clients, under a virtual clock.
+"""Simulated worlds: the machines of this package with disks, a network and clients, on a virtual clock.
 
-Nothing in a `World` is left to chance but what its seed decides: the same version, seed, settings and actions give the same run
-everywhere, event for event. So a run can be written down as a script, gone through backwards, branched, and compared across
-languages by a hash. Use it to learn what a protocol does when things go wrong, and to test what you build on it.
+A `World` is deterministic: the same version, seed, settings and actions give the same run everywhere, event for event.
+So a run can be saved as a script, stepped through backwards, branched, and compared across languages by its hash. Use
+it to learn how a protocol handles faults, and to test your code against them.
 
 >>> from quorate.sim import SECOND, World
->>> world = World("raft", nodes=3, timers=False, seed=7)        # 1. make it; nobody stands for election unless told to
->>> world.act("timeout 1")                                      # 2. do something to it
+>>> world = World("raft", nodes=3, timers=False, seed=7)        # 1. create it, without election timers
+>>> world.act("timeout 1")                                      # 2. apply an action
 >>> world.until("leader == 1")                                  # 3. let time pass
 True
 >>> world.act("partition 1 c1 | 2 3")
 >>> world.act("ask c1 x=1 1")
 >>> world.act("timeout 2")
 >>> world.run_for(2 * SECOND)
->>> world.ask("leaders")                                        # 4. ask: one of them does not know yet
+>>> world.ask("leaders")                                        # 4. query it: node 1 is a stale leader
 '1 2'
->>> [machine["term"] for machine in world.view()["machines"]]   # or look at all there is
+>>> [machine["term"] for machine in world.view()["machines"]]   # or inspect the whole state
 [2, 3, 3]
 >>> world.history()[0]["fate"]
 'unknown'
@@ -25,12 +25,13 @@ True
 >>> world.violations()
 []
 
-After every event the world looks whether the invariants of its machines hold: that there is one leader a term, that what is
-committed stays, that clients see one register. `World.violations` says what does not, and who shows it.
+After every event, the world checks its machines' invariants: for example, that each term has at most one leader, that
+committed entries are never lost, and that the clients' history is linearizable. `World.violations` lists the
+violations, with the nodes involved.
 
-Times are whole microseconds since the world began; `MILLISECOND` and `SECOND` help. What a world shows (`World.view`,
-`World.events`, `World.history`) are dicts and lists as they are in JSON, alike in every language, with types for those who
-check them. What can be done and asked is text, as in scripts; ``docs/simulator.md`` has it all.
+Times are whole microseconds since the world began; see `MILLISECOND` and `SECOND`. `World.view`, `World.events` and
+`World.history` return JSON-like dicts and lists, which are the same in every language and are typed for type checkers.
+Actions and questions are text, as in scripts; ``docs/simulator.md`` lists them all.
 """
 
 from ._errors import SimError
@@ -107,7 +108,7 @@ __all__ = [
     "WrittenView",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._sim"):
         _class.__module__ = __name__

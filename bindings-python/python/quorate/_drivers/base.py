@@ -117,7 +117,7 @@ class _Batch:
 
 
 class Driver(ABC):
-    """One machine, and who waits for it. Subclasses supply connections and timers. One thread uses it at a time."""
+    """A machine and the waiters for its requests. Subclasses supply connections and timers. One thread uses it at a time."""
 
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
@@ -330,12 +330,12 @@ class Driver(ABC):
     # Connections.
 
     def report_closed(self, link: int, cause: BaseException | None) -> None:
-        """Tells the machine that a connection ended or could not be made."""
+        """Reports to the machine that a connection ended or could not be established."""
         self._last_cause = cause or self._last_cause
         self.report(self.machine.closed, link, now_ms(), None if cause is None else sockets.describe(cause))
 
     def report(self, event: Callable[..., None], link: int, *arguments: Any) -> None:
-        """Tells the machine of an event on a connection, unless it has given that up and its `Close` is still to come."""
+        """Reports a connection's event to the machine. Ignores a connection that the machine has already decided to close."""
         try:
             event(link, *arguments)
         except ClientError as error:

@@ -16,7 +16,7 @@ from .base import is_own_error
 from .poller import READ, WRITE, Poller
 
 _READ_SIZE = 1 << 16
-# A connection that never runs dry must not starve the others and the timers.
+# A connection that always has more data must not starve the others and the timers.
 _READS_PER_POLL = 64
 _WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 
@@ -204,7 +204,7 @@ class Connection:
                     self.is_lost = True
                     break
                 chunks.append(data)
-                # TLS returns one record at a time, so a short read says nothing there.
+                # TLS returns one record at a time, so a short read does not mean that the socket is drained.
                 if len(data) < _READ_SIZE and not self._is_tls:
                     break
         except _WOULD_BLOCK:

@@ -98,7 +98,7 @@ class Dispatcher:
         self._owner: dict[int, Call] = {}
         self._io_thread: dict[int, Call] = {}
         self._spare: dict[int, Dispatcher] = {}
-        # An ordered set. Whoever pops a call decides where it runs, so it runs at most once.
+        # An ordered set. The thread that pops a call decides where it runs, so it runs at most once.
         self._queue: dict[Call, bool] = {}
         self._alarm: queue.SimpleQueue[object] = queue.SimpleQueue()
         self._client = client

@@ -14,7 +14,7 @@ from . import sockets
 from .base import Driver, Settings, now_ms
 from .loop_connections import LoopConnection, open_connection
 
-# An exception from a signal handler can cost a callback of the loop. So long afterwards, a second timer makes up for it.
+# An exception from a signal handler can make the loop drop a callback. A watchdog timer recovers after this delay.
 _WATCHDOG_MS = 1000
 
 
@@ -38,7 +38,7 @@ class EventLoopDriver(Driver):
         return not self.is_closed and self.process == os.getpid() and not self.loop.is_closed()
 
     def abandon(self) -> None:
-        """Lets go of a driver that is not usable, without touching its event loop."""
+        """Releases an unusable driver without touching its event loop."""
         if self.process == os.getpid() and not self.is_closed:
             for connection in self._connections.values():
                 connection.socket.close()

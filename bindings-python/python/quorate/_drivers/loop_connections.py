@@ -24,7 +24,7 @@ _RECORD_SIZE = 1 << 14
 async def open_connection(
     driver: EventLoopDriver, link: int, connected: socket.socket, host: str, context: ssl.SSLContext | None
 ) -> None:
-    """Makes a connection of a socket, and hands it to the driver."""
+    """Wraps a connected socket in a `LoopConnection`, and passes it to the driver."""
     try:
         tls = None if context is None else _Tls(context, host)
     except BaseException:
@@ -144,7 +144,7 @@ class _SelectorConnection(LoopConnection):
         watched.close()
 
     def _send(self, data: bytes) -> None:
-        # After a failure the socket is readable, and the server's last words are read first.
+        # After a failure the socket is readable, and the server's remaining bytes are read first.
         if not self._connection.is_lost:
             self._connection.write(data)
 
@@ -155,7 +155,7 @@ class _SelectorConnection(LoopConnection):
                 connection.write_unsent()
             while data := connection.read():
                 self._received(data)
-                # If a write has failed meanwhile, the server's last words say more.
+                # If a write has failed meanwhile, read on: the server's last bytes explain the failure better.
                 if not connection.is_lost or self.socket.fileno() < 0:
                     break
             if connection.is_lost:

@@ -49,9 +49,9 @@ class MessageQueue(Generic[Item]):
         if not limit >= 1:
             raise ClientError(f"limit must be at least 1, not {limit!r}", "invalid_argument")
         self.missed = 0
-        """How many items were dropped because they were not read in time."""
+        """The number of items that were dropped because they were not read in time."""
         self.interruptions = 0
-        """How many gaps there may be: messages that are published while the connection is down are lost."""
+        """The number of possible gaps: messages that are published while the connection is down are lost."""
         self._limit = limit
         self._channels = list(channels)
         self._driver: Driver | None = None
@@ -65,7 +65,7 @@ class MessageQueue(Generic[Item]):
         self._is_ended = False
 
     def _take(self) -> Item | None:
-        """Returns the next item, or `None` if there is none yet. Raises an error whose turn has come."""
+        """Returns the next item, or `None` if there is none yet. Raises a queued error once the items before it are read."""
         if self._process != os.getpid():
             raise ClientError("the subscription was opened before a fork and belongs to the parent process", "closed")
         try:

@@ -48,7 +48,7 @@ class Poller:
 
     def __init__(self) -> None:
         self.handlers: dict[int, Any] = {}
-        """By descriptor. That of the waker has `None`."""
+        """The handlers by file descriptor. The waker's handler is `None`."""
         # Looked up now, because gevent may have replaced it since the import.
         self._poll = getattr(select, "poll", _SelectPoll)()
         self.wait = self._poll.poll

@@ -41,7 +41,8 @@ class PollingDriver(Driver):
     def poll(self, until: float, new_calls: Sized) -> bool:
         """Waits for a socket, a timer, the waker or the time `until`, and handles it. Returns whether a socket was ready.
 
-        It does not wait if there are `new_calls`. Whoever adds one checks `is_polling` afterwards, and uses the waker.
+        It does not wait if there are `new_calls`. A thread that adds one checks `is_polling` afterwards, and uses the
+        waker.
         """
         if self.is_closed:
             return False
@@ -109,7 +110,7 @@ class PollingDriver(Driver):
             self._unanswered.add(link)
             connection.write(data)
             if connection.is_lost:
-                # The server's last words, such as a TLS alert, say more than the failed write.
+                # The server's last bytes, such as a TLS alert, explain the failure better than the write error.
                 self._read(connection, now_ms())
 
     def _disconnect(self, link: int) -> None:

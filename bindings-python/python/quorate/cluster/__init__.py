@@ -1,7 +1,8 @@
-"""Redis Cluster: which slot a key lives in, which node serves it, and a client's way there.
+"""Redis Cluster: hash slots, slot maps and client-side routing.
 
-A cluster has 16,384 slots. A key's slot is the CRC16 of the key, or of its hash tag: what stands between the first ``{`` and
-the next ``}``, if that is not empty. Keys with one tag live together, so that one command may touch them all.
+A cluster has 16,384 slots. A key's slot is derived from the CRC16 of the key, or of its hash tag: the text between the
+first ``{`` and the next ``}``, if that is not empty. Keys with the same tag share a slot, so one command may access
+them all.
 
 >>> from quorate.cluster import group_by_slot, hash_tag, key_slot, key_slots, tag_for_slot
 >>> key_slot("user:1000")
@@ -17,12 +18,11 @@ b'user:1000'
 
 Keys are any object with a buffer, or `str`, which is hashed as its UTF-8.
 
-Which node serves a slot, nodes tell: a `SlotMap` reads what they say, and `Redirect` what an error means for it. `keys_of`
-finds the keys of any command without asking a server, `plan` says which nodes it goes to, and `merge` makes one reply of
-theirs.
+A `SlotMap` parses a node's report of which nodes serve which slots, and `Redirect` parses errors such as ``MOVED``.
+`keys_of` finds the keys of a command without a server, `plan` chooses its nodes, and `merge` combines their replies.
 
-A `Router` is all of a client but its sockets: it follows redirects, tries again, waits out failovers and asks for maps;
-`ShardSubscriptions` does so for sharded pub/sub. `quorate.aio` is built on it, and has the sockets.
+A `Router` is a cluster client without the sockets: it follows redirects, retries, waits out failovers and refreshes its
+slot map. `ShardSubscriptions` does the same for sharded pub/sub. `quorate.aio` is built on them, and adds the sockets.
 """
 
 from .._cluster import (
@@ -165,7 +165,7 @@ __all__ = [
     "tag_for_slot",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._cluster"):
         _class.__module__ = __name__

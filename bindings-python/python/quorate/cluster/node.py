@@ -1,15 +1,15 @@
-"""A node of a Redis Cluster: it gossips, suspects, votes, takes over, and knows who owns which slot, without a leader.
+"""A Redis Cluster node: gossip, failure detection, failover elections and slot ownership.
 
-A `Node` is what makes a ``redis-server`` a member of a cluster, without the server. It speaks the messages of the cluster bus
-with real ones. It is a plain value that opens no connection, reads no clock and keeps no file:
+A `Node` is the cluster logic of a ``redis-server``, without the server. It speaks the cluster bus protocol with real
+nodes. It opens no connection, reads no clock and keeps no file:
 
-1. Tell it what happened: `Node.tick` every 100 ms, `Node.accept`, `Node.connected`, `Node.received`, `Node.command` and so
-   on, each with the time in milliseconds of Unix time.
-2. Drain `Node.drain` until nothing comes, and do what the outputs say, in order: `Connect`, `Send`, `Persist`,
+1. Call a method for each input, with the time in milliseconds of Unix time: `Node.tick` every 100 ms, `Node.accept`,
+   `Node.connected`, `Node.received`, `Node.command` and so on.
+2. Call `Node.drain` until it returns nothing, and process the outputs in order: `Connect`, `Send`, `Persist`,
    `BecomeReplicaOf`.
 
-What follows a change that must be durable (a vote, an epoch) is held back until `Node.persisted`, so a vote cannot leave too
-early.
+Outputs that follow a durable change (a vote, an epoch) are held back until `Node.persisted`, so a vote cannot be sent
+too early.
 
 >>> from quorate.cluster.node import Config, Connect, Node, Persist, Send
 >>> nodes = [Node(Config(id=digit * 40, port=port, seed=1), now=1_000) for digit, port in [("a", 7000), ("b", 7001)]]
@@ -90,7 +90,7 @@ __all__ = [
     "Unlinked",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._node"):
         _class.__module__ = __name__

@@ -1,6 +1,7 @@
-"""What a cluster's administrator does, as lists of steps: create a cluster, move slots, balance them, and fix it.
+"""Cluster administration as lists of steps: creating a cluster, moving and rebalancing slots, and repairs.
 
-The plans are those of ``redis-cli --cluster``. Whoever carries them out sends commands and waits; nothing here does.
+The plans are those of ``redis-cli --cluster``. This module does no IO: the caller sends the commands and does the
+waiting.
 
 >>> from quorate.cluster import planning
 >>> creation = planning.create([(f"10.0.0.{host}", 6379) for host in range(1, 7)], replicas=1)
@@ -58,7 +59,7 @@ __all__ = [
     "reshard",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._planning"):
         _class.__module__ = __name__

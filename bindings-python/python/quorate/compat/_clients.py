@@ -1,4 +1,4 @@
-"""How redis-py and valkey-py find their parsers, and how the drop-ins take that place."""
+"""Installs the drop-ins where redis-py and valkey-py look for their parsers."""
 
 from __future__ import annotations
 
@@ -53,10 +53,10 @@ _replaced_readers: set[type] = set()
 
 def install() -> None:
     if REDIS.has_own_parser():
-        raise RuntimeError("redis was imported already: call quorate.compat.hiredis.install() before")
+        raise RuntimeError("redis was imported already: call quorate.compat.hiredis.install() before importing it")
     # No error, because a program that installs the drop-in for redis-py may import valkey-py for another purpose.
     if VALKEY.has_own_parser():
-        _warn("valkey was imported already and keeps its own parser: call install() before")
+        _warn("valkey was imported already and keeps its own parser: call install() before importing it")
     for client in (REDIS, VALKEY):
         original = sys.modules.get(client.parser)
         if original is not None and original is not client.drop_in and hasattr(original, "Reader"):
@@ -68,7 +68,7 @@ def install() -> None:
         if version := client.untested_version():
             _warn(f"{client.package} {version} is not supported; the supported major versions are {list(client.majors)}")
     if _has_replaced_readers():
-        _warn("connections that are open keep their parser until they reconnect: call install() before")
+        _warn("connections that are open keep their parser until they reconnect: call install() before connecting")
 
 
 def is_active() -> bool:

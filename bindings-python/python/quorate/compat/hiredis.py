@@ -1,15 +1,15 @@
-"""The interface of hiredis-py 3 on Quorate's decoder, for redis-py and whoever else reads with it.
+"""The interface of hiredis-py 3 on Quorate's decoder, for redis-py and other users of hiredis.
 
 >>> from quorate.compat import hiredis
->>> hiredis.install()  # before redis is imported, which then reads and writes with this
+>>> hiredis.install()  # call this before importing redis
 >>> reader = hiredis.Reader(encoding="utf-8")
 >>> reader.feed(b"*2\\r\\n$5\\r\\nhello\\r\\n:1\\r\\n")
 >>> reader.gets()
 ['hello', 1]
 
-Some results differ, for hiredis loses or misreads what was sent: attributes are passed over, and are no reply of their own;
-``!`` is an error of the server's; a map with a key that a `dict` cannot have is a list of pairs; a repeated key keeps its last
-value; a push inside a reply comes out before it.
+Some results differ where hiredis loses or misreads data. Attributes are skipped instead of returned as replies; a bulk
+error (``!``) is an error reply; a map with an unhashable key is a list of pairs; a repeated key keeps its last value;
+and a push inside a reply is returned before that reply.
 """
 
 from __future__ import annotations
@@ -32,32 +32,33 @@ __all__ = [
 ]
 
 __version__ = "3.5.0"
-"""The release of hiredis-py whose interface this is."""
+"""The release of hiredis-py whose interface this module implements."""
 
 
 class HiredisError(Exception):
-    """What the others here are."""
+    """The base class of `ProtocolError` and `ReplyError`."""
 
 
 class ProtocolError(HiredisError):
-    """What came is not RESP. The reader takes nothing more."""
+    """The bytes are not valid RESP. The reader accepts no further input."""
 
 
 class ReplyError(HiredisError):
-    """An error that the server sent. It is returned in the place of a reply."""
+    """An error reply from the server. It is returned instead of raised."""
 
 
 class PushNotification(list[Any]):
-    """What a server sent by itself."""
+    """A RESP3 push: an out-of-band message from the server."""
 
 
 def install() -> None:
-    """Makes redis-py and valkey-py read with Quorate, blocking and with asyncio.
+    """Makes redis-py and valkey-py parse replies with Quorate, in their blocking and asyncio clients.
 
-    ``import hiredis`` then gives this module, and ``import libvalkey`` gives `quorate.compat.libvalkey`.
+    ``import hiredis`` then imports this module, and ``import libvalkey`` imports `quorate.compat.libvalkey`.
 
-    Raises `RuntimeError` if redis-py was imported before and found no hiredis, for it reads with its own parser then. Gives a
-    `RuntimeWarning` for valkey-py in that state, for connections that keep another parser, and for an unsupported version.
+    Raises `RuntimeError` if redis-py was already imported and found no hiredis, because it then keeps its own parser.
+    Issues a `RuntimeWarning` for valkey-py in that state, for connections that keep another parser, and for an
+    unsupported version.
     """
     _clients.install()
 

@@ -11,7 +11,7 @@ from .hiredis import ProtocolError, ReplyError, pack_command
 __all__ = ["LibvalkeyError", "ProtocolError", "Reader", "ReplyError", "__version__", "pack_command"]
 
 __version__ = "4.2.1"
-"""The release of libvalkey-py whose interface this is."""
+"""The release of libvalkey-py whose interface this module implements."""
 
 LibvalkeyError = hiredis.HiredisError
 """The base class of `ProtocolError` and `ReplyError`."""

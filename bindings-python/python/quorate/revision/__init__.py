@@ -1,27 +1,27 @@
-"""etcd's history of every key: a store that remembers each version, tells what changes, and forgets when told to.
+"""etcd's multi-version key-value store, with watches, leases and compaction.
 
-Every write makes a new revision, a number that only grows. A read may ask for any revision that is not forgotten, and a watch
-may begin at one, so that nobody misses a change. A `Store` is the state machine behind etcd's API without the server; requests
-and answers have etcd's names and fields.
+Every write creates a new revision, a number that only grows. A read may ask for any revision that is not compacted, and
+a watch may start at one, so that it misses no change. A `Store` is the state machine behind etcd's API, without the
+server. Requests and responses have etcd's names and fields.
 
 >>> from quorate.revision import News, Store, prefix_end
->>> store = Store()                                                        # 1. make it
->>> store.put("queue/1", "a").header.revision                              # 2. ask it for things
+>>> store = Store()                                                        # 1. create it
+>>> store.put("queue/1", "a").header.revision                              # 2. send it requests
 2
 >>> store.put("queue/1", "b").header.revision
 3
->>> store.get("queue/1", revision=2)                                       # as it was
+>>> store.get("queue/1", revision=2)                                       # an earlier version
 b'a'
 >>> store.watch(1, "queue/", prefix_end("queue/"), start_revision=2)
->>> for output in store.drain():                                           # 3. do what it says
+>>> for output in store.drain():                                           # 3. process its outputs
 ...     match output:
 ...         case News(stream, response):
 ...             print(stream, [(event.type, event.kv.mod_revision) for event in response.events])
 1 []
 1 [('PUT', 2), ('PUT', 3)]
 
-What clients of etcd do with it, from locks to watches that miss nothing, is `quorate.revision.client`. `Store.serve` answers as
-etcd's JSON gateway does, so that an HTTP server of a few lines stands in for a cluster.
+`quorate.revision.client` has the client side, such as locks and gap-free watches. `Store.serve` responds like etcd's
+JSON gateway, so a short HTTP server can stand in for a cluster.
 """
 
 from .._errors import RevisionError
@@ -111,7 +111,7 @@ __all__ = [
     "to_json",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._revision"):
         _class.__module__ = __name__

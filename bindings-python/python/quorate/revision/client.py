@@ -1,15 +1,14 @@
-"""What clients of etcd do, without the connections: leases that are kept alive, locks, elections, transactions that are tried
-again, and watches that miss nothing.
+"""etcd's client recipes without IO: sessions, locks, elections, retried transactions and gap-free watches.
 
-Each is a machine that says which requests to send, as JSON for etcd's gateway, and is told the answers. Keys and requests are
-those of etcd's Go client, so that a lock of ours and one of ``etcdctl lock`` stand in one queue. All are driven alike:
+Each is a state machine that emits requests, as JSON for etcd's gateway, and takes the responses. Keys and requests
+match etcd's Go client, so a `Mutex` and ``etcdctl lock`` wait in the same queue. All are driven the same way:
 
-1. Drain `Client.drain` until nothing comes, and do what the outputs say: send a `Call` and hand the answer to `Client.answer`;
-   open a stream for a `Watch` and hand its lines to `Client.watched`.
-2. Call `Client.tick` at `Client.next_tick_ms`. Times are milliseconds of any clock that does not go back.
+1. Call `Client.drain` until it returns nothing, and process the outputs: send each `Call` and pass the response to
+   `Client.answer`; open a stream for a `Watch` and pass its lines to `Client.watched`.
+2. Call `Client.tick` at `Client.next_tick_ms`. Times are milliseconds on any monotonic clock.
 
-A lock alone excludes nobody, for who held it may not know yet that it lost it. What it protects must look at the token:
-`Fence`.
+A lock alone does not guarantee mutual exclusion, because a holder may not know yet that it has lost the lock. The
+protected resource must check the fencing token: see `Fence`.
 """
 
 from .._errors import IdNotDue, RevisionError, StaleToken
@@ -88,7 +87,7 @@ __all__ = [
     "Worker",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._revision"):
         _class.__module__ = __name__

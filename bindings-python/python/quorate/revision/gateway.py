@@ -1,6 +1,7 @@
-"""etcd's JSON gateway before a store, or as a proxy before a cluster: the machine, and a server of it on asyncio.
+"""etcd's JSON gateway, in front of a store or as a proxy for a cluster: the state machine, and an asyncio server for
+it.
 
-``python -m quorate.revision.gateway --help`` runs one.
+To run the server, see ``python -m quorate.revision.gateway --help``.
 """
 
 from __future__ import annotations
@@ -19,14 +20,17 @@ from .._revision import Config
 
 __all__ = ["Close", "Connect", "Gateway", "GatewayOutput", "Send", "serve"]
 
-_MOST_UNSENT = 64 << 20
-"""A client for which more waits is disconnected."""
+_MAX_SEND_BUFFER = 64 << 20
+"""The send buffer size in bytes above which a client is disconnected."""
 
 
 def serve(
     source: Store | Sequence[str], *, host: str = "127.0.0.1", port: int = 0
 ) -> contextlib.AbstractAsyncContextManager[str]:
-    """Serves a copy of a store, or is a proxy for the members at those URLs. Gives its own URL; port 0 is any free one."""
+    """Serves a copy of a store, or proxies the etcd members at the given URLs.
+
+    Returns an async context manager that yields the server's URL. Port 0 selects a free port.
+    """
     members = [] if isinstance(source, Store) else [_member(url) for url in ([source] if isinstance(source, str) else source)]
     if not members and not isinstance(source, Store):
         raise ValueError("expected a store, or the URL of at least one member")
@@ -50,7 +54,7 @@ async def _serving(
 def _member(url: str) -> tuple[str, int, bool]:
     parts = urlsplit(url if "://" in url else f"http://{url}")
     if parts.scheme not in ("http", "https") or not parts.hostname:
-        raise ValueError(f"expected a member as host:port or as a URL of HTTP, found {url!r}")
+        raise ValueError(f"expected a member's host:port or HTTP URL, found {url!r}")
     return parts.hostname, parts.port or 2379, parts.scheme == "https"
 
 
@@ -80,7 +84,7 @@ class _Driver:
                 writer.close()
             if not task.cancelled():
                 self._gateway.closed(link, _now())
-                self._go_on()
+                self._process_outputs()
 
         self._tasks[link] = asyncio.create_task(work)
         self._tasks[link].add_done_callback(ended)
@@ -89,7 +93,7 @@ class _Driver:
         with contextlib.suppress(OSError):
             reader, self._writers[link] = await asyncio.open_connection(host, port, ssl=tls)
             self._gateway.connected(link)
-            self._go_on()
+            self._process_outputs()
             await self._read(link, reader, self._writers[link])
 
     async def _read(self, link: int, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -97,16 +101,16 @@ class _Driver:
         with contextlib.suppress(OSError):
             while data := await reader.read(1 << 16):
                 self._gateway.received(link, data, _now())
-                self._go_on()
+                self._process_outputs()
 
-    def _go_on(self) -> None:
+    def _process_outputs(self) -> None:
         self._gateway.tick(_now())
         for output in self._gateway.drain():
             match output:
                 case Connect(link, member):
                     self._run(link, self._connect(link, *self._members[member]))
                 case Send(link, data) if writer := self._writers.get(link):
-                    if writer.transport.get_write_buffer_size() > _MOST_UNSENT:
+                    if writer.transport.get_write_buffer_size() > _MAX_SEND_BUFFER:
                         writer.transport.abort()
                     else:
                         writer.write(data)
@@ -115,7 +119,7 @@ class _Driver:
         if self._timer:
             self._timer.cancel()
         if (at := self._gateway.next_tick_ms) is not None:
-            self._timer = asyncio.get_running_loop().call_later((at - _now()) / 1000, self._go_on)
+            self._timer = asyncio.get_running_loop().call_later((at - _now()) / 1000, self._process_outputs)
 
 
 def _now() -> int:
@@ -124,9 +128,14 @@ def _now() -> int:
 
 async def _main() -> None:
     parser = argparse.ArgumentParser("python -m quorate.revision.gateway", description="etcd's JSON gateway on 127.0.0.1.")
-    parser.add_argument("members", nargs="*", metavar="URL", help="be a proxy for these; without any, serve an empty store")
-    parser.add_argument("--port", type=int, default=0, help="default: any free one")
-    parser.add_argument("--profile", default="latest", choices=["latest", "v3_4", "v3_5", "v3_6", "v3_7"], help="the store's")
+    parser.add_argument("members", nargs="*", metavar="URL", help="etcd members to proxy; by default, serve an empty store")
+    parser.add_argument("--port", type=int, default=0, help="default: a free port")
+    parser.add_argument(
+        "--profile",
+        default="latest",
+        choices=["latest", "v3_4", "v3_5", "v3_6", "v3_7"],
+        help="the etcd version that the store imitates",
+    )
     options = parser.parse_args()
     store = Store(Config(profile=options.profile, cluster_id=1, member_id=1))
     store.set_term(1)

@@ -1,16 +1,18 @@
-"""Redis Sentinel: the monitor that votes masters out and replicas in.
+"""Redis Sentinel: monitoring and automatic failover of masters.
 
-A `Sentinel` takes the seat of a ``redis-sentinel`` process among real ones: they count it, ask it, vote for it and follow it.
-It is a plain value that opens no connection, reads no clock and keeps no file:
+A `Sentinel` can replace a ``redis-sentinel`` process among real ones, and takes part in their quorums and elections. It
+opens no connection, reads no clock and keeps no file:
 
-1. Tell it what happened: `Sentinel.tick` every `Sentinel.tick_period` milliseconds, `Sentinel.connected`, `Sentinel.received`,
-   `Sentinel.command` and so on, each with the time.
-2. Drain `Sentinel.drain` until nothing comes, and do what the outputs say, in order: `Connect`, `Send`, `Persist`, `Reply`.
+1. Call a method for each input, with the time: `Sentinel.tick` every `Sentinel.tick_period` milliseconds,
+   `Sentinel.connected`, `Sentinel.received`, `Sentinel.command` and so on.
+2. Call `Sentinel.drain` until it returns nothing, and process the outputs in order: `Connect`, `Send`, `Persist`,
+   `Reply`.
 
-What follows a change that must be durable (a vote, an epoch, a new master) is held back until `Sentinel.persisted`, so a vote
-cannot leave too early. The same inputs give the same outputs everywhere. ``examples/sentinel.py`` is all the rest, on asyncio.
+Outputs that follow a durable change (a vote, an epoch, a new master) are held back until `Sentinel.persisted`, so a
+vote cannot be sent too early. The same inputs give the same outputs everywhere. ``examples/sentinel.py`` is a complete
+driver on asyncio.
 
-`quorate.sentinel.discovery` is for clients: it finds servers through sentinels.
+Clients find servers through sentinels with `quorate.sentinel.discovery`.
 """
 
 from .._errors import SentinelError, SettingError, UnknownLink
@@ -77,7 +79,7 @@ __all__ = [
     "script_paths",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._sentinel"):
         _class.__module__ = __name__

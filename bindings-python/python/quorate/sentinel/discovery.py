@@ -1,21 +1,21 @@
-"""How a client of Redis finds the primary and its replicas through sentinels, and learns that they changed.
+"""Client-side discovery of a primary and its replicas through sentinels, with detection of failovers.
 
-A `Discovery` follows the guidelines for Sentinel clients of Redis' documentation. It opens no connection:
+A `Discovery` follows the Sentinel client specification in the Redis documentation. It opens no connection:
 
-1. Ask with `Discovery.request` before every connection, also one that replaces a broken one, and tell it what happened.
-2. Drain `Discovery.drain`, and do what the outputs say, in order. Call `Discovery.tick` at `Discovery.next_tick_ms`.
+1. Call `Discovery.request` for every new connection, including one that replaces a broken one, and report each event.
+2. Call `Discovery.drain`, and process the outputs in order. Call `Discovery.tick` at `Discovery.next_tick_ms`.
 
-The answer, `Resolved`, is a connection that stands, to a server that has said itself that it is what was asked for. When
-another server becomes the primary, connections to the old one are given up (`Invalidate`), and no others.
+The result, `Resolved`, is an established connection to a server that has confirmed the requested role. When another
+server becomes the primary, `Invalidate` closes the connections to the old one.
 
 >>> from quorate.resp import encode
 >>> from quorate.sentinel.discovery import Config, Connect, Discovery, Resolved, Send
 >>> discovery = Discovery(Config("mymaster", [("10.0.0.9", 26379)], listeners=0))
 >>> discovery.request("primary", now=0)
 1
->>> answers = {                                            # here, in place of servers
+>>> answers = {                                            # canned replies instead of servers
 ...     b"GET-MASTER-ADDR-BY-NAME": ["10.0.0.1", "6379"],
-...     b"SENTINELS": [],                                  # it knows no others
+...     b"SENTINELS": [],                                  # no other sentinels
 ...     b"ROLE": ["master", 0, []],
 ... }
 >>> while outputs := discovery.drain():
@@ -96,7 +96,7 @@ __all__ = [
     "WrongRole",
 ]
 
-# They are found here, so this is the name that tracebacks, pickles and `repr(type)` show.
+# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
     if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._discovery"):
         _class.__module__ = __name__

@@ -1,4 +1,4 @@
-"""Simulated Redis and etcd on ports of 127.0.0.1, for tests of programs that must live through failovers.
+"""Simulated Redis and etcd servers on ports of 127.0.0.1, for testing how a program handles failovers.
 
 >>> import socket
 >>> from quorate.testing import Servers
@@ -7,7 +7,7 @@
 ...     link.recv(64)
 b':1\\r\\n'
 
-pytest has them as the fixtures ``redis_server``, ``redis_sentinel``, ``redis_cluster`` and ``etcd_cluster``.
+The pytest fixtures ``redis_server``, ``redis_sentinel``, ``redis_cluster`` and ``etcd_cluster`` provide them.
 """
 
 from ._servers import Servers

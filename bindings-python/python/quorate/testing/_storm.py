@@ -20,19 +20,20 @@ Faults = list[list[tuple[int, str]]]
 
 @dataclass(frozen=True, repr=False)
 class Trouble:
-    """A run that failed."""
+    """A failing run that `storm` found."""
 
     seed: int
+    """The seed of the run."""
     faults: Faults
-    """Each as arguments for `Servers.after`. Without any one of them, the scenario passed."""
+    """The faults, each as a list of arguments for `Servers.after`. Removing any one of them made the scenario pass."""
     error: str
-    """What the scenario raised, with its traceback."""
+    """The scenario's exception, with its traceback."""
     script: str
-    """Repeats the run without the program."""
+    """A simulator script that replays the run without the program under test."""
 
     @cached_property
     def report(self) -> str:
-        """The error, and what `Servers.report` tells."""
+        """The error, followed by the text of `Servers.report`."""
         world = World.from_script(self.script)
         world.run()
         return f"seed {self.seed}: {self.error}{report(world)}"
@@ -41,7 +42,7 @@ class Trouble:
         return f"<Trouble seed={self.seed} faults={self.faults}>"
 
 
-def count(done: int, seeds: int) -> None:
+def print_progress(done: int, seeds: int) -> None:
     if sys.stderr.isatty():
         print(f"storm {done} of {seeds}", end="\r", file=sys.stderr)
 
@@ -52,12 +53,13 @@ def storm(
     *,
     seeds: int = 1000,
     pool: Executor | None = None,
-    progress: Callable[[int, int], object] = count,
+    progress: Callable[[int, int], object] = print_progress,
     **settings: bool | float | str,
 ) -> Trouble | None:
-    """Runs a scenario under storms until it raises, and leaves out the faults that it does not need for that.
+    """Runs a scenario under random faults, once for each seed, until it raises an exception.
 
-    They run on four threads; a `ProcessPoolExecutor` as `pool` uses all cores. `settings` are those of `Servers`.
+    Returns the failing run with its unnecessary faults removed, or `None` if all runs pass. The runs use four threads;
+    pass a `ProcessPoolExecutor` as `pool` to use all cores. `settings` are those of `Servers`.
     """
     if seeds < 1:
         raise ValueError(f"seeds must be at least 1, found {seeds}")
@@ -67,10 +69,10 @@ def storm(
             progress(done, seeds)
             if trouble:
                 break
-    place = 0
-    while trouble and place < len(trouble.faults):
-        fewer = run(trouble.seed, trouble.faults[:place] + trouble.faults[place + 1 :])
-        trouble, place = (fewer, 0) if fewer else (trouble, place + 1)
+    index = 0
+    while trouble and index < len(trouble.faults):
+        fewer = run(trouble.seed, trouble.faults[:index] + trouble.faults[index + 1 :])
+        trouble, index = (fewer, 0) if fewer else (trouble, index + 1)
     return trouble
 
 

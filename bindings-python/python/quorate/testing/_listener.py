@@ -1,4 +1,4 @@
-"""Moves bytes between sockets and a world, and lets its time pass."""
+"""Moves bytes between real sockets and a simulated world, and advances the world's clock."""
 
 import contextlib
 import selectors
@@ -11,24 +11,24 @@ from functools import partial
 from ..sim import MILLISECOND, SECOND, World
 
 HOST = "127.0.0.1"
-# How much time passes in a real millisecond while a guest waits.
-STRIDE = 100 * MILLISECOND
-# Seconds of silence after which guests are taken to sleep: the world's clock follows the real one then.
-IDLE = 0.05
+# The simulated time that passes per real millisecond while a guest (a real client) waits for a reply.
+FAST_FORWARD_STEP = 100 * MILLISECOND
+# The seconds of silence after which guests count as idle. The world's clock then follows the real one.
+IDLE_SECONDS = 0.05
 
 
-class Door:
+class Listener:
     def __init__(self, world: World, real_time: bool) -> None:
         self._world, self._real_time = world, real_time
         self._lock = threading.Lock()
         self._sockets: dict[int, socket.socket] = {}
         self._unsent: dict[int, bytearray] = {}
         self._closing: set[int] = set()
-        self._last, self._waits, self._is_open = time.monotonic(), real_time, True
+        self._advanced_at, self._is_guest_waiting, self._is_open = time.monotonic(), real_time, True
         with contextlib.ExitStack() as owned:
             self._selector = owned.enter_context(selectors.DefaultSelector())
-            self._bell, heard = (owned.enter_context(end) for end in socket.socketpair())
-            self._selector.register(heard, selectors.EVENT_READ, partial(heard.recv, 1))
+            self._waker, waker_reader = (owned.enter_context(end) for end in socket.socketpair())
+            self._selector.register(waker_reader, selectors.EVENT_READ, partial(waker_reader.recv, 1))
             listeners = [owned.enter_context(socket.create_server((HOST, 0))) for _ in world.view()["machines"]]
             for machine, listener in enumerate(listeners, 1):
                 listener.setblocking(False)
@@ -40,34 +40,36 @@ class Door:
         self._thread.start()
 
     @contextlib.contextmanager
-    def turn(self) -> Iterator[World]:
-        """Lets time pass as is due, takes in what guests did, lends the world, and hands out what came of it."""
+    def lock_world(self) -> Iterator[World]:
+        """Locks the world, advances its clock and feeds it the guests' input. Yields it, then sends its output to the
+        guests.
+        """
         with self._lock:
-            passed = time.monotonic() - self._last
-            self._last += passed
-            if self._is_open and (self._real_time or passed >= IDLE):
+            passed = time.monotonic() - self._advanced_at
+            self._advanced_at += passed
+            if self._is_open and (self._real_time or passed >= IDLE_SECONDS):
                 self._world.serve_guests(round(passed * SECOND), 0)
             for key, _ in self._selector.select(0) if self._is_open else ():
                 key.data()
             yield self._world
             if self._is_open:
                 if not self._real_time:
-                    self._waits = self._world.serve_guests(0, STRIDE)
-                    self._last = time.monotonic()
-                self._hand_out()
+                    self._is_guest_waiting = self._world.serve_guests(0, FAST_FORWARD_STEP)
+                    self._advanced_at = time.monotonic()
+                self._send_outputs()
 
     def close(self) -> None:
         with self._lock:
             self._is_open = False
-        self._bell.close()
+        self._waker.close()
         self._thread.join()
 
     def _serve(self) -> None:
         try:
             while self._is_open:
-                ready = self._selector.select(0.001 if self._waits or self._unsent else IDLE)
-                if ready or self._waits or self._unsent or time.monotonic() - self._last >= IDLE:
-                    with self.turn():
+                ready = self._selector.select(0.001 if self._is_guest_waiting or self._unsent else IDLE_SECONDS)
+                if ready or self._is_guest_waiting or self._unsent or time.monotonic() - self._advanced_at >= IDLE_SECONDS:
+                    with self.lock_world():
                         pass
         finally:
             self._is_open = False
@@ -100,7 +102,7 @@ class Door:
         self._unsent.pop(link, None)
         self._closing.discard(link)
 
-    def _hand_out(self) -> None:
+    def _send_outputs(self) -> None:
         while output := self._world.poll_guests():
             kind, link, data = output
             if link in self._sockets:
