@@ -19,36 +19,27 @@ export interface ResponseHeader {
   readonly raft_term: Int;
 }
 
-/** A key as it was at one revision. */
+/** {@core revision::KeyValue} */
 export interface KeyValue {
   readonly key: Uint8Array;
-  /** The revision in which it was created last. 0 in the event of its deletion. */
   readonly create_revision: number;
-  /** The revision in which it was changed last. */
   readonly mod_revision: number;
-  /** How often it was put since it was created. 0 in the event of its deletion. */
   readonly version: number;
   readonly value: Uint8Array;
-  /** The lease that it lives by; 0 for none. */
   readonly lease: Int;
 }
 
-/** Which keys, and what of them. */
+/** {@core revision::RangeRequest} */
 export interface RangeRequest {
-  /** The key, or the first of a range. */
   readonly key: Data;
-  /** The key behind the last one. Empty for a single key; one zero byte for all keys from `key` on. `prefixEnd` makes that of a prefix. */
+  /** {@core} `prefixEnd` returns the end for a prefix. */
   readonly range_end?: Data;
-  /** The most keys that are wanted. 0 for all. */
   readonly limit?: Int;
-  /** The revision that is asked about. 0 for the present one. */
   readonly revision?: Int;
   readonly sort_order?: (typeof SORT_ORDERS)[number];
   readonly sort_target?: (typeof SORT_TARGETS)[number];
   readonly serializable?: boolean;
-  /** Leave values out. */
   readonly keys_only?: boolean;
-  /** Only say how many there are. */
   readonly count_only?: boolean;
   readonly min_mod_revision?: Int;
   readonly max_mod_revision?: Int;
@@ -56,68 +47,56 @@ export interface RangeRequest {
   readonly max_create_revision?: Int;
 }
 
-/** What there is. */
+/** {@core revision::RangeResponse} */
 export interface RangeResponse {
-  /** The store's revision, not the one that was asked about. */
   readonly header: ResponseHeader;
   readonly kvs: readonly KeyValue[];
-  /** Whether there are more than the limit. */
   readonly more: boolean;
-  /** How many keys are in the range, whatever filters and limit leave out. */
   readonly count: number;
 }
 
-/** A key to be written. */
+/** {@core revision::PutRequest} */
 export interface PutRequest {
   readonly key: Data;
   readonly value?: Data;
-  /** The lease that it lives by from now on; 0 for none. */
   readonly lease?: Int;
-  /** Answer with what it was before. */
   readonly prev_kv?: boolean;
-  /** Keep the value that it has. */
   readonly ignore_value?: boolean;
-  /** Keep the lease that it has. */
   readonly ignore_lease?: boolean;
 }
 
-/** A key was written. */
+/** {@core revision::PutResponse} */
 export interface PutResponse {
-  /** The revision in which it was. */
   readonly header: ResponseHeader;
-  /** What it was before, if that was asked for and it was there. */
   readonly prev_kv: KeyValue | null;
 }
 
-/** Keys to be deleted. */
+/** {@core revision::DeleteRangeRequest} */
 export interface DeleteRangeRequest {
   readonly key: Data;
   readonly range_end?: Data;
-  /** Answer with what they were before. */
   readonly prev_kv?: boolean;
 }
 
-/** Keys were deleted. */
+/** {@core revision::DeleteRangeResponse} */
 export interface DeleteRangeResponse {
-  /** The revision in which they were; the present one if there were none. */
   readonly header: ResponseHeader;
   readonly deleted: number;
   readonly prev_kvs: readonly KeyValue[];
 }
 
-/** A condition of a transaction. Of the operands only that of the target counts. */
+/** {@core revision::Compare} */
 export interface Compare {
   readonly key: Data;
-  /** What is compared; the version if nothing is said. Of a key that is not there the value fulfils nothing, and all others are 0. */
+  /** {@core} Default `VERSION`. For a missing key, a value comparison always fails, and the other fields are 0. */
   readonly target?: (typeof COMPARE_TARGETS)[number];
-  /** How it is compared; `EQUAL` if nothing is said. */
+  /** {@core} Default `EQUAL`. */
   readonly result?: (typeof COMPARE_RESULTS)[number];
   readonly version?: Int;
   readonly create_revision?: Int;
   readonly mod_revision?: Int;
   readonly value?: Data;
   readonly lease?: Int;
-  /** All keys of a range must fulfil it. */
   readonly range_end?: Data;
 }
 
@@ -128,7 +107,7 @@ export type RequestOp =
   | { readonly request_delete_range: DeleteRangeRequest }
   | { readonly request_txn: TxnRequest };
 
-/** Several requests as one: those of `success` if all conditions hold, else those of `failure`. */
+/** {@core revision::TxnRequest} */
 export interface TxnRequest {
   readonly compare?: readonly Compare[];
   readonly success?: readonly RequestOp[];
@@ -143,20 +122,16 @@ export interface ResponseOp {
   readonly response_txn?: TxnResponse;
 }
 
-/** What a transaction did. */
+/** {@core revision::TxnResponse} */
 export interface TxnResponse {
-  /** The revision behind it. */
   readonly header: ResponseHeader;
-  /** Whether the conditions held. */
   readonly succeeded: boolean;
   readonly responses: readonly ResponseOp[];
 }
 
-/** History to be forgotten. */
+/** {@core revision::CompactionRequest} */
 export interface CompactionRequest {
-  /** What was superseded before that revision goes. */
   readonly revision: Int;
-  /** Answer only when it has gone. */
   readonly physical?: boolean;
 }
 
@@ -165,25 +140,22 @@ export interface HeaderResponse {
   readonly header: ResponseHeader;
 }
 
-/** A question for the hash of all that is stored. */
+/** {@core revision::HashKvRequest} */
 export interface HashKvRequest {
-  /** Up to which revision. 0 for the present one. */
   readonly revision?: Int;
 }
 
-/** A hash by which members can be compared: those that have forgotten the same have the same. */
+/** {@core revision::HashKvResponse} */
 export interface HashKvResponse extends HeaderResponse {
-  /** CRC-32C over the bytes that etcd stores. */
   readonly hash: number;
-  /** Up to where history is forgotten. */
   readonly compact_revision: number;
 }
 
-/** A lease to be granted. */
+/** {@core revision::LeaseGrantRequest} */
 export interface LeaseGrantRequest {
-  /** How long it lasts without being kept alive, in seconds. */
+  /** {@core ttl} */
   readonly TTL: Int;
-  /** Its number. 0 to have one chosen. */
+  /** {@core id} */
   readonly ID?: Int;
 }
 
@@ -199,26 +171,23 @@ export interface LeaseResponse extends HeaderResponse {
   readonly TTL: number;
 }
 
-/** A question about a lease. */
+/** {@core revision::LeaseTimeToLiveRequest} */
 export interface LeaseTimeToLiveRequest extends LeaseRequest {
-  /** Whether its keys are wanted. */
   readonly keys?: boolean;
 }
 
-/** How a lease stands. */
+/** {@core revision::LeaseTimeToLiveResponse} */
 export interface LeaseTimeToLiveResponse extends HeaderResponse {
+  /** {@core id} */
   readonly ID: Int;
-  /** How many seconds are left. -1 if there is no such lease. */
+  /** {@core ttl} */
   readonly TTL: number;
-  /** How many it was granted. */
   readonly grantedTTL: number;
-  /** The keys that live by it, in order, if they were asked for. */
   readonly keys: readonly Uint8Array[];
 }
 
-/** All leases. */
+/** {@core revision::LeaseLeasesResponse} */
 export interface LeaseLeasesResponse extends HeaderResponse {
-  /** In the order of their numbers. */
   readonly leases: readonly { readonly ID: Int }[];
 }
 
@@ -251,55 +220,42 @@ export interface Response {
   readonly lease_keep_alive?: LeaseResponse;
 }
 
-/** A watch to be made. */
+/** {@core revision::WatchCreateRequest} */
 export interface WatchCreateRequest {
   readonly key: Data;
   readonly range_end?: Data;
-  /** The first revision whose changes are wanted. 0 for those to come. */
   readonly start_revision?: Int;
-  /** Whether to say now and then how far it is, though nothing changes. */
   readonly progress_notify?: boolean;
-  /** What is left out. */
   readonly filters?: readonly (typeof FILTERS)[number][];
-  /** Tell what the keys were before. */
   readonly prev_kv?: boolean;
-  /** Its number on the stream. 0 to have one chosen. */
   readonly watch_id?: Int;
-  /** Whether an answer that is too long may be cut in parts. */
   readonly fragment?: boolean;
 }
 
-/** A change. */
+/** {@core revision::Event} */
 export interface Event {
-  /** A key whose lease ended is deleted. */
+  /** {@core kind} A key whose lease expires is deleted. */
   readonly type: "PUT" | "DELETE";
-  /** The key as it is now; of a deleted one only its name and the revision. */
   readonly kv: KeyValue;
-  /** What it was before, if that was asked for and is known. */
   readonly prev_kv: KeyValue | null;
 }
 
-/** News of a watch. */
+/** {@core revision::WatchResponse} */
 export interface WatchResponse {
-  /** If there are no events, and its revision is not 0: all up to that revision were told. */
   readonly header: ResponseHeader;
-  /** Which watch; -1 for all of the stream. */
   readonly watch_id: number;
   readonly created: boolean;
   readonly canceled: boolean;
-  /** Not 0 if the watch ended because what it wanted is forgotten: up to there. */
   readonly compact_revision: number;
   readonly cancel_reason: string;
-  /** Whether the rest of these events comes with the next answer. */
   readonly fragment: boolean;
   readonly events: readonly Event[];
 }
 
-/** The key by which somebody leads, as etcd's election service names it. */
+/** {@core revision::client::LeaderKey} */
 export interface LeaderKey {
   readonly name: Data;
   readonly key: Data;
-  /** The revision in which it was made: the fencing token. */
   readonly rev: number;
   readonly lease: Int;
 }
