@@ -1,7 +1,7 @@
-/* Clients of a real server, whose port is in QUORATE_REDIS_PORT: the driver of examples/poll.c beside hiredis. A command is a GET of twenty
+/* Clients of a real server, whose port is in QUORATE_REDIS_PORT: the driver of examples/client/poll.c beside hiredis. A command is a GET of twenty
  * bytes; so many are under way at once. Results are lines of JSON, as those of the Rust program beside this one. */
 #define main poll_main
-#include "../../examples/poll.c"
+#include "../../examples/client/poll.c"
 #undef main
 
 #include "measure.h"

@@ -22,7 +22,7 @@ ROOT = Path(__file__).resolve().parents[2]
 DIST = Path(os.environ.get("QUORATE_DIST", ROOT / "dist"))
 PAGE = (ROOT / "docs/write-a-client.md").read_text("utf-8")
 PASSWORD = "not-in-the-clear"
-WITH_TLS = ["page.py", "page.mjs", "poll-tls", "redis.py", "redis.mjs"]
+WITH_TLS = ["page.py", "page.mjs", "poll-tls", "command.py", "command.mjs"]
 WITHOUT_TLS = ["page.c", "poll", "uv"]
 
 # The page's first call, and the same call for any command.
@@ -127,8 +127,8 @@ def relay(port, reset_at=None):
 def run(tmp_path_factory):
     """Runs commands with a driver. The page's drivers run all in one process; the examples take one command each."""
     folder = tmp_path_factory.mktemp("drivers")
-    for name in ("poll.c", "uv.c", "tls.h", "redis.py", "redis.mjs"):
-        shutil.copy(ROOT / "examples" / name, folder)
+    for name in ("poll.c", "uv.c", "tls.h", "command.py", "command.mjs"):
+        shutil.copy(ROOT / "examples/client" / name, folder)
     (folder / "node_modules").symlink_to(ROOT / "tests/node_modules")
     flags, *builds = re.findall(r"(?m)^\$ ((?:QUORATE=|cc ).*)", PAGE)
 

@@ -45,15 +45,15 @@ flags="-std=c99 -Wall -Wextra -pedantic -Werror -g $(pkg-config --cflags quorate
     run live-c-stories stories ${CC:-cc} $flags $sanitize
     # The drivers as programs.
     arguments="redis://127.0.0.1:$QUORATE_REDIS_PORT ECHO hello"
-    run live-c-poll ../../../examples/poll ${CC:-cc} $flags $sanitize
+    run live-c-poll ../../../examples/client/poll ${CC:-cc} $flags $sanitize
     if pkg-config --exists openssl; then
-        under=$here/tls.sh libraries="$libraries $(pkg-config --libs openssl)" run live-c-tls ../../../examples/poll ${CC:-cc} $flags -DWITH_TLS $sanitize
+        under=$here/tls.sh libraries="$libraries $(pkg-config --libs openssl)" run live-c-tls ../../../examples/client/poll ${CC:-cc} $flags -DWITH_TLS $sanitize
     else
         echo "SKIP live-c-tls needs OpenSSL (apt-get install libssl-dev)"
     fi
     if pkg-config --exists libuv; then
         libraries="$libraries $(pkg-config --libs libuv)"
-        run live-c-uv ../../../examples/uv ${CC:-cc} $flags -D_GNU_SOURCE $sanitize
+        run live-c-uv ../../../examples/client/uv ${CC:-cc} $flags -D_GNU_SOURCE $sanitize
     else
         echo "SKIP live-c-uv needs libuv (apt-get install libuv1-dev)"
     fi

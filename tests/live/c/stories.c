@@ -1,7 +1,7 @@
-/* The stories of tests/live/stories/client.txt, with the driver of examples/poll.c: `stories FILE`. What a step means stands there. */
+/* The stories of tests/live/stories/client.txt, with the driver of examples/client/poll.c: `stories FILE`. What a step means stands there. */
 
 #define main poll_main
-#include "../../../examples/poll.c"
+#include "../../../examples/client/poll.c"
 #undef main
 
 #define TEXT 4096

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `tls.sh PROGRAM`: examples/poll.c speaks to a server whose certificate it trusts, under the name that is in it, and to no other.
+# `tls.sh PROGRAM`: examples/client/poll.c speaks to a server whose certificate it trusts, under the name that is in it, and to no other.
 set -eu
 folder=$(mktemp -d)
 port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')

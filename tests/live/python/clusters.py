@@ -15,7 +15,7 @@ from quorate.cluster import Address, SlotMap, planning
 from quorate.resp import ReplyError
 from sentinels import Process, eventually, free_port, redis_server
 
-EXAMPLE = str(Path(__file__).parents[3] / "examples" / "run_plan.py")
+EXAMPLE = str(Path(__file__).parents[3] / "examples" / "resharding" / "run_plan.py")
 run_plan = SimpleNamespace(**runpy.run_path(EXAMPLE))
 Driver = run_plan.Driver
 

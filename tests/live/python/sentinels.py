@@ -18,7 +18,7 @@ import pytest
 from client import Client
 from quorate.resp import NEED_MORE, Decoder, encode_command
 
-EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "sentinel.py"
+EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "sentinel" / "sentinel.py"
 NAME = "mymaster"
 PATIENCE = 90.0
 """How long to wait for what must come. It comes after a few seconds, unless the machine is busy."""

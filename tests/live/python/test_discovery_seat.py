@@ -1,4 +1,4 @@
-"""`examples/discovery.py`, which is `quorate.sentinel.discovery` and sockets, as a client through a failover."""
+"""`examples/discovery/discovery.py`, which is `quorate.sentinel.discovery` and sockets, as a client through a failover."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from quorate.resp import ReplyError
 from quorate.sentinel.discovery import Config, NoSentinelAnswers, NoSuchMaster
 from sentinels import NAME, PATIENCE, Group, Sentinel, Server, eventually, group
 
-EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "discovery.py"
+EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "discovery" / "discovery.py"
 
 
 def load() -> Any:

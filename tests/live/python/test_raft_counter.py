@@ -1,4 +1,4 @@
-"""Runs examples/counter.py and examples/counter.mjs as processes, and kills them under load."""
+"""Runs examples/raft-counter/counter.py and examples/raft-counter/counter.mjs as processes, and kills them under load."""
 
 import contextlib
 import itertools
@@ -56,12 +56,12 @@ class Group:
     def __init__(self, folder, languages):
         self.folder, self.languages, self.processes = folder, languages, {}
         (folder / "node_modules").symlink_to(ROOT / "tests/node_modules")
-        shutil.copy(ROOT / "examples/counter.mjs", folder)
+        shutil.copy(ROOT / "examples/raft-counter/counter.mjs", folder)
         self.ports = [free_port() for _ in range(5)]
 
     def command(self, id, mode, group=7):
         python = self.languages[id - 1] == "p"
-        program = [sys.executable, ROOT / "examples/counter.py"] if python else ["node", self.folder / "counter.mjs"]
+        program = [sys.executable, ROOT / "examples/raft-counter/counter.py"] if python else ["node", self.folder / "counter.mjs"]
         return [str(word) for word in (*program, self.folder / f"{id}.json", group, id, mode, *self.ports)]
 
     def read_disk(self, id):

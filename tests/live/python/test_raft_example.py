@@ -1,4 +1,4 @@
-"""`examples/raft.py` as three processes on loopback, killed and started again while a client puts and gets."""
+"""`examples/raft/replicated_map.py` as three processes on loopback, killed and started again while a client puts and gets."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "raft.py"
+EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "raft" / "replicated_map.py"
 DEADLINE = 60.0
 
 

@@ -1,8 +1,8 @@
-/* The worker for examples/poll.c. That waits only for its own sockets, so input interrupts it with SIGIO. The repeating alarm covers a
+/* The worker for examples/client/poll.c. That waits only for its own sockets, so input interrupts it with SIGIO. The repeating alarm covers a
  * signal that comes just before the wait. */
 #define _GNU_SOURCE
 #define main example_main
-#include "../../../examples/poll.c" /* NOLINT(bugprone-suspicious-include): the example's functions are static. */
+#include "../../../examples/client/poll.c" /* NOLINT(bugprone-suspicious-include): the example's functions are static. */
 #undef main
 
 #include "worker.h"

@@ -1,7 +1,7 @@
-/* The worker for examples/uv.c. */
+/* The worker for examples/client/uv.c. */
 #define _GNU_SOURCE
 #define main example_main
-#include "../../../examples/uv.c" /* NOLINT(bugprone-suspicious-include): the example's functions are static. */
+#include "../../../examples/client/uv.c" /* NOLINT(bugprone-suspicious-include): the example's functions are static. */
 #undef main
 
 #include "worker.h"

@@ -390,7 +390,7 @@ fn python() -> Vec<Step> {
             .run(cmd(format!("{python} -m pytest -q -rs tests/live/python"))),
         step("stubtest", Count::One).run(cmd(format!("{python} -m mypy.stubtest quorate"))),
         step("mypy --strict", Count::One).run(cmd(format!(
-            "{python} -m mypy --strict examples/client.py examples/redis.py examples/raft.py examples/counter.py examples/world.py examples/run_plan.py"
+            "{python} -m mypy --strict examples/client examples/demo examples/raft examples/raft-counter examples/resharding"
         ))),
     ]
 }

@@ -1,5 +1,5 @@
 //! `cargo xtask demo`: builds and serves Quorum Lab. Then it builds the packages, installs each as its users would, runs
-//! the programs of `examples/` in four languages, and compares their results.
+//! the programs of `examples/demo` in four languages, and compares their results.
 
 mod results;
 mod serve;
@@ -31,7 +31,12 @@ const RUST_EXAMPLES: &str = "rust examples";
 const NODE_EXAMPLES: &str = "node examples";
 const C_EXAMPLES: &str = "c examples";
 
-/// Where the example client gets its replies.
+/// The example that decodes, encodes and routes.
+const CODEC: &str = "codec_and_routing";
+/// The example that runs a story.
+const WORLD: &str = "world";
+
+/// Where the [`CODEC`] example gets its replies.
 #[derive(Clone, Copy)]
 enum Replies {
     Recorded,
@@ -39,7 +44,7 @@ enum Replies {
 }
 
 pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
-    let (replies, client) = match args.contains("--live") {
+    let (replies, replies_name) = match args.contains("--live") {
         true => (Replies::Live, "replies of a live server"),
         false => (Replies::Recorded, "recorded replies"),
     };
@@ -54,7 +59,7 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
     println!("Building Quorum Lab. The first build takes a few minutes.");
     let outcome = plan::run(steps, if verbose { Progress::Stdout } else { Progress::Brief });
 
-    let programs = std::iter::once(client).chain(STORIES.iter().map(|story| story.name));
+    let programs = std::iter::once(replies_name).chain(STORIES.iter().map(|story| story.name));
     let comparison = Comparison::new(programs.collect(), |language| outcome.output(run_step(language)));
     if verbose {
         outcome.print_costs();
@@ -107,24 +112,24 @@ fn steps(replies: Replies, server: Option<&LabServer>) -> Vec<Step> {
 
 /// Returns the steps that compile or copy the example programs.
 fn examples() -> Vec<Step> {
-    let compile = |name| c_program(&format!("examples/{name}.c"), &c_example(name), PURPOSE);
+    let compile = |name| c_program(&format!("examples/demo/{name}.c"), &c_example(name), PURPOSE);
     vec![
         Step::build(Language::Rust, RUST_EXAMPLES)
             .alone_in(PURPOSE.alone())
             .run(PURPOSE.cargo("build --package quorate-example --bins")),
         Step::build(Language::JavaScript, NODE_EXAMPLES)
             .after(&[consumer::NODE])
-            .run(cmd("cp examples/client.mjs examples/world.mjs").arg(node_folder())),
+            .run(cmd("cp examples/demo/codec_and_routing.mjs examples/demo/world.mjs").arg(node_folder())),
         Step::build(Language::C, C_EXAMPLES)
             .needs(&C_TOOLS)
             .after(&[C_LIBRARY])
             .run(cmd("mkdir -p").arg(target("consumer")))
-            .run(compile("client"))
-            .run(compile("world")),
+            .run(compile(CODEC))
+            .run(compile(WORLD)),
     ]
 }
 
-/// Returns the step that runs the client and then each story in one language.
+/// Returns the step that runs the [`CODEC`] example and then each story in one language.
 fn run(language: Language, replies: Replies) -> Step {
     // One at a time, because the programs measure time.
     let step = Step::build(language, run_step(language)).alone_in("examples");
@@ -134,16 +139,16 @@ fn run(language: Language, replies: Replies) -> Step {
         Language::JavaScript => step.after(&[NODE_EXAMPLES]),
         Language::C => step.after(&[C_EXAMPLES]),
     };
-    let client = example(language, "client").arg(RECORDINGS);
+    let codec = example(language, CODEC).arg(RECORDINGS);
     let step = match replies {
-        Replies::Recorded => step.run(client),
+        Replies::Recorded => step.run(codec),
         // The port is known only when the step runs.
         Replies::Live => step
             .live()
-            .run(cmd("sh -c").arg(format!("{client} $QUORATE_REDIS_PORT"))),
+            .run(cmd("sh -c").arg(format!("{codec} $QUORATE_REDIS_PORT"))),
     };
     STORIES.iter().fold(step, |step, story| {
-        let world = example(language, "world").arg(story.script);
+        let world = example(language, WORLD).arg(story.script);
         step.run(story.questions().fold(world, Cmd::arg))
     })
 }
@@ -160,8 +165,9 @@ fn run_step(language: Language) -> &'static str {
 /// Returns the command that starts an example program.
 fn example(language: Language, name: &str) -> Cmd {
     match language {
+        Language::Rust if name == CODEC => cmd(format!("{}/client", PURPOSE.built())),
         Language::Rust => cmd(format!("{}/{name}", PURPOSE.built())),
-        Language::Python => cmd(format!("{} examples/{name}.py", python_path())),
+        Language::Python => cmd(format!("{} examples/demo/{name}.py", python_path())),
         Language::JavaScript => cmd(format!("node {}/{name}.mjs", node_folder())),
         Language::C => run_c(&c_example(name), PURPOSE),
     }
@@ -171,7 +177,7 @@ fn c_example(name: &str) -> String {
     target(&format!("consumer/{name}"))
 }
 
-/// Tells the stories from the output of [`run`], whose first result is the client's.
+/// Tells the stories from the output of [`run`], whose first result is from the [`CODEC`] example.
 fn tell_stories(output: &str) -> String {
     Run::parse_all(output, 1 + STORIES.len()).map_or_else(|error| error, |runs| stories::tell(&runs[1..]))
 }
@@ -180,7 +186,7 @@ fn tell_stories(output: &str) -> String {
 fn diagram() -> Step {
     Step::build(Language::Rust, "diagram")
         .after(&[RUST_EXAMPLES])
-        .run(example(Language::Rust, "world").arg(STORIES[0].script).arg("--diagram"))
+        .run(example(Language::Rust, WORLD).arg(STORIES[0].script).arg("--diagram"))
         .tells(|diagram| format!("\n{diagram}"))
 }
 

@@ -17,7 +17,7 @@ pub(super) struct Story {
 pub(super) const STORIES: [Story; 5] = [
     Story {
         name: "Raft leader cut off",
-        script: "examples/story.txt",
+        script: "examples/demo/stories/raft-leader-cut-off.txt",
         text: "
 Raft: a leader is cut off and replaced
   The leader of {setting nodes} nodes commits a write. Then a partition isolates it.
@@ -28,7 +28,7 @@ Raft: a leader is cut off and replaced
     },
     Story {
         name: "Sentinel split brain",
-        script: "examples/split-brain.txt",
+        script: "examples/demo/stories/sentinel-split-brain.txt",
         text: "
 Redis Sentinel: a split brain loses writes
   A partition cuts off the master together with a client, which keeps writing.
@@ -40,14 +40,14 @@ Redis Sentinel: a split brain loses writes
     // This text continues the previous one.
     Story {
         name: "split brain with min-replicas-to-write",
-        script: "examples/split-brain-min-replicas.txt",
+        script: "examples/demo/stories/sentinel-min-replicas.txt",
         text: "  With min-replicas-to-write {setting min-replicas-to-write}, \
                {refused} writes are refused, and {lost} are lost.\n",
         details: &["elected m1", "masters m1", "acknowledged", "window"],
     },
     Story {
         name: "cluster failover",
-        script: "examples/cluster-story.txt",
+        script: "examples/demo/stories/cluster-failover.txt",
         text: "
 Redis Cluster: a master fails over
   One of {setting masters} masters crashes while {setting clients} clients write.
@@ -58,7 +58,7 @@ Redis Cluster: a master fails over
     },
     Story {
         name: "etcd lock",
-        script: "examples/consumers-story.txt",
+        script: "examples/demo/stories/etcd-lock.txt",
         text: "
 etcd: one consumer at a time holds the lock
   {setting consumers} consumers compete for a lock, and the holder crashes.
@@ -155,7 +155,7 @@ Redis Sentinel: a split brain loses writes
     fn a_run_that_went_wrong_is_not_told() {
         assert_eq!(
             tell(&[run(r#""as expected": false"#), run(r#""as expected": true"#)]),
-            "\nRaft leader cut off FAILED: the run did not go as examples/story.txt expects\n\
+            "\nRaft leader cut off FAILED: the run did not go as examples/demo/stories/raft-leader-cut-off.txt expects\n\
              \nSentinel split brain FAILED: the run has no answer to \"masters m1\"\n"
         );
     }

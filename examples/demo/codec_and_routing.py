@@ -1,7 +1,7 @@
-"""A small client: decodes what a Redis server replied, encodes commands, and routes them to slots and nodes.
+"""Part of the demo: decodes Redis replies, encodes commands, and routes them to slots and nodes.
 
-`client.py FOLDER` reads recorded replies. `client.py FOLDER PORT` sends the recorded commands to a server on loopback
-and reads what it replies now. Either way it prints one line of JSON: what it found, and how long that took.
+`codec_and_routing.py FOLDER` reads recorded replies. `codec_and_routing.py FOLDER PORT` sends the recorded
+commands to a server on loopback and reads its replies. Both print one line of JSON with the results and timings.
 """
 
 import json
@@ -149,7 +149,7 @@ class Results:
                 for item in value:
                     self.value(item, depth + 1)
             case _:
-                raise TypeError(f"a kind of value that this client does not know: {value!r}")
+                raise TypeError(f"unknown kind of value: {value!r}")
         self.add("sum of depths", depth)
 
 

@@ -1,7 +1,7 @@
-/* A small client: decodes what a Redis server replied, encodes commands, and routes them to slots and nodes.
+/* Part of the demo: decodes Redis replies, encodes commands, and routes them to slots and nodes.
  *
- * `client FOLDER` reads recorded replies. `client FOLDER PORT` sends the recorded commands to a server on loopback and
- * reads what it replies now. Either way it prints one line of JSON: what it found, and how long that took. */
+ * `codec_and_routing FOLDER` reads recorded replies. `codec_and_routing FOLDER PORT` sends the recorded
+ * commands to a server on loopback and reads its replies. Both print one line of JSON with the results and timings. */
 
 #define _POSIX_C_SOURCE 200809L
 #include <arpa/inet.h>
@@ -104,7 +104,7 @@ static void count(const quorate_resp_decoder *decoder, const quorate_resp_value 
         }
         break;
     }
-    default: require(false, "a kind of value that this client does not know");
+    default: require(false, "unknown kind of value");
     }
     add("sum of depths", depth);
 }
@@ -231,7 +231,7 @@ static int64_t now(void) {
     } while (0)
 
 int main(int argc, char **argv) {
-    require(argc > 1, "usage: client FOLDER [PORT]");
+    require(argc > 1, "usage: codec_and_routing FOLDER [PORT]");
     int port = argc > 2 ? atoi(argv[2]) : 0;
     static quorate_resp_command commands[MAX_COMMANDS];
     size_t command_count = 0, len;

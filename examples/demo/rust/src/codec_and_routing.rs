@@ -1,7 +1,7 @@
-//! A small client: decodes what a Redis server replied, encodes commands, and routes them to slots and nodes.
+//! Part of the demo: decodes Redis replies, encodes commands, and routes them to slots and nodes.
 //!
-//! `client FOLDER` reads recorded replies. `client FOLDER PORT` sends the recorded commands to a server on loopback and
-//! reads what it replies now. Either way it prints one line of JSON: what it found, and how long that took.
+//! The binary is named `client`. `client FOLDER` reads recorded replies. `client FOLDER PORT` sends the recorded commands
+//! to a server on loopback and reads its replies. Both print one line of JSON with the results and timings.
 
 use std::error::Error;
 use std::fs;
@@ -190,7 +190,7 @@ impl Results {
                     .flat_map(|(key, value)| [key, value])
                     .for_each(|item| self.value(item, depth + 1));
             }
-            other => unreachable!("a kind of value that this client does not know: {other}"),
+            other => unreachable!("unknown kind of value: {other}"),
         }
         self.add("sum of depths", depth);
     }

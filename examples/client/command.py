@@ -1,8 +1,8 @@
-"""A command to a server, to the master that sentinels name, or to a cluster: `redis.py URL COMMAND [ARGUMENT...]`.
+"""Sends one command to a server, a Sentinel deployment or a cluster: `command.py URL COMMAND [ARGUMENT...]`.
 
-$ python redis.py redis://localhost SET greeting hello
+$ python command.py redis://localhost SET greeting hello
 OK
-$ python redis.py redis-cluster://10.0.0.1,10.0.0.2 MGET a b c
+$ python command.py redis-cluster://10.0.0.1,10.0.0.2 MGET a b c
 ['1', '2', '3']
 """
 

@@ -1,7 +1,7 @@
-// A command to a server, to the master that sentinels name, or to a cluster.
+// Sends one command to a server, a Sentinel deployment or a cluster.
 //
-//     node redis.mjs redis://localhost SET greeting hello                OK
-//     node redis.mjs redis-cluster://10.0.0.1,10.0.0.2 MGET a b c        ["1","2","3"]
+//     node command.mjs redis://localhost SET greeting hello                OK
+//     node command.mjs redis-cluster://10.0.0.1,10.0.0.2 MGET a b c        ["1","2","3"]
 
 import { connect } from "quorate/node";
 

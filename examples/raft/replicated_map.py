@@ -1,8 +1,8 @@
-"""A map that three processes keep together: one member of a Raft group, on asyncio, with its log on the disk.
+"""One member of a three-member Raft group that replicates a map, on asyncio, with its log on disk.
 
-`raft.py ID FOLDER PORT PORT PORT` runs the member ID (1 to 3) of a group whose members listen on those ports of loopback. Ask
-any of them, a line each: `put KEY VALUE` or `get KEY`. The answer is `ok`, a value, `ask N` for the member that leads, or
-`unknown` when it did not come to an end in time. Kill whom you like: two of three are enough.
+`replicated_map.py ID FOLDER PORT PORT PORT` runs member ID (1 to 3). The members listen on those loopback ports. Send any
+member a line: `put KEY VALUE` or `get KEY`. The reply is `ok`, a value, `ask N` if member N is the leader, or `unknown` if
+the request did not complete in time. The group stays available while two of the three members are up.
 """
 
 import asyncio

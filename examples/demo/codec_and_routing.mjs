@@ -1,7 +1,7 @@
-// A small client: decodes what a Redis server replied, encodes commands, and routes them to slots and nodes.
+// Part of the demo: decodes Redis replies, encodes commands, and routes them to slots and nodes.
 //
-// `client.mjs FOLDER` reads recorded replies. `client.mjs FOLDER PORT` sends the recorded commands to a server on
-// loopback and reads what it replies now. Either way it prints one line of JSON: what it found, and how long that took.
+// `codec_and_routing.mjs FOLDER` reads recorded replies. `codec_and_routing.mjs FOLDER PORT` sends the recorded
+// commands to a server on loopback and reads its replies. Both print one line of JSON with the results and timings.
 
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -146,7 +146,7 @@ function count(value, depth = 0) {
     add("lists", 1);
     value.forEach((item) => count(item, depth + 1));
   } else {
-    throw new TypeError(`a kind of value that this client does not know: ${value}`);
+    throw new TypeError(`unknown kind of value: ${value}`);
   }
   add("sum of depths", depth);
 }
