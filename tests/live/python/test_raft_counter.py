@@ -19,6 +19,7 @@ from quorate import raft
 from sentinels import free_port
 
 ROOT = Path(__file__).resolve().parents[3]
+EXAMPLES = ROOT / "examples/raft-counter"
 
 # They start a member that kills itself after its first COUNT writes.
 CRASH_PY = """
@@ -56,12 +57,12 @@ class Group:
     def __init__(self, folder, languages):
         self.folder, self.languages, self.processes = folder, languages, {}
         (folder / "node_modules").symlink_to(ROOT / "tests/node_modules")
-        shutil.copy(ROOT / "examples/raft-counter/counter.mjs", folder)
+        shutil.copy(EXAMPLES / "counter.mjs", folder)
         self.ports = [free_port() for _ in range(5)]
 
     def command(self, id, mode, group=7):
         python = self.languages[id - 1] == "p"
-        program = [sys.executable, ROOT / "examples/raft-counter/counter.py"] if python else ["node", self.folder / "counter.mjs"]
+        program = [sys.executable, EXAMPLES / "counter.py"] if python else ["node", self.folder / "counter.mjs"]
         return [str(word) for word in (*program, self.folder / f"{id}.json", group, id, mode, *self.ports)]
 
     def read_disk(self, id):

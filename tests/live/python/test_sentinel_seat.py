@@ -1,4 +1,4 @@
-"""`examples/sentinel/sentinel.py`, which is `quorate.sentinel` and sockets, as one of three sentinels. The other two are real."""
+"""Runs `examples/sentinel/sentinel.py` as one of three sentinels. The other two are real."""
 
 from __future__ import annotations
 
