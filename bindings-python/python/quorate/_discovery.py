@@ -110,7 +110,7 @@ class HandedOut(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class Connect:  # {@members sentinel::discovery::Output::Connect}
+class Connect:  # {@core sentinel::discovery::Output::Connect}
     """A request to open a connection. Report the result with `Discovery.connected` or `Discovery.disconnected`."""
 
     link: int  # {@core}

@@ -150,7 +150,7 @@ class Send:  # {@core cluster::node::Output::Send}
 
 
 @dataclass(frozen=True, slots=True)
-class Persist:  # {@members cluster::node::Output::Persist}
+class Persist:  # {@core cluster::node::Output::Persist}
     """Replace the node's `nodes.conf` with this text. `Node.restore` reads it after a restart."""
 
     ticket: int  # {@core}

@@ -236,7 +236,7 @@ class SnapshotBytes:  # {@core replication::Output::SnapshotBytes}
 
 
 @dataclass(frozen=True, slots=True)
-class LoadSnapshot:  # {@members replication::Output::LoadSnapshot}
+class LoadSnapshot:  # {@core replication::Output::LoadSnapshot}
     """The snapshot is complete. Discard all data, load the snapshot, then call `Server.snapshot_loaded`."""
 
 

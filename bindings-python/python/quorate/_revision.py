@@ -627,14 +627,14 @@ class Leader:  # {@core revision::client::Output::Leader}
 
 @dataclass(frozen=True, slots=True)
 class Answered:  # {@core revision::client::Output::Answered}
-    """The pending read of an `Stm` has completed, so repeat the read to get its result. From a `WatchCache`, the
+    """The pending read of a `Stm` has completed, so repeat the read to get its result. From a `WatchCache`, the
     refresh has completed.
     """
 
 
 @dataclass(frozen=True, slots=True)
 class Committed:  # {@core revision::client::Output::Committed}
-    """An `Stm` transaction has committed."""
+    """A `Stm` transaction has committed."""
 
     revision: int  # {@core}
     """The revision of the commit, or the current revision if it wrote nothing."""
@@ -642,14 +642,14 @@ class Committed:  # {@core revision::client::Output::Committed}
 
 @dataclass(frozen=True, slots=True)
 class Conflict:  # {@core revision::client::Output::Conflict}
-    """An `Stm` transaction conflicted with another write. Its writes were discarded; run it again from its first
+    """A `Stm` transaction conflicted with another write. Its writes were discarded; run it again from its first
     read.
     """
 
 
 @dataclass(frozen=True, slots=True)
 class Unknown:  # {@core revision::client::Output::Unknown}
-    """The outcome of an `Stm` commit is unknown. Check whether it was applied before running it again."""
+    """The outcome of a `Stm` commit is unknown. Check whether it was applied before running it again."""
 
 
 @dataclass(frozen=True, slots=True)

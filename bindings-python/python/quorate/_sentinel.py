@@ -143,11 +143,9 @@ class Config:  # {@core sentinel::Config} Its constructor raises `SettingError` 
     0 to 2**64 - 1.
     """
     ip: str = "127.0.0.1"  # {@core}
-    """The IP address at which others reach this sentinel. `announce_ip` overrides it. Default 127.0.0.1.
-    """
+    """The IP address at which others reach this sentinel. `announce_ip` overrides it. Default 127.0.0.1."""
     port: int = 26379  # {@core}
-    """The port at which others reach this sentinel. `announce_port` overrides it. Default 26379.
-    """
+    """The port at which others reach this sentinel. `announce_port` overrides it. Default 26379."""
     profile: Profile = Profile.COMPAT  # {@core}
     """The rules for epochs and votes. Default `Profile.COMPAT`."""
     masters: Sequence[MasterConfig] = ()  # {@core}

@@ -102,13 +102,9 @@ impl Declaration<'_> {
         let with_prefix = |prefix: &str, line: &str| format!("{margin}{prefix}{line}").trim_end().to_owned();
         let width = WIDTH - self.comment_indent - "\"\"\"\"\"\"".len();
         if language == Language::Python {
-            let text = text.replace('\\', "\\\\");
-            let end = if text.len() > width || text.contains('\n') {
-                "\n"
-            } else {
-                ""
-            };
-            let docstring = format!("\"\"\"{}{end}\"\"\"", wrap(&text, width).join("\n"));
+            let lines = wrap(&text.replace('\\', "\\\\"), width);
+            let end = if lines.len() > 1 { "\n" } else { "" };
+            let docstring = format!("\"\"\"{}{end}\"\"\"", lines.join("\n"));
             return docstring.lines().map(|line| with_prefix("", line)).collect();
         }
         let mut lines = vec![with_prefix("/**", "")];

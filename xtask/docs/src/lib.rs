@@ -150,7 +150,8 @@ fn comment_text(
         };
         match introduction(api.docs(item), paragraphs) {
             text if text.is_empty() => Err(format!("{item} has no comment")),
-            text => names.translate(&text, item, declaration.code),
+            text if declaration.code.contains('(') => names.translate(&text, item, declaration.code),
+            text => names.translate(&as_noun_phrase(text), item, declaration.code),
         }
     })?;
     if ["/*", "*/", "\"\"\""].iter().any(|delimiter| text.contains(delimiter)) {
@@ -177,6 +178,14 @@ fn introduction(docs: &str, paragraphs: usize) -> String {
         kept.pop_if(|last| last.ends_with(':'));
     }
     kept.join("\n\n")
+}
+
+/// Adapts a getter's comment to a field: "Returns the term." becomes "The term."
+fn as_noun_phrase(text: String) -> String {
+    match text.strip_prefix("Returns ").and_then(|rest| rest.split_at_checked(1)) {
+        Some((initial, rest)) => initial.to_uppercase() + rest,
+        None => text,
+    }
 }
 
 /// Returns the name of the last declaration, with that of its type.

@@ -44,7 +44,7 @@ impl<'a> Names<'a> {
             }
             [.., Some(prose), _] => Ok((*prose).to_owned()),
             [.., span] => self
-                .code_span(span.unwrap_or_default(), code)
+                .code_span(span.unwrap_or_default(), item, code)
                 .map(|span| format!("`{span}`")),
             [] => unreachable!("a match has groups"),
         })?;
@@ -54,7 +54,7 @@ impl<'a> Names<'a> {
         Ok(before_consonant.replace_all(&translated, "$1$2").into_owned())
     }
 
-    fn code_span(&self, span: &str, code: &str) -> Result<String, String> {
+    fn code_span(&self, span: &str, item: &str, code: &str) -> Result<String, String> {
         let translated = match (self.language, span) {
             (Language::Python, "true") => "True",
             (Language::Python, "false") => "False",
@@ -66,7 +66,14 @@ impl<'a> Names<'a> {
                 return Err(no_equivalent(span));
             }
             (Language::TypeScript, _) if regex!(r"^[a-z][a-z0-9]*(?:_[a-z0-9]+)+$").is_match(span) => {
-                return Ok(self.first_existing(camel_case(span)).unwrap_or_else(|| span.to_owned()));
+                // Only members and parameters are renamed. Any other such word may be a server's, like `cluster_state`.
+                let member = [item, parent(item)]
+                    .into_iter()
+                    .find_map(|owner| self.declared.get(&format!("{owner}::{span}")));
+                let parameter = camel_case(span)
+                    .into_iter()
+                    .find(|name| code.contains(&format!("{name}:")));
+                return Ok(member.cloned().or(parameter).unwrap_or_else(|| span.to_owned()));
             }
             _ => span,
         };

@@ -58,6 +58,8 @@ const CORE: &str = r#"
             impl super::Sentinel {
                 /// Creates a sentinel.
                 pub fn new() {}
+                /// Returns the `announce_ip` of the file.
+                pub fn host() {}
             }
         }
 
@@ -214,4 +216,16 @@ export interface Request {
     assert!(text.contains("The first."), "{text}");
     assert!(text.contains("The answer is a `\"strict\"`."), "{text}");
     assert!(!text.contains("The kind of lease."), "{text}");
+}
+
+#[test]
+fn a_field_that_mirrors_a_getter_gets_a_noun_phrase_and_keeps_foreign_names() {
+    let source = "/** {@core sentinel::Sentinel} */
+export interface Status {
+    readonly host: string;
+    readonly announceIp: string;
+}
+";
+    let text = expanded(Language::TypeScript, source).expect("valid tags");
+    assert!(text.contains(" * The `announce_ip` of the file.\n"), "{text}");
 }
