@@ -61,89 +61,89 @@ class Dialect(enum.StrEnum):  # {@core raft::wire::Dialect}
     """
 
 
-class EntryKind(enum.StrEnum):
-    """The type of a log entry's data."""
+class EntryKind(enum.StrEnum):  # {@core raft::EntryKind}
+    """The type of a log entry's payload."""
 
-    NORMAL = "normal"
+    NORMAL = "normal"  # {@core}
     """A command for the state machine. A leader starts its term with an empty one."""
-    CONF_CHANGE = "conf_change"
+    CONF_CHANGE = "conf_change"  # {@core}
     """An encoded `ConfChangeV1`: a single-member change in the legacy format."""
-    CONF_CHANGE_V2 = "conf_change_v2"
+    CONF_CHANGE_V2 = "conf_change_v2"  # {@core}
     """An encoded `ConfChange`: a change of any number of members."""
 
 
-class MessageKind(enum.StrEnum):
-    """The type of a Raft message. The members are in the order of their ``raftpb`` numbers."""
+class MessageKind(enum.StrEnum):  # {@core raft::MessageKind}
+    """The type of a Raft message. The numbers match etcd's `raftpb`."""
 
-    HUP = "hup"
+    HUP = "hup"  # {@core}
     """A trigger to start an election. Local only."""
-    BEAT = "beat"
+    BEAT = "beat"  # {@core}
     """A trigger for the leader to send heartbeats. Local only."""
-    PROP = "prop"
+    PROP = "prop"  # {@core}
     """A proposal to append entries to the log."""
-    APP = "app"
+    APP = "app"  # {@core}
     """Entries from the leader (AppendEntries, §5.3 of the Raft paper)."""
-    APP_RESP = "app_resp"
+    APP_RESP = "app_resp"  # {@core}
     """The response to entries or to a snapshot."""
-    VOTE = "vote"
+    VOTE = "vote"  # {@core}
     """A candidate's request for a vote (RequestVote, §5.2 of the Raft paper)."""
-    VOTE_RESP = "vote_resp"
+    VOTE_RESP = "vote_resp"  # {@core}
     """The response to a vote request."""
-    SNAP = "snap"
+    SNAP = "snap"  # {@core}
     """A snapshot from the leader (InstallSnapshot, §7 of the Raft paper)."""
-    HEARTBEAT = "heartbeat"
+    HEARTBEAT = "heartbeat"  # {@core}
     """A heartbeat from the leader."""
-    HEARTBEAT_RESP = "heartbeat_resp"
+    HEARTBEAT_RESP = "heartbeat_resp"  # {@core}
     """The response to a heartbeat."""
-    UNREACHABLE = "unreachable"
+    UNREACHABLE = "unreachable"  # {@core}
     """A report that the last message to a member could not be delivered. Local only."""
-    SNAP_STATUS = "snap_status"
+    SNAP_STATUS = "snap_status"  # {@core}
     """A report that sending a snapshot succeeded or failed. Local only."""
-    CHECK_QUORUM = "check_quorum"
+    CHECK_QUORUM = "check_quorum"  # {@core}
     """A trigger for the leader to check that a quorum is still active. Local only."""
     TRANSFER_LEADER = "transfer_leader"
     """A request to transfer leadership to the message's sender."""
-    TIMEOUT_NOW = "timeout_now"
+    TIMEOUT_NOW = "timeout_now"  # {@core}
     """The leader's instruction to start an election immediately, for a leadership transfer."""
-    READ_INDEX = "read_index"
+    READ_INDEX = "read_index"  # {@core}
     """A request for the index of a linearizable read."""
-    READ_INDEX_RESP = "read_index_resp"
+    READ_INDEX_RESP = "read_index_resp"  # {@core}
     """The leader's response with the index of a linearizable read."""
-    PRE_VOTE = "pre_vote"
+    PRE_VOTE = "pre_vote"  # {@core}
     """A pre-vote request: would the recipient grant its vote? (§9.6 of the Raft dissertation.)"""
-    PRE_VOTE_RESP = "pre_vote_resp"
+    PRE_VOTE_RESP = "pre_vote_resp"  # {@core}
     """The response to a pre-vote request."""
-    STORAGE_APPEND = "storage_append"
+    STORAGE_APPEND = "storage_append"  # {@core}
     """A write for the append thread to make durable. Local only."""
-    STORAGE_APPEND_RESP = "storage_append_resp"
+    STORAGE_APPEND_RESP = "storage_append_resp"  # {@core}
     """The append thread's report that a write is durable. Local only."""
-    STORAGE_APPLY = "storage_apply"
+    STORAGE_APPLY = "storage_apply"  # {@core}
     """Committed entries for the apply thread. Local only."""
-    STORAGE_APPLY_RESP = "storage_apply_resp"
+    STORAGE_APPLY_RESP = "storage_apply_resp"  # {@core}
     """The apply thread's report that entries are applied. Local only."""
-    FORGET_LEADER = "forget_leader"
+    FORGET_LEADER = "forget_leader"  # {@core}
     """An instruction to a follower to forget its leader."""
 
 
-class ConfChangeKind(enum.StrEnum):
+class ConfChangeKind(enum.StrEnum):  # {@core raft::ConfChangeKind}
     """The operation that a membership change performs on one node."""
 
-    ADD_NODE = "add_node"
+    ADD_NODE = "add_node"  # {@core}
     """Addition of a voter, or promotion of a learner."""
-    REMOVE_NODE = "remove_node"
+    REMOVE_NODE = "remove_node"  # {@core}
     """Removal of a member."""
-    UPDATE_NODE = "update_node"
+    UPDATE_NODE = "update_node"  # {@core}
     """An update of application data about a member. The membership does not change."""
-    ADD_LEARNER_NODE = "add_learner_node"
+    ADD_LEARNER_NODE = "add_learner_node"  # {@core}
     """Addition of a learner, or demotion of a voter."""
 
 
-class ConfChangeTransition(enum.StrEnum):
+class ConfChangeTransition(enum.StrEnum):  # {@core raft::ConfChangeTransition}
     """The way in which a membership change uses joint consensus."""
 
-    AUTO = "auto"
+    AUTO = "auto"  # {@core}
     """Joint consensus only if there is more than one change. The joint configuration is left automatically."""
-    JOINT_IMPLICIT = "joint_implicit"
+    JOINT_IMPLICIT = "joint_implicit"  # {@core}
     """Joint consensus always. The joint configuration is left automatically."""
     JOINT_EXPLICIT = "joint_explicit"
     """Joint consensus always. The application leaves the joint configuration by proposing `ConfChange.leave_joint`."""

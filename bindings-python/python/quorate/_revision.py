@@ -54,32 +54,32 @@ class ResponseHeader:  # {@core revision::ResponseHeader}
 
 
 @dataclass(frozen=True, slots=True)
-class KeyValue:
+class KeyValue:  # {@core revision::KeyValue}
     """A key with its value and metadata at one revision."""
 
-    key: bytes
+    key: bytes  # {@core}
     """The key."""
-    create_revision: int
+    create_revision: int  # {@core}
     """The revision in which the key was last created. 0 in a delete event."""
-    mod_revision: int
+    mod_revision: int  # {@core}
     """The revision in which the key was last modified."""
-    version: int
+    version: int  # {@core}
     """The number of puts since the key was created. 0 in a delete event."""
-    value: bytes
+    value: bytes  # {@core}
     """The value."""
-    lease: int
+    lease: int  # {@core}
     """The ID of the lease attached to the key; 0 for none."""
 
 
 @dataclass(frozen=True, slots=True)
-class Event:
+class Event:  # {@core revision::Event}
     """A change to a key, as reported by a watch."""
 
     type: Literal["PUT", "DELETE"]
     """Whether the key was put or deleted. A key is also deleted when its lease expires or is revoked."""
-    kv: KeyValue
+    kv: KeyValue  # {@core}
     """The key-value pair after the change. For a deletion, only the key and `mod_revision` are set."""
-    prev_kv: KeyValue | None
+    prev_kv: KeyValue | None  # {@core}
     """The previous key-value pair, if it was requested and has not been compacted."""
 
 
@@ -87,90 +87,90 @@ class Event:
 
 
 @dataclass(frozen=True, slots=True)
-class RangeRequest:
+class RangeRequest:  # {@core revision::RangeRequest}
     """A request to read a key or a range of keys."""
 
-    key: Data
+    key: Data  # {@core}
     """The key, or the start of the range."""
-    range_end: Data = b""
+    range_end: Data = b""  # {@core}
     """The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on."""
-    limit: int = field(default=0, kw_only=True)
+    limit: int = field(default=0, kw_only=True)  # {@core}
     """The maximum number of keys to return. 0 or less for no limit."""
-    revision: int = field(default=0, kw_only=True)
+    revision: int = field(default=0, kw_only=True)  # {@core}
     """The revision to read at. 0 or less for the current revision."""
     sort_order: Literal["NONE", "ASCEND", "DESCEND"] = field(default="NONE", kw_only=True)
     """The order of the returned keys. ``"NONE"`` sorts ascending by `sort_target`."""
     sort_target: Literal["KEY", "VERSION", "CREATE", "MOD", "VALUE"] = field(default="KEY", kw_only=True)
     """The field to sort by. Ties are in key order."""
-    serializable: bool = field(default=False, kw_only=True)
+    serializable: bool = field(default=False, kw_only=True)  # {@core}
     """Whether any member may respond from its local state, which may be stale. A store ignores this field."""
-    keys_only: bool = field(default=False, kw_only=True)
+    keys_only: bool = field(default=False, kw_only=True)  # {@core}
     """Whether to omit the values."""
-    count_only: bool = field(default=False, kw_only=True)
+    count_only: bool = field(default=False, kw_only=True)  # {@core}
     """Whether to return only the number of keys."""
-    min_mod_revision: int = field(default=0, kw_only=True)
+    min_mod_revision: int = field(default=0, kw_only=True)  # {@core}
     """The lowest `mod_revision` to return. 0 for no bound."""
-    max_mod_revision: int = field(default=0, kw_only=True)
+    max_mod_revision: int = field(default=0, kw_only=True)  # {@core}
     """The highest `mod_revision` to return. 0 for no bound."""
-    min_create_revision: int = field(default=0, kw_only=True)
+    min_create_revision: int = field(default=0, kw_only=True)  # {@core}
     """The lowest `create_revision` to return. 0 for no bound."""
-    max_create_revision: int = field(default=0, kw_only=True)
+    max_create_revision: int = field(default=0, kw_only=True)  # {@core}
     """The highest `create_revision` to return. 0 for no bound."""
 
 
 @dataclass(frozen=True, slots=True)
-class PutRequest:
+class PutRequest:  # {@core revision::PutRequest}
     """A request to write a key."""
 
-    key: Data
+    key: Data  # {@core}
     """The key. It must not be empty."""
-    value: Data = b""
+    value: Data = b""  # {@core}
     """The new value."""
-    lease: int = field(default=0, kw_only=True)
+    lease: int = field(default=0, kw_only=True)  # {@core}
     """The ID of the lease to attach to the key; 0 for none."""
-    prev_kv: bool = field(default=False, kw_only=True)
+    prev_kv: bool = field(default=False, kw_only=True)  # {@core}
     """Whether to return the previous key-value pair."""
-    ignore_value: bool = field(default=False, kw_only=True)
+    ignore_value: bool = field(default=False, kw_only=True)  # {@core}
     """Whether to keep the key's current value."""
-    ignore_lease: bool = field(default=False, kw_only=True)
+    ignore_lease: bool = field(default=False, kw_only=True)  # {@core}
     """Whether to keep the key's current lease."""
 
 
 @dataclass(frozen=True, slots=True)
-class DeleteRangeRequest:
+class DeleteRangeRequest:  # {@core revision::DeleteRangeRequest}
     """A request to delete a key or a range of keys."""
 
-    key: Data
+    key: Data  # {@core}
     """The key, or the start of the range."""
-    range_end: Data = b""
+    range_end: Data = b""  # {@core}
     """The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on."""
-    prev_kv: bool = field(default=False, kw_only=True)
+    prev_kv: bool = field(default=False, kw_only=True)  # {@core}
     """Whether to return the deleted key-value pairs."""
 
 
 @dataclass(frozen=True, slots=True)
-class Compare:
+class Compare:  # {@core revision::Compare}
     """A comparison in a transaction. Only the operand that matches `target` is used."""
 
-    key: Data
+    key: Data  # {@core}
     """The key, or the start of the range."""
     target: Literal["VERSION", "CREATE", "MOD", "VALUE", "LEASE"] = "VERSION"
     """The field of the key to compare. For a missing key, a ``"VALUE"`` comparison fails and the other fields are 0."""
-    result: Literal["EQUAL", "GREATER", "LESS", "NOT_EQUAL"] = "EQUAL"
+    result: Literal["EQUAL", "GREATER", "LESS", "NOT_EQUAL"] = "EQUAL"  # {@core}
     """The comparison operator."""
-    version: int = field(default=0, kw_only=True)
+    version: int = field(default=0, kw_only=True)  # {@core}
     """The operand for comparing the key's version."""
-    create_revision: int = field(default=0, kw_only=True)
+    create_revision: int = field(default=0, kw_only=True)  # {@core}
     """The operand for comparing the key's create revision."""
-    mod_revision: int = field(default=0, kw_only=True)
+    mod_revision: int = field(default=0, kw_only=True)  # {@core}
     """The operand for comparing the key's mod revision."""
-    value: Data = field(default=b"", kw_only=True)
+    value: Data = field(default=b"", kw_only=True)  # {@core}
     """The operand for comparing the key's value."""
-    lease: int = field(default=0, kw_only=True)
+    lease: int = field(default=0, kw_only=True)  # {@core}
     """The operand for comparing the key's lease ID."""
-    range_end: Data = field(default=b"", kw_only=True)
-    """The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on. The comparison
-    must hold for every key in the range.
+    range_end: Data = field(default=b"", kw_only=True)  # {@core}
+    """The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on. The
+    comparison must hold for every key in the range.
     """
 
 
@@ -199,37 +199,37 @@ class SnowflakeConfig:  # {@core revision::client::SnowflakeConfig}
 
 
 @dataclass(frozen=True, slots=True)
-class TxnRequest:
+class TxnRequest:  # {@core revision::TxnRequest}
     """A transaction: atomically runs `success` if all comparisons hold, and `failure` otherwise."""
 
-    compare: Sequence[Compare]
+    compare: Sequence[Compare]  # {@core}
     """The comparisons that select the branch."""
-    success: Sequence[RequestOp]
+    success: Sequence[RequestOp]  # {@core}
     """The operations to run if all comparisons hold."""
-    failure: Sequence[RequestOp] = ()
+    failure: Sequence[RequestOp] = ()  # {@core}
     """The operations to run if any comparison fails."""
 
 
 @dataclass(frozen=True, slots=True)
-class CompactionRequest:
+class CompactionRequest:  # {@core revision::CompactionRequest}
     """A request to compact the history."""
 
-    revision: int
+    revision: int  # {@core}
     """The revision to compact to. Earlier revisions can no longer be read."""
-    physical: bool = field(default=False, kw_only=True)
+    physical: bool = field(default=False, kw_only=True)  # {@core}
     """Whether to respond only after the compacted data has been removed."""
 
 
 @dataclass(frozen=True, slots=True)
-class HashKvRequest:
+class HashKvRequest:  # {@core revision::HashKvRequest}
     """A request for the hash of the stored keys and their history."""
 
-    revision: int = 0
+    revision: int = 0  # {@core}
     """The last revision to include. 0 for the current revision."""
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseGrantRequest:
+class LeaseGrantRequest:  # {@core revision::LeaseGrantRequest}
     """A request to create a lease."""
 
     TTL: int
@@ -239,7 +239,7 @@ class LeaseGrantRequest:
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseRevokeRequest:
+class LeaseRevokeRequest:  # {@core revision::LeaseRevokeRequest}
     """A request to revoke a lease and delete its attached keys."""
 
     ID: int
@@ -247,7 +247,7 @@ class LeaseRevokeRequest:
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseKeepAliveRequest:
+class LeaseKeepAliveRequest:  # {@core revision::LeaseKeepAliveRequest}
     """A request to renew a lease."""
 
     ID: int
@@ -255,17 +255,17 @@ class LeaseKeepAliveRequest:
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseTimeToLiveRequest:
+class LeaseTimeToLiveRequest:  # {@core revision::LeaseTimeToLiveRequest}
     """A request for a lease's remaining TTL."""
 
     ID: int
     """The lease ID."""
-    keys: bool = False
+    keys: bool = False  # {@core}
     """Whether to return the attached keys."""
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseLeasesRequest:
+class LeaseLeasesRequest:  # {@core revision::LeaseLeasesRequest}
     """A request to list all leases."""
 
 
@@ -288,78 +288,78 @@ Request: TypeAlias = (
 
 
 @dataclass(frozen=True, slots=True)
-class RangeResponse:
+class RangeResponse:  # {@core revision::RangeResponse}
     """The response to a range request."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header. It has the store's current revision, not the requested one."""
-    kvs: Sequence[KeyValue]
+    kvs: Sequence[KeyValue]  # {@core}
     """The matching keys with their values."""
-    more: bool
+    more: bool  # {@core}
     """Whether the limit cut off further keys."""
-    count: int
+    count: int  # {@core}
     """The number of keys in the range, regardless of filters and limit."""
 
 
 @dataclass(frozen=True, slots=True)
-class PutResponse:
+class PutResponse:  # {@core revision::PutResponse}
     """The response to a put request."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the revision of the write."""
-    prev_kv: KeyValue | None
+    prev_kv: KeyValue | None  # {@core}
     """The previous key-value pair, if it was requested and the key existed."""
 
 
 @dataclass(frozen=True, slots=True)
-class DeleteRangeResponse:
+class DeleteRangeResponse:  # {@core revision::DeleteRangeResponse}
     """The response to a delete request."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the revision of the deletion, or the current revision if no key was deleted."""
-    deleted: int
+    deleted: int  # {@core}
     """The number of keys deleted."""
-    prev_kvs: Sequence[KeyValue]
+    prev_kvs: Sequence[KeyValue]  # {@core}
     """The deleted key-value pairs, if they were requested."""
 
 
 @dataclass(frozen=True, slots=True)
-class TxnResponse:
+class TxnResponse:  # {@core revision::TxnResponse}
     """The response to a transaction."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the revision after the transaction."""
-    succeeded: bool
+    succeeded: bool  # {@core}
     """Whether all comparisons held."""
-    responses: Sequence[ResponseOp]
+    responses: Sequence[ResponseOp]  # {@core}
     """The responses to the operations that ran, in order."""
 
 
 @dataclass(frozen=True, slots=True)
-class CompactionResponse:
+class CompactionResponse:  # {@core revision::CompactionResponse}
     """The response to a compaction request."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the current revision."""
 
 
 @dataclass(frozen=True, slots=True)
-class HashKvResponse:
+class HashKvResponse:  # {@core revision::HashKvResponse}
     """The response to a hash request. Consistent members with the same compacted revision return the same hash."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the current revision."""
-    hash: int
+    hash: int  # {@core}
     """CRC-32C over the bytes that etcd stores."""
-    compact_revision: int
+    compact_revision: int  # {@core}
     """The revision of the last compaction."""
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseGrantResponse:
+class LeaseGrantResponse:  # {@core revision::LeaseGrantResponse}
     """The response to a lease grant request."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the current revision."""
     ID: int
     """The lease ID."""
@@ -368,18 +368,18 @@ class LeaseGrantResponse:
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseRevokeResponse:
+class LeaseRevokeResponse:  # {@core revision::LeaseRevokeResponse}
     """The response to a lease revoke request."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the revision in which the lease's keys were deleted, or the current revision if it had none."""
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseKeepAliveResponse:
+class LeaseKeepAliveResponse:  # {@core revision::LeaseKeepAliveResponse}
     """The response to a lease keep-alive request."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the current revision."""
     ID: int
     """The lease ID."""
@@ -388,10 +388,10 @@ class LeaseKeepAliveResponse:
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseTimeToLiveResponse:
+class LeaseTimeToLiveResponse:  # {@core revision::LeaseTimeToLiveResponse}
     """The response to a lease time-to-live request."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the current revision."""
     ID: int
     """The lease ID."""
@@ -399,7 +399,7 @@ class LeaseTimeToLiveResponse:
     """The remaining TTL in seconds. -1 if the lease does not exist."""
     grantedTTL: int
     """The TTL in seconds that the lease was granted."""
-    keys: Sequence[bytes]
+    keys: Sequence[bytes]  # {@core}
     """The attached keys in sorted order, if they were requested."""
 
 
@@ -412,12 +412,12 @@ class LeaseStatus:
 
 
 @dataclass(frozen=True, slots=True)
-class LeaseLeasesResponse:
+class LeaseLeasesResponse:  # {@core revision::LeaseLeasesResponse}
     """The response to a request to list all leases."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header, with the current revision."""
-    leases: Sequence[LeaseStatus]
+    leases: Sequence[LeaseStatus]  # {@core}
     """The leases, sorted by ID."""
 
 
@@ -437,26 +437,26 @@ Response: TypeAlias = (
 
 
 @dataclass(frozen=True, slots=True)
-class WatchResponse:
+class WatchResponse:  # {@core revision::WatchResponse}
     """A message on a watch stream: events, a progress notification, or the creation or cancellation of a watch."""
 
-    header: ResponseHeader
+    header: ResponseHeader  # {@core}
     """The header. In a progress notification, which has no events, a nonzero revision means that all events up to it
     have been sent.
     """
-    watch_id: int
+    watch_id: int  # {@core}
     """The watch ID; -1 for all watches of the stream."""
-    created: bool
+    created: bool  # {@core}
     """Whether this is the response to a request to create the watch."""
-    canceled: bool
+    canceled: bool  # {@core}
     """Whether the watch was canceled. No more events follow for it."""
-    compact_revision: int
+    compact_revision: int  # {@core}
     """The compacted revision, if the watch was canceled because its next revision has been compacted; otherwise 0."""
-    cancel_reason: str
+    cancel_reason: str  # {@core}
     """The reason for the cancellation, as text."""
-    fragment: bool
+    fragment: bool  # {@core}
     """Whether this is a fragment whose events continue in the next response."""
-    events: Sequence[Event]
+    events: Sequence[Event]  # {@core}
     """The events, in order."""
 
 
@@ -574,16 +574,16 @@ class Released:  # {@core revision::client::Output::Released}
 
 
 @dataclass(frozen=True, slots=True)
-class LeaderKey:
+class LeaderKey:  # {@core revision::client::LeaderKey}
     """The key that identifies the leader of an election, as in etcd's election service."""
 
-    name: Data
+    name: Data  # {@core}
     """The name of the election."""
-    key: Data
+    key: Data  # {@core}
     """The key that represents the leader in the store."""
-    rev: int
+    rev: int  # {@core}
     """The key's create revision, which serves as the fencing token."""
-    lease: int
+    lease: int  # {@core}
     """The ID of the lease attached to the key."""
 
 
