@@ -403,8 +403,8 @@ impl World {
         self.engine.events
     }
 
-    /// Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`. `tests/corpus/raft/README.md` lists
-    /// all questions.
+    /// Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`. `docs/scripts.md` lists all
+    /// questions.
     ///
     /// # Errors
     /// [`Error::InvalidQuestion`] if the question is unknown or refers to something that does not exist.
