@@ -5,7 +5,8 @@
 
 /// Exports `HANDLE_free` and the other listed functions: `lifecycle!(quorate_sentinel: free, clone);`.
 ///
-/// `free` needs a [`Handle`](crate::handle::Handle), and the others a [`MachineHandle`](crate::machine::Driven) one.
+/// `free` needs a [`Handle`](crate::handle::Handle), and the others a
+/// [`MachineHandle`](crate::machine::MachineHandle).
 macro_rules! lifecycle {
     ($handle:ident: $($function:ident),+) => {
         $(const _: () = {

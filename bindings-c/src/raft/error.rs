@@ -44,10 +44,14 @@ pub(super) enum LastError {
 
 impl LastError {
     pub(super) fn status(&self) -> quorate_status {
-        quorate_status::of_code(match self {
+        quorate_status::of_code(self.code())
+    }
+
+    pub(super) fn code(&self) -> &'static str {
+        match self {
             Self::Raft(error) => error.code(),
             Self::Wire(error) => error.code(),
-        })
+        }
     }
 }
 

@@ -7,6 +7,7 @@ pub mod message;
 pub mod node;
 pub mod output;
 pub mod ready;
+mod shared;
 pub mod status;
 pub mod trace;
 mod views;

@@ -2,21 +2,22 @@
 
 use core::ffi::c_char;
 
-use quorate::raft::{self, ConfState};
+use quorate::raft;
 
 use super::config::{quorate_raft_config, quorate_raft_stored};
 use super::error::{LastError, quorate_raft_error};
 use super::message::*;
 use super::output::{Polled, quorate_raft_output};
-use super::status::{Asked, quorate_raft_status};
+use super::shared::{NodeViews, append_state, call, change_members, try_update, write_error_details, write_status};
+use super::status::quorate_raft_status;
 use super::views::{Room, Views};
 use super::wire::dialect_of;
 use crate::boundary;
-use crate::bytes::{Checked, checked, quorate_buffer, quorate_bytes, slice, text};
+use crate::bytes::{Checked, checked, quorate_buffer, quorate_bytes, slice};
 use crate::error::*;
-use crate::handle::{Handle, handle, put};
+use crate::handle::{Handle, put};
 use crate::lifecycle::lifecycle;
-use crate::text::write_error;
+use crate::machine::{Machine, MachineHandle, machine, make, query, update, write_answer, write_view};
 
 /// A member of a Raft group, which follows etcd-io/raft message for message.
 ///
@@ -56,17 +57,17 @@ use crate::text::write_error;
 /// Inputs are copied where they are kept. Any call that tells the node something may be refused with QUORATE_ERR_CORRUPT, once
 /// something came in that contradicts what is committed; other reasons are said with each. A refused input changes nothing.
 /// What a function hands out is valid until the same function is called again on that node, or until it is freed.
-pub struct quorate_raft_node {
-    inner: raft::Node,
+pub struct quorate_raft_node(Machine<raft::Node, NodeViews<OutputViews>>);
+machine!(quorate_raft_node(raft::Node, NodeViews<OutputViews>), b"Qrnode\x00\x01");
+lifecycle!(quorate_raft_node: free, clone, state_hash, error_code, error);
+
+/// The storage behind the views of the last output, and of the entries that were last read.
+#[derive(Default)]
+pub(crate) struct OutputViews {
     polled: Polled,
-    members: ConfState,
-    asked: Asked,
     entries: Vec<raft::Entry>,
     entry_views: Views,
-    last_error: Option<LastError>,
 }
-handle!(quorate_raft_node, b"Qrnode\x00\x01");
-lifecycle!(quorate_raft_node: free);
 
 /// What became of a proposal.
 #[derive(Clone, Copy)]
@@ -91,59 +92,6 @@ pub struct quorate_raft_commit_group {
     pub group: u64,
 }
 
-impl quorate_raft_node {
-    fn of(inner: raft::Node) -> Self {
-        Self {
-            inner,
-            polled: Polled::default(),
-            members: ConfState::default(),
-            asked: Asked::default(),
-            entries: Vec::new(),
-            entry_views: Views::default(),
-            last_error: None,
-        }
-    }
-
-    /// Keeps an error, and gives its status.
-    fn refused(&mut self, error: impl Into<LastError>) -> quorate_status {
-        self.last_error.insert(error.into()).status()
-    }
-
-    /// # Safety
-    /// `members` is NULL or writable.
-    unsafe fn applied(
-        &mut self,
-        change: &raft::ConfChangeV2,
-        members: *mut quorate_raft_conf_state,
-    ) -> Result<quorate_status, quorate_status> {
-        match self.inner.apply_conf_change(change) {
-            Ok(state) => self.members = state,
-            Err(error) => return Err(self.refused(error)),
-        }
-        if !members.is_null() {
-            // SAFETY: the caller's contract.
-            unsafe { put(members, quorate_raft_conf_state::of(&self.members)) }?;
-        }
-        Ok(QUORATE_OK)
-    }
-}
-
-/// Tells the node something.
-///
-/// # Safety
-/// As [`Handle::get_mut`].
-unsafe fn try_update(
-    node: *mut quorate_raft_node,
-    input: impl FnOnce(&mut raft::Node) -> Result<(), raft::Error>,
-) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
-    let node = unsafe { quorate_raft_node::get_mut(node) }?;
-    match input(&mut node.inner) {
-        Ok(()) => Ok(QUORATE_OK),
-        Err(error) => Err(node.refused(error)),
-    }
-}
-
 /// Proposes something, and says what became of it.
 ///
 /// # Safety
@@ -154,19 +102,17 @@ unsafe fn propose(
     input: impl FnOnce(&mut raft::Node) -> Result<raft::Proposed, raft::Error>,
 ) -> Result<quorate_status, quorate_status> {
     // SAFETY: the caller's contract.
-    let node = unsafe { quorate_raft_node::get_mut(node) }?;
-    let became = match input(&mut node.inner) {
-        Ok(raft::Proposed::At(id)) => quorate_raft_proposed {
+    let became = match unsafe { call(node, input) }? {
+        raft::Proposed::At(id) => quorate_raft_proposed {
             index: id.index,
             term: id.term,
             forwarded_to: QUORATE_RAFT_NONE,
         },
-        Ok(raft::Proposed::Forwarded(lead)) => quorate_raft_proposed {
+        raft::Proposed::Forwarded(lead) => quorate_raft_proposed {
             index: 0,
             term: 0,
             forwarded_to: lead,
         },
-        Err(error) => return Err(node.refused(error)),
     };
     if !proposed.is_null() {
         // SAFETY: the caller's contract.
@@ -191,7 +137,12 @@ pub unsafe extern "C" fn quorate_raft_node_new(
     cap: usize,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { create(config, stored, node, error, cap, raft::Node::new) })
+    boundary::status(|| unsafe {
+        make(node, (error, cap), || {
+            let (config, stored) = (required(config)?.to_core()?, required(stored)?.to_core()?);
+            Ok(raft::Node::new(config, stored))
+        })
+    })
 }
 
 /// As quorate_raft_node_new, for a group with an id from 1 to 9,000,000. Give it to every member at every start.
@@ -206,42 +157,12 @@ pub unsafe extern "C" fn quorate_raft_node_with_group_id(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    boundary::status(|| {
-        let new = |config, stored| raft::Node::with_group_id(config, stored, group_id);
-        // SAFETY: the caller's contract, as the header says it.
-        unsafe { create(config, stored, node, error, cap, new) }
-    })
-}
-
-/// # Safety
-/// As [`quorate_raft_node_new`].
-unsafe fn create(
-    config: *const quorate_raft_config,
-    stored: *const quorate_raft_stored,
-    node: *mut *mut quorate_raft_node,
-    error: *mut c_char,
-    cap: usize,
-    new: impl FnOnce(raft::Config, raft::Stored) -> Result<raft::Node, raft::Error>,
-) -> Result<quorate_status, quorate_status> {
-    if node.is_null() {
-        return Err(QUORATE_ERR_NULL);
-    }
-    // SAFETY: the caller's contract, for both.
-    let (config, stored) = unsafe { (required(config)?.to_core()?, required(stored)?.to_core()?) };
-    // SAFETY: the caller's contract.
-    let inner = new(config, stored).map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
-    // SAFETY: the caller's contract.
-    unsafe { put(node, quorate_raft_node::of(inner).open()) }?;
-    Ok(QUORATE_OK)
-}
-
-/// A node in the same state, which goes its own way from here. Free it with quorate_raft_node_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_node_clone(node: *const quorate_raft_node) -> *mut quorate_raft_node {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| match unsafe { quorate_raft_node::get(node) } {
-        Ok(node) => quorate_raft_node::of(node.inner.clone()).open(),
-        Err(_) => core::ptr::null_mut(),
+    boundary::status(|| unsafe {
+        make(node, (error, cap), || {
+            let (config, stored) = (required(config)?.to_core()?, required(stored)?.to_core()?);
+            Ok(raft::Node::with_group_id(config, stored, group_id))
+        })
     })
 }
 
@@ -253,12 +174,8 @@ pub unsafe extern "C" fn quorate_raft_node_state(
     node: *const quorate_raft_node,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
-        let (node, buffer) = unsafe { (quorate_raft_node::get(node)?, quorate_buffer::get_mut(buffer)?) };
-        buffer.bytes.extend_from_slice(&node.inner.state());
-        Ok(QUORATE_OK)
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { append_state(node, buffer, raft::Node::state) })
 }
 
 /// Makes a node that goes on where the one that quorate_raft_node_state was asked of was. Free it with
@@ -274,18 +191,8 @@ pub unsafe extern "C" fn quorate_raft_node_from_state(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    boundary::status(|| {
-        if node.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        // SAFETY: the caller's contract, as the header says it.
-        let inner = raft::Node::from_state(unsafe { slice(data, len) }?)
-            // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
-        // SAFETY: the caller's contract.
-        unsafe { put(node, quorate_raft_node::of(inner).open()) }?;
-        Ok(QUORATE_OK)
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { make(node, (error, cap), || Ok(raft::Node::from_state(slice(data, len)?))) })
 }
 
 // ---- outputs
@@ -298,7 +205,7 @@ pub unsafe extern "C" fn quorate_raft_node_poll(
     output: *mut quorate_raft_output,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { poll(node, output, raft::Node::poll) })
+    boundary::status(|| unsafe { write_view(node, output, |node, views| Some(views.own.polled.keep(node.poll()?))) })
 }
 
 /// As quorate_raft_node_poll, for applications that want to know the contexts of the entries that they apply:
@@ -309,27 +216,11 @@ pub unsafe extern "C" fn quorate_raft_node_poll_with_contexts(
     output: *mut quorate_raft_output,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { poll(node, output, raft::Node::poll_with_contexts) })
-}
-
-/// # Safety
-/// As [`Handle::get_mut`]; `output` is NULL or writable.
-unsafe fn poll(
-    node: *mut quorate_raft_node,
-    output: *mut quorate_raft_output,
-    next: fn(&mut raft::Node) -> Option<raft::Output>,
-) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
-    let node = unsafe { quorate_raft_node::get_mut(node) }?;
-    if output.is_null() {
-        return Err(QUORATE_ERR_NULL);
-    }
-    let Some(next) = next(&mut node.inner) else {
-        return Ok(QUORATE_NOTHING);
-    };
-    // SAFETY: the caller's contract.
-    unsafe { put(output, node.polled.keep(next)) }?;
-    Ok(QUORATE_OK)
+    boundary::status(|| unsafe {
+        write_view(node, output, |node, views| {
+            Some(views.own.polled.keep(node.poll_with_contexts()?))
+        })
+    })
 }
 
 // ---- inputs
@@ -391,17 +282,14 @@ pub unsafe extern "C" fn quorate_raft_node_step_bytes(
     len: usize,
     dialect: u32,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let owner = unsafe { quorate_raft_node::get_mut(node) }?;
-        let dialect = dialect_of(dialect)?;
-        // SAFETY: the caller's contract.
-        let message = match raft::wire::decode_message(unsafe { slice(data, len) }?, dialect) {
-            Ok(message) => message,
-            Err(error) => return Err(owner.refused(error)),
-        };
-        // SAFETY: the caller's contract.
-        unsafe { try_update(node, |node| node.step(message)) }
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        quorate_raft_node::check(node)?;
+        let (dialect, data) = (dialect_of(dialect)?, slice(data, len)?);
+        try_update(node, |node| {
+            let message = raft::wire::decode_message(data, dialect)?;
+            node.step(message).map_err(LastError::from)
+        })
     })
 }
 
@@ -505,11 +393,10 @@ pub unsafe extern "C" fn quorate_raft_node_apply_conf_change(
     change: *const quorate_raft_conf_change,
     members: *mut quorate_raft_conf_state,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let change = unsafe { required(change)?.to_core() }?;
-        // SAFETY: the caller's contract.
-        unsafe { quorate_raft_node::get_mut(node)?.applied(&change, members) }
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        let change = required(change)?.to_core()?;
+        change_members(node, members, |node| node.apply_conf_change(&change))
     })
 }
 
@@ -521,15 +408,13 @@ pub unsafe extern "C" fn quorate_raft_node_apply_entry(
     entry: *const quorate_raft_entry,
     members: *mut quorate_raft_conf_state,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_node::get_mut(node) }?;
-        // SAFETY: the caller's contract.
-        match unsafe { required(entry)?.to_core() }?.conf_change() {
-            // SAFETY: the caller's contract.
-            Ok(Some(change)) => unsafe { node.applied(&change, members) },
-            Ok(None) => Ok(QUORATE_NOTHING),
-            Err(error) => Err(node.refused(error)),
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        quorate_raft_node::check(node)?;
+        let entry = required(entry)?.to_core()?;
+        match call(node, |_| entry.conf_change())? {
+            Some(change) => change_members(node, members, |node| node.apply_conf_change(&change)),
+            None => Ok(QUORATE_NOTHING),
         }
     })
 }
@@ -658,7 +543,7 @@ pub unsafe extern "C" fn quorate_raft_node_assign_commit_groups(
         let node = unsafe { quorate_raft_node::get_mut(node) }?;
         // SAFETY: the caller's contract.
         let groups = unsafe { each(groups, count, |member| Ok((member.id, member.group))) }?;
-        node.inner.assign_commit_groups(&groups);
+        node.machine_mut().inner.assign_commit_groups(&groups);
         Ok(QUORATE_OK)
     })
 }
@@ -670,13 +555,8 @@ pub unsafe extern "C" fn quorate_raft_node_set_election_timeout(
     node: *mut quorate_raft_node,
     ticks: u64,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        unsafe { quorate_raft_node::get_mut(node) }?
-            .inner
-            .set_election_timeout(ticks);
-        Ok(QUORATE_OK)
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { update(node, |node| node.set_election_timeout(ticks)) })
 }
 
 // ---- questions
@@ -685,14 +565,14 @@ pub unsafe extern "C" fn quorate_raft_node_set_election_timeout(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_id(node: *const quorate_raft_node) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_node::get(node) }.map_or(0, |node| node.inner.id()))
+    boundary::guard(|| unsafe { query(node, raft::Node::id) })
 }
 
 /// The latest term that the node has seen. 0 on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_term(node: *const quorate_raft_node) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_node::get(node) }.map_or(0, |node| node.inner.term()))
+    boundary::guard(|| unsafe { query(node, raft::Node::term) })
 }
 
 /// What the node knows and believes.
@@ -701,16 +581,8 @@ pub unsafe extern "C" fn quorate_raft_node_status(
     node: *mut quorate_raft_node,
     status: *mut quorate_raft_status,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_node::get_mut(node) }?;
-        if status.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        // SAFETY: the caller's contract.
-        unsafe { put(status, node.asked.keep(&node.inner.status())) }?;
-        Ok(QUORATE_OK)
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { write_status(node, status, raft::Node::status) })
 }
 
 /// The entries from `low` to before `high`, as far as the window has them.
@@ -721,20 +593,17 @@ pub unsafe extern "C" fn quorate_raft_node_entries(
     high: u64,
     entries: *mut quorate_raft_entries,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_node::get_mut(node) }?;
-        if entries.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        node.entries = node.inner.entries(low, high);
-        node.entry_views.start(Room {
-            entries: node.entries.len(),
-            ..Room::default()
-        });
-        // SAFETY: the caller's contract.
-        unsafe { put(entries, node.entry_views.entries(&node.entries)) }?;
-        Ok(QUORATE_OK)
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        write_view(node, entries, |node, views| {
+            let views = &mut views.own;
+            views.entries = node.entries(low, high);
+            views.entry_views.start(Room {
+                entries: views.entries.len(),
+                ..Room::default()
+            });
+            Some(views.entry_views.entries(&views.entries))
+        })
     })
 }
 
@@ -745,40 +614,11 @@ pub unsafe extern "C" fn quorate_raft_node_term_at(
     index: u64,
     term: *mut u64,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_node::get(node) }?;
-        if term.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        let Some(known) = node.inner.term_at(index) else {
-            return Ok(QUORATE_NOTHING);
-        };
-        // SAFETY: the caller's contract.
-        unsafe { put(term, known) }?;
-        Ok(QUORATE_OK)
-    })
-}
-
-/// A hash of everything that the node knows, the same on every platform and in every language: the last eight bytes of its state,
-/// the least first. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_node_state_hash(node: *const quorate_raft_node) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_node::get(node) }.map_or(0, |node| node.inner.state_hash()))
+    boundary::status(|| unsafe { write_answer(node, term, |node| node.term_at(index)) })
 }
 
 // ---- errors
-
-/// The status of the call that was refused last, by a rule of Raft or of the wire; QUORATE_OK if none was.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_node_error_code(node: *const quorate_raft_node) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_node::get(node) }?;
-        Ok(node.last_error.as_ref().map_or(QUORATE_OK, LastError::status))
-    })
-}
 
 /// What the same error says beside its status and text.
 #[unsafe(no_mangle)]
@@ -786,30 +626,6 @@ pub unsafe extern "C" fn quorate_raft_node_error_details(
     node: *const quorate_raft_node,
     error: *mut quorate_raft_error,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_node::get(node) }?;
-        // SAFETY: the caller's contract.
-        unsafe { put(error, quorate_raft_error::of(node.last_error.as_ref())) }?;
-        Ok(QUORATE_OK)
-    })
-}
-
-/// Writes the same error in words, such as "ticket 7 is not open": at most `cap` bytes, ended by NUL. Returns the length of the
-/// whole text without the NUL, as snprintf does. 0, and nothing written, when there was none, or on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_node_error(
-    node: *const quorate_raft_node,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_node::get(node) };
-        match node.ok().and_then(|node| node.last_error.as_ref()) {
-            // SAFETY: the caller's contract.
-            Some(error) => unsafe { text(error, buf, cap) },
-            None => 0,
-        }
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { write_error_details(node, error) })
 }

@@ -2,21 +2,22 @@
 
 use core::ffi::c_char;
 
-use quorate::raft::{self, ConfState, ReadyNode};
+use quorate::raft::{self, ReadyNode};
 
 use super::config::{quorate_raft_config, quorate_raft_stored};
-use super::error::{LastError, quorate_raft_error};
+use super::error::quorate_raft_error;
 use super::message::*;
 use super::output::{quorate_raft_read_state, quorate_raft_role};
-use super::status::{Asked, quorate_raft_status};
+use super::shared::{NodeViews, append_state, change_members, try_update, write_error_details, write_status};
+use super::status::quorate_raft_status;
 use super::trace::{Text, quorate_raft_trace, quorate_raft_traces};
 use super::views::{Room, Views};
 use crate::boundary;
-use crate::bytes::{quorate_buffer, quorate_bytes, slice, text};
+use crate::bytes::{quorate_buffer, quorate_bytes, slice};
 use crate::error::*;
-use crate::handle::{Handle, handle, put};
+use crate::handle::Handle;
 use crate::lifecycle::lifecycle;
-use crate::text::write_error;
+use crate::machine::{Machine, machine, make, query, update, write_view};
 
 /// A node that is driven as etcd's RawNode is: take a quorate_raft_ready, do what it says, advance. quorate_raft_node is the safer
 /// way: it holds back by itself what must not leave before a write is durable.
@@ -32,21 +33,24 @@ use crate::text::write_error;
 ///
 /// Inputs are copied, errors are kept, and views are valid as with quorate_raft_node; and any call that tells the node something
 /// may be refused with QUORATE_ERR_CORRUPT.
-pub struct quorate_raft_ready_node {
-    inner: ReadyNode,
+pub struct quorate_raft_ready_node(Machine<ReadyNode, NodeViews<ReadyViews>>);
+machine!(
+    quorate_raft_ready_node(ReadyNode, NodeViews<ReadyViews>),
+    b"Qrready\x01"
+);
+lifecycle!(quorate_raft_ready_node: free, clone, state_hash, error);
+
+/// The storage behind the views of the last batch, and of the last traces.
+#[derive(Default)]
+pub(crate) struct ReadyViews {
     ready: Option<raft::Ready>,
     views: Views,
     committed: Views,
     soft_states: Vec<quorate_raft_soft_state>,
     read_states: Vec<quorate_raft_read_state>,
-    members: ConfState,
-    asked: Asked,
     texts: Vec<Text>,
     traces: Vec<quorate_raft_trace>,
-    last_error: Option<LastError>,
 }
-handle!(quorate_raft_ready_node, b"Qrready\x01");
-lifecycle!(quorate_raft_ready_node: free);
 
 /// What a node is, and who leads.
 #[derive(Clone, Copy)]
@@ -83,23 +87,7 @@ pub struct quorate_raft_ready {
     pub must_sync: bool,
 }
 
-impl quorate_raft_ready_node {
-    fn of(inner: ReadyNode) -> Self {
-        Self {
-            inner,
-            ready: None,
-            views: Views::default(),
-            committed: Views::default(),
-            soft_states: Vec::new(),
-            read_states: Vec::new(),
-            members: ConfState::default(),
-            asked: Asked::default(),
-            texts: Vec::new(),
-            traces: Vec::new(),
-            last_error: None,
-        }
-    }
-
+impl ReadyViews {
     fn keep(&mut self, ready: raft::Ready) -> quorate_raft_ready {
         let ready = self.ready.insert(ready);
         let mut room = Room::default().for_messages(&ready.messages);
@@ -136,22 +124,6 @@ impl quorate_raft_ready_node {
     }
 }
 
-/// Tells the node something.
-///
-/// # Safety
-/// As [`Handle::get_mut`].
-unsafe fn try_update(
-    node: *mut quorate_raft_ready_node,
-    input: impl FnOnce(&mut ReadyNode) -> Result<(), raft::Error>,
-) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
-    let node = unsafe { quorate_raft_ready_node::get_mut(node) }?;
-    match input(&mut node.inner) {
-        Ok(()) => Ok(QUORATE_OK),
-        Err(error) => Err(node.last_error.insert(error.into()).status()),
-    }
-}
-
 /// Makes a node, as quorate_raft_node_new does. With `async_storage` its writes and applications are messages to
 /// QUORATE_RAFT_APPEND_THREAD and QUORATE_RAFT_APPLY_THREAD, whose `responses` are stepped or sent once they are done; without it
 /// they are done when quorate_raft_ready_node_advance is called. Free it with quorate_raft_ready_node_free.
@@ -164,30 +136,12 @@ pub unsafe extern "C" fn quorate_raft_ready_node_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    boundary::status(|| {
-        if node.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        // SAFETY: the caller's contract, as the header says it, for both.
-        let (config, stored) = unsafe { (required(config)?.to_core()?, required(stored)?.to_core()?) };
-        let inner = ReadyNode::new(config, stored, async_storage)
-            // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
-        // SAFETY: the caller's contract.
-        unsafe { put(node, quorate_raft_ready_node::of(inner).open()) }?;
-        Ok(QUORATE_OK)
-    })
-}
-
-/// A node in the same state, which goes its own way from here. Free it with quorate_raft_ready_node_free. NULL on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_ready_node_clone(
-    node: *const quorate_raft_ready_node,
-) -> *mut quorate_raft_ready_node {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| match unsafe { quorate_raft_ready_node::get(node) } {
-        Ok(node) => quorate_raft_ready_node::of(node.inner.clone()).open(),
-        Err(_) => core::ptr::null_mut(),
+    boundary::status(|| unsafe {
+        make(node, (error, cap), || {
+            let (config, stored) = (required(config)?.to_core()?, required(stored)?.to_core()?);
+            Ok(ReadyNode::new(config, stored, async_storage))
+        })
     })
 }
 
@@ -199,12 +153,8 @@ pub unsafe extern "C" fn quorate_raft_ready_node_state(
     node: *const quorate_raft_ready_node,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
-        let (node, buffer) = unsafe { (quorate_raft_ready_node::get(node)?, quorate_buffer::get_mut(buffer)?) };
-        buffer.bytes.extend_from_slice(&node.inner.state());
-        Ok(QUORATE_OK)
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { append_state(node, buffer, ReadyNode::state) })
 }
 
 /// Makes a node that goes on where the one that quorate_raft_ready_node_state was asked of was. Free it with
@@ -220,32 +170,15 @@ pub unsafe extern "C" fn quorate_raft_ready_node_from_state(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    boundary::status(|| {
-        if node.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        // SAFETY: the caller's contract, as the header says it.
-        let inner = ReadyNode::from_state(unsafe { slice(data, len) }?)
-            // SAFETY: the caller's contract.
-            .map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
-        // SAFETY: the caller's contract.
-        unsafe { put(node, quorate_raft_ready_node::of(inner).open()) }?;
-        Ok(QUORATE_OK)
-    })
-}
-
-/// A hash of everything that the node knows, the same on every platform and in every language. 0 on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_ready_node_state_hash(node: *const quorate_raft_ready_node) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_ready_node::get(node) }.map_or(0, |node| node.inner.state_hash()))
+    boundary::status(|| unsafe { make(node, (error, cap), || Ok(ReadyNode::from_state(slice(data, len)?))) })
 }
 
 /// Whether quorate_raft_ready_node_ready would have anything in it. False on misuse.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_has_ready(node: *const quorate_raft_ready_node) -> bool {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::guard(|| unsafe { quorate_raft_ready_node::get(node) }.is_ok_and(|node| node.inner.has_ready()))
+    boundary::guard(|| unsafe { query(node, ReadyNode::has_ready) })
 }
 
 /// Takes out all there is to do. QUORATE_NOTHING, and `ready` is left alone, when there is nothing.
@@ -255,7 +188,11 @@ pub unsafe extern "C" fn quorate_raft_ready_node_ready(
     ready: *mut quorate_raft_ready,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { take(node, ready, ReadyNode::ready) })
+    boundary::status(|| unsafe {
+        write_view(node, ready, |node, views| {
+            node.has_ready().then(|| views.own.keep(node.ready()))
+        })
+    })
 }
 
 /// As quorate_raft_ready_node_ready, for applications that want to know the contexts of the entries that they apply: see
@@ -266,28 +203,11 @@ pub unsafe extern "C" fn quorate_raft_ready_node_ready_with_contexts(
     ready: *mut quorate_raft_ready,
 ) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { take(node, ready, ReadyNode::ready_with_contexts) })
-}
-
-/// # Safety
-/// As [`Handle::get_mut`]; `ready` is NULL or writable.
-unsafe fn take(
-    node: *mut quorate_raft_ready_node,
-    ready: *mut quorate_raft_ready,
-    taken: fn(&mut ReadyNode) -> raft::Ready,
-) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
-    let node = unsafe { quorate_raft_ready_node::get_mut(node) }?;
-    if ready.is_null() {
-        return Err(QUORATE_ERR_NULL);
-    }
-    if !node.inner.has_ready() {
-        return Ok(QUORATE_NOTHING);
-    }
-    let taken = taken(&mut node.inner);
-    // SAFETY: the caller's contract.
-    unsafe { put(ready, node.keep(taken)) }?;
-    Ok(QUORATE_OK)
+    boundary::status(|| unsafe {
+        write_view(node, ready, |node, views| {
+            node.has_ready().then(|| views.own.keep(node.ready_with_contexts()))
+        })
+    })
 }
 
 /// The last ready is done with: written, sent and applied. Not for asynchronous storage.
@@ -377,20 +297,11 @@ pub unsafe extern "C" fn quorate_raft_ready_node_apply_conf_change(
     change: *const quorate_raft_conf_change,
     members: *mut quorate_raft_conf_state,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_ready_node::get_mut(node) }?;
-        // SAFETY: the caller's contract.
-        let change = unsafe { required(change)?.to_core() }?;
-        match node.inner.apply_conf_change(&change) {
-            Ok(state) => node.members = state,
-            Err(error) => return Err(node.last_error.insert(error.into()).status()),
-        }
-        if !members.is_null() {
-            // SAFETY: the caller's contract.
-            unsafe { put(members, quorate_raft_conf_state::of(&node.members)) }?;
-        }
-        Ok(QUORATE_OK)
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        quorate_raft_ready_node::check(node)?;
+        let change = required(change)?.to_core()?;
+        change_members(node, members, |node| node.apply_conf_change(&change))
     })
 }
 
@@ -477,13 +388,8 @@ pub unsafe extern "C" fn quorate_raft_ready_node_set_election_timeout(
     node: *mut quorate_raft_ready_node,
     ticks: u64,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        unsafe { quorate_raft_ready_node::get_mut(node) }?
-            .inner
-            .set_election_timeout(ticks);
-        Ok(QUORATE_OK)
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { update(node, |node| node.set_election_timeout(ticks)) })
 }
 
 /// What the node knows and believes.
@@ -492,16 +398,8 @@ pub unsafe extern "C" fn quorate_raft_ready_node_status(
     node: *mut quorate_raft_ready_node,
     status: *mut quorate_raft_status,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_ready_node::get_mut(node) }?;
-        if status.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        // SAFETY: the caller's contract.
-        unsafe { put(status, node.asked.keep(&node.inner.status())) }?;
-        Ok(QUORATE_OK)
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { write_status(node, status, ReadyNode::status) })
 }
 
 /// The traces since the last call, if `trace` of quorate_raft_config is on. They are valid until the next call, or until the node
@@ -511,21 +409,17 @@ pub unsafe extern "C" fn quorate_raft_ready_node_traces(
     node: *mut quorate_raft_ready_node,
     traces: *mut quorate_raft_traces,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_ready_node::get_mut(node) }?;
-        if traces.is_null() {
-            return Err(QUORATE_ERR_NULL);
-        }
-        node.texts = node.inner.traces().iter().map(Text::of).collect();
-        node.traces = node.texts.iter().map(Text::view).collect();
-        let all = quorate_raft_traces {
-            data: node.traces.as_ptr(),
-            len: node.traces.len(),
-        };
-        // SAFETY: the caller's contract.
-        unsafe { put(traces, all) }?;
-        Ok(QUORATE_OK)
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe {
+        write_view(node, traces, |node, views| {
+            let views = &mut views.own;
+            views.texts = node.traces().iter().map(Text::of).collect();
+            views.traces = views.texts.iter().map(Text::view).collect();
+            Some(quorate_raft_traces {
+                data: views.traces.as_ptr(),
+                len: views.traces.len(),
+            })
+        })
     })
 }
 
@@ -535,30 +429,6 @@ pub unsafe extern "C" fn quorate_raft_ready_node_error_details(
     node: *const quorate_raft_ready_node,
     error: *mut quorate_raft_error,
 ) -> quorate_status {
-    boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_ready_node::get(node) }?;
-        // SAFETY: the caller's contract.
-        unsafe { put(error, quorate_raft_error::of(node.last_error.as_ref())) }?;
-        Ok(QUORATE_OK)
-    })
-}
-
-/// Writes the latest error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as
-/// snprintf does. 0, and nothing written, when there was none, or on misuse.
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_raft_ready_node_error(
-    node: *const quorate_raft_ready_node,
-    buf: *mut c_char,
-    cap: usize,
-) -> usize {
-    boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let node = unsafe { quorate_raft_ready_node::get(node) };
-        match node.ok().and_then(|node| node.last_error.as_ref()) {
-            // SAFETY: the caller's contract.
-            Some(error) => unsafe { text(error, buf, cap) },
-            None => 0,
-        }
-    })
+    // SAFETY: the caller's contract, as the header says it.
+    boundary::status(|| unsafe { write_error_details(node, error) })
 }
