@@ -1,4 +1,4 @@
-//! What a node is made with.
+//! Settings and stored state of a Raft node.
 
 use quorate::raft;
 
@@ -8,86 +8,61 @@ use crate::bytes::slice;
 use crate::error::*;
 use crate::handle::put;
 
-/// How a leader confirms a read.
+/// {@core raft::ReadOnly}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_raft_read_only {
-    /// By asking a quorum whether the leader still leads.
     QUORATE_RAFT_READ_SAFE = 0,
-    /// By the leader's lease; needs check_quorum. All members must use it, and tick on time at nearly the same rate.
     QUORATE_RAFT_READ_LEASE_BASED = 1,
 }
 
 use quorate_raft_read_only::*;
 
-/// Settings of a node, to be filled by quorate_raft_config_init before single ones are changed. Flags are 0 for no and anything
-/// else for yes.
+/// {@members raft::Config} The settings of a Raft node. Fill them with quorate_raft_config_init, then change individual
+/// fields. A `uint8_t` flag is off if it is 0, and on otherwise.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_config {
-    /// What the node is called: from 1 to 2^64 - 3.
     pub id: u64,
-    /// Where its randomness comes from. Nodes of one group should differ.
     pub seed: u64,
-    /// Ticks without word from a leader after which a follower stands for election: a number drawn from here to twice as many,
-    /// less one. Default 10; more than heartbeat_tick.
     pub election_tick: u64,
-    /// Ticks between heartbeats. Default 1.
     pub heartbeat_tick: u64,
-    /// The most bytes of entries in one message; at least one entry is sent. 0 sends one entry a message. Default 1 MiB.
     pub max_size_per_msg: u64,
-    /// The most messages to a member that are not acknowledged. Default 256; at least 1.
     pub max_inflight_msgs: u64,
-    /// The most bytes of entries to a member that are not acknowledged; 0 for no bound, else at least max_size_per_msg.
-    /// Default 0.
     pub max_inflight_bytes: u64,
-    /// The most bytes of commands that a leader takes before they are committed; 0 for no bound. Default 0.
     pub max_uncommitted_size: u64,
-    /// The most bytes of entries that are handed out to be applied and are not yet; 0 for max_size_per_msg. Default 0.
     pub max_committed_size: u64,
-    /// How much the node should rather lead than others: a voter refuses a candidate of lower priority, unless its log is
-    /// longer. Of raft-rs. Default 0.
     pub priority: i64,
-    /// How a leader confirms reads: a quorate_raft_read_only. Default QUORATE_RAFT_READ_SAFE.
+    /// {@core} The value is a quorate_raft_read_only.
     pub read_only: u32,
-    /// Ask before standing for election, so that a node which was cut off does not disturb. Default no.
     pub pre_vote: u8,
-    /// Step down when a quorum was not heard of for an election timeout, and ignore candidates while a leader is heard of.
-    /// Default no.
     pub check_quorum: u8,
-    /// Refuse proposals on followers instead of forwarding them. Default no.
     pub disable_proposal_forwarding: u8,
-    /// Let changes of membership through unchecked: something above makes sure of them. Default no.
     pub disable_conf_change_validation: u8,
-    /// A leader that is removed or becomes a learner follows at once. Default no: it leads until another is elected.
     pub step_down_on_removal: u8,
-    /// Let what is appended in one go leave in one message for each member, when outputs are polled. Default yes; if no, messages
-    /// are those of etcd one by one.
     pub coalesce_appends: u8,
-    /// Let votes carry how far the log is committed, so that a new leader knows sooner. Of raft-rs. Default no.
     pub commit_by_vote: u8,
-    /// Commit only what voters of two groups have. Of raft-rs. Default no.
     pub group_commit: u8,
-    /// Put out traces. Default no.
     pub trace: u8,
 }
 
-/// What a node finds when it starts: fill it with quorate_raft_stored_group for each first member of a new group, with
-/// quorate_raft_stored_snapshot for what begins with a snapshot, or field by field with what was persisted. One that is all zero
-/// is for a member that is added to a group later: it waits for a snapshot that names it.
+/// {@members raft::Stored} The persistent state that a Raft node starts from.
+///
+/// - For the initial members of a new group, fill it with quorate_raft_stored_group.
+/// - To start from a snapshot alone, fill it with quorate_raft_stored_snapshot.
+/// - For a member that restarts, set each field from the persisted data.
+/// - For a member that is added later, set it to all zeros. The node then waits for a snapshot that lists it as a
+///   member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_stored {
-    /// The last hard state that was made durable. Its commit index may be below the snapshot, if a crash came between the two
-    /// writes; beyond the last entry it is refused, for then entries were lost that this node said it has.
+    /// The last persisted hard state. Its commit index may lag, even behind the snapshot after a crash between the two
+    /// writes. A commit index beyond the last entry is rejected, because it means that acknowledged entries were lost.
     pub hard_state: quorate_raft_hard_state,
-    /// The members as of `applied`. Leave it empty to take them from the snapshot.
     pub conf_state: quorate_raft_conf_state,
-    /// The last snapshot; its index is 0 if there is none.
+    /// The last snapshot. Its index is 0 if there is none.
     pub snapshot: quorate_raft_snapshot,
-    /// The durable entries, in order. Those that the snapshot covers are ignored.
     pub entries: quorate_raft_entries,
-    /// The last entry that a durable state machine has applied; 0 if the state machine starts from the snapshot.
     pub applied: u64,
 }
 
@@ -137,7 +112,7 @@ impl quorate_raft_config {
             disable_conf_change_validation: self.disable_conf_change_validation != 0,
             step_down_on_removal: self.step_down_on_removal != 0,
             max_size_per_msg: self.max_size_per_msg,
-            // More messages than memory has places for are no bound.
+            // A limit beyond the address space is no limit.
             max_inflight_msgs: usize::try_from(self.max_inflight_msgs).unwrap_or(usize::MAX),
             max_inflight_bytes: self.max_inflight_bytes,
             max_uncommitted_size: self.max_uncommitted_size,
@@ -153,9 +128,9 @@ impl quorate_raft_config {
 
 impl quorate_raft_stored {
     /// # Safety
-    /// As [`slice`], for each of its views.
+    /// Each view in `self` has `len` readable elements, including the nested views.
     pub(super) unsafe fn to_core(self) -> Result<raft::Stored, quorate_status> {
-        // SAFETY: the caller's contract, for all three.
+        // SAFETY: the caller guarantees that the views of `conf_state`, `snapshot` and `entries` are readable.
         unsafe {
             Ok(raft::Stored {
                 hard_state: self.hard_state.to_core(),
@@ -167,9 +142,9 @@ impl quorate_raft_stored {
         }
     }
 
-    /// The same as the core's, which has no entries; members are told of by the caller's own views.
+    /// Converts a state without entries. The result borrows the caller's `members` and `data`, not those of `stored`.
     fn of(stored: &raft::Stored, members: quorate_raft_conf_state, data: crate::bytes::quorate_bytes) -> Self {
-        let of_snapshot = if stored.snapshot.is_empty() {
+        let snapshot_members = if stored.snapshot.is_empty() {
             quorate_raft_conf_state::of(&raft::ConfState::default())
         } else {
             members
@@ -180,7 +155,7 @@ impl quorate_raft_stored {
             snapshot: quorate_raft_snapshot {
                 index: stored.snapshot.metadata.index,
                 term: stored.snapshot.metadata.term,
-                conf_state: of_snapshot,
+                conf_state: snapshot_members,
                 data,
             },
             entries: quorate_raft_entries {
@@ -192,7 +167,7 @@ impl quorate_raft_stored {
     }
 }
 
-/// Fills in the defaults, for a node of that name and randomness.
+/// Fills `config` with the default settings, the node ID `id` and the random seed `seed`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_config_init(
     config: *mut quorate_raft_config,
@@ -200,15 +175,17 @@ pub unsafe extern "C" fn quorate_raft_config_init(
     seed: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, quorate_raft_config::of(&raft::Config::new(id, seed))) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Fills in a new group of these voters, for each of its first members: it begins with a snapshot of the empty state machine at
-/// index 1 and term 1, which names the voters. The first leader is elected in term 2, its empty entry has index 2, and the first
-/// command index 3. `stored` points to `voters` from then on.
+/// Fills `stored` with the initial state of a new group of `count` voters. Pass it to each initial member. `stored`
+/// points into `voters`, which must stay valid while `stored` is used.
+///
+/// It holds a snapshot of the empty state machine at index 1 and term 1, which lists the voters. The first leader is
+/// elected in term 2, its empty entry has index 2, and the first command has index 3.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_stored_group(
     stored: *mut quorate_raft_stored,
@@ -216,7 +193,7 @@ pub unsafe extern "C" fn quorate_raft_stored_group(
     count: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `voters` has `count` readable elements.
         let voters = unsafe { slice(voters, count) }?;
         let members = quorate_raft_conf_state {
             voters: quorate_raft_ids::of(voters),
@@ -227,26 +204,27 @@ pub unsafe extern "C" fn quorate_raft_stored_group(
             members,
             crate::bytes::quorate_bytes::of(&[]),
         );
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `stored` is NULL or writable.
         unsafe { put(stored, group) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Fills in a snapshot, applied, and nothing behind it. `stored` points to what `snapshot` points to from then on.
+/// Fills `stored` with a state that holds only `snapshot`, as applied, with no entries after it. `stored` shares the
+/// snapshot's data and member arrays, which must stay valid while `stored` is used.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_stored_snapshot(
     stored: *mut quorate_raft_stored,
     snapshot: *const quorate_raft_snapshot,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `snapshot` is NULL or readable, with valid views.
         let snapshot = unsafe { required(snapshot) }?;
-        // SAFETY: the caller's contract.
-        let of_core = raft::Stored::snapshot(unsafe { snapshot.to_core() }?);
-        let found = quorate_raft_stored::of(&of_core, snapshot.conf_state, snapshot.data);
-        // SAFETY: the caller's contract.
-        unsafe { put(stored, found) }?;
+        // SAFETY: the header requires that the views in `snapshot` are readable.
+        let core_stored = raft::Stored::snapshot(unsafe { snapshot.to_core() }?);
+        let view = quorate_raft_stored::of(&core_stored, snapshot.conf_state, snapshot.data);
+        // SAFETY: the header requires that `stored` is NULL or writable.
+        unsafe { put(stored, view) }?;
         Ok(QUORATE_OK)
     })
 }

@@ -1,4 +1,4 @@
-//! Why an input was refused, kept by the handle that refused it.
+//! The details of Raft errors.
 
 use core::ffi::{CStr, c_char};
 use core::fmt;
@@ -7,35 +7,37 @@ use quorate::raft::{self, wire::WireError};
 
 use crate::error::*;
 
-/// What an error says beside its status and text. Fields that an error does not have are 0, and `reason` is "".
+/// The details of a Raft error. Fields that do not apply to the error are 0, and `reason` is then "".
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_error {
-    /// Of QUORATE_ERR_PROPOSAL_DROPPED: "no_leader", "not_forwarded", "removed", "transferring", "uncommitted_limit" or "empty".
-    /// For a membership change also "conf_change_pending", "joint" or "not_joint". Never NULL, valid for ever.
+    /// For QUORATE_ERR_PROPOSAL_DROPPED, the cause: "no_leader", "not_forwarded", "removed", "transferring",
+    /// "uncommitted_limit" or "empty"; for a membership change also "conf_change_pending", "joint" or "not_joint". A
+    /// static string, never NULL.
     pub reason: *const c_char,
-    /// Who leads ("not_forwarded"), is to lead ("transferring"), or is no member (QUORATE_ERR_UNKNOWN_PEER).
+    /// The ID of the leader (reason "not_forwarded"), of the transfer target (reason "transferring"), or of the node
+    /// that is not a member (QUORATE_ERR_UNKNOWN_PEER).
     pub node_id: u64,
-    /// The ticket, of QUORATE_ERR_UNKNOWN_TICKET.
+    /// For QUORATE_ERR_UNKNOWN_TICKET, the rejected ticket.
     pub ticket: u64,
-    /// The index that cannot be.
+    /// The log index that was rejected, if the error is about one.
     pub index: u64,
-    /// The least index that could be, of QUORATE_ERR_NOT_APPLYING.
+    /// For QUORATE_ERR_NOT_APPLYING, the lowest valid index.
     pub first: u64,
-    /// The most that could be; of QUORATE_ERR_CORRUPT where the log ends.
+    /// For QUORATE_ERR_NOT_APPLYING, the highest valid index. For QUORATE_ERR_CORRUPT, the index of the last log entry.
     pub last: u64,
-    /// How far the log is committed, of QUORATE_ERR_CORRUPT.
+    /// For QUORATE_ERR_CORRUPT, the node's commit index.
     pub committed: u64,
-    /// Where the bytes are wrong, of QUORATE_ERR_INVALID_WIRE: counted from their start, or from that of the part of them that is
-    /// wrong.
+    /// For QUORATE_ERR_INVALID_WIRE, the byte offset of the error, from the start of the message or of the nested
+    /// message that contains it.
     pub offset: u64,
-    /// The quorate_raft_message_kind, of QUORATE_ERR_LOCAL_MESSAGE and QUORATE_ERR_INVALID_MESSAGE.
+    /// For QUORATE_ERR_LOCAL_MESSAGE and QUORATE_ERR_INVALID_MESSAGE, the message's quorate_raft_message_kind.
     pub message_kind: u32,
-    /// Which error, or QUORATE_OK if there was none.
+    /// The error's status, or QUORATE_OK if there was no error.
     pub status: quorate_status,
 }
 
-/// The latest error of a handle.
+/// The last error of a handle, with its details.
 #[derive(Clone, Debug)]
 pub(super) enum LastError {
     Raft(raft::Error),
@@ -82,7 +84,7 @@ impl From<WireError> for LastError {
     }
 }
 
-/// Why a proposal was dropped, and which node that has to do with.
+/// Returns the name of the reason for a dropped proposal, and the ID of the node involved or 0.
 fn dropped(reason: raft::Dropped) -> (&'static CStr, u64) {
     use raft::Dropped as D;
 

@@ -1,4 +1,4 @@
-//! A member of a Raft group. File names and nouns are the core's.
+//! Raft consensus, compatible with etcd-io/raft. File and type names follow the core's.
 
 pub mod config;
 pub mod error;

@@ -1,4 +1,4 @@
-//! The node.
+//! The Raft node.
 
 use core::ffi::c_char;
 
@@ -10,7 +10,7 @@ use super::message::*;
 use super::output::{Polled, quorate_raft_output};
 use super::shared::{NodeViews, append_state, call, change_members, try_update, write_error_details, write_status};
 use super::status::quorate_raft_status;
-use super::views::{Room, Views};
+use super::views::{Capacity, Views};
 use super::wire::dialect_of;
 use crate::boundary;
 use crate::bytes::{Checked, checked, quorate_buffer, quorate_bytes, slice};
@@ -21,10 +21,10 @@ use crate::machine::{Machine, MachineHandle, machine, make, query, update, write
 
 /// A member of a Raft group, which follows etcd-io/raft message for message.
 ///
-/// It does no IO: time comes in as ticks, randomness as a seed, and storage as "persist this" followed by "it is persisted". Tell
-/// it what happened; after each call, do what its outputs say, in order. What must not leave before a write is durable is held
-/// back until quorate_raft_node_persisted, so it cannot be sent too early. The same config, stored state and inputs give the same
-/// outputs everywhere.
+/// It does no IO: time is passed in as ticks and randomness as a seed, and the caller performs each storage write and
+/// reports its completion. After each input, poll the outputs and carry them out in order. Messages that depend on a
+/// write are held back until quorate_raft_node_persisted, so they cannot be sent too early. The same settings, stored
+/// state and inputs give the same outputs on every platform.
 ///
 ///     quorate_raft_config config;
 ///     quorate_raft_stored stored;
@@ -33,9 +33,9 @@ use crate::machine::{Machine, MachineHandle, machine, make, query, update, write
 ///     const uint64_t voters[] = {1, 2, 3};
 ///     quorate_raft_config_init(&config, 1, 42);
 ///     quorate_raft_stored_group(&stored, voters, 3);
-///     quorate_raft_node_new(&config, &stored, &node, NULL, 0);     // 1. make it, of what is stored
-///     quorate_raft_node_tick(node);                                // 2. tell it what happened
-///     while (quorate_raft_node_poll(node, &output) == QUORATE_OK) { // 3. do what it says
+///     quorate_raft_node_new(&config, &stored, &node, NULL, 0);      // 1. create it from the stored state
+///     quorate_raft_node_tick(node);                                 // 2. pass an input
+///     while (quorate_raft_node_poll(node, &output) == QUORATE_OK) { // 3. carry out the outputs
 ///         switch (output.kind) {
 ///         case QUORATE_RAFT_OUTPUT_SEND:
 ///             quorate_raft_encode_message(&output.as.send, QUORATE_RAFT_DIALECT_ETCD, buffer);
@@ -54,9 +54,9 @@ use crate::machine::{Machine, MachineHandle, machine, make, query, update, write
 ///         }
 ///     }
 ///
-/// Inputs are copied where they are kept. Any call that tells the node something may be refused with QUORATE_ERR_CORRUPT, once
-/// something came in that contradicts what is committed; other reasons are said with each. A refused input changes nothing.
-/// What a function hands out is valid until the same function is called again on that node, or until it is freed.
+/// Once an input has contradicted the committed log, the node is fenced, and any input may return QUORATE_ERR_CORRUPT.
+/// Each function lists its other errors. A rejected input changes nothing. A function's views are valid until the same
+/// function is called again on that node, or the node is freed.
 pub struct quorate_raft_node(Machine<raft::Node, NodeViews<OutputViews>>);
 machine!(quorate_raft_node(raft::Node, NodeViews<OutputViews>), b"Qrnode\x00\x01");
 lifecycle!(quorate_raft_node: free, clone, state_hash, error_code, error);
@@ -69,40 +69,41 @@ pub(crate) struct OutputViews {
     entry_views: Views,
 }
 
-/// What became of a proposal.
+/// The immediate result of a proposal: it was appended to this leader's log, or forwarded to the leader.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_proposed {
-    /// Its place in the log; of a batch, that of the last. It is committed if the entry applied at that index has that term, and
-    /// lost if it has another. 0 if it was forwarded.
+    /// The log index of the proposal, or of the last entry of a batch; 0 if it was forwarded. The proposal is committed
+    /// if the entry later applied at this index has `term`, and lost otherwise.
     pub index: u64,
-    /// Its term. 0 if it was forwarded.
+    /// The term of the proposal's entry; 0 if it was forwarded.
     pub term: u64,
-    /// The leader that it was sent on to; nobody says what becomes of it. QUORATE_RAFT_NONE if it stands in this node's log.
+    /// The ID of the leader that the proposal was forwarded to, which does not report the outcome. QUORATE_RAFT_NONE if
+    /// it was appended to this node's log.
     pub forwarded_to: u64,
 }
 
-/// Which group a member belongs to.
+/// The assignment of one member to a commit group.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_commit_group {
-    /// The member.
+    /// The member's node ID.
     pub id: u64,
-    /// Its group, or 0 for none.
+    /// The commit group, or 0 for none.
     pub group: u64,
 }
 
-/// Proposes something, and says what became of it.
+/// Makes a proposal with `input`, and writes its result to `proposed` unless that is NULL.
 ///
 /// # Safety
-/// As [`Handle::get_mut`]; `proposed` is NULL or writable.
+/// `node` is NULL or a live handle that no other thread uses, and `proposed` is NULL or writable.
 unsafe fn propose(
     node: *mut quorate_raft_node,
     proposed: *mut quorate_raft_proposed,
     input: impl FnOnce(&mut raft::Node) -> Result<raft::Proposed, raft::Error>,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
-    let became = match unsafe { call(node, input) }? {
+    // SAFETY: the caller guarantees that `node` is NULL or a live handle.
+    let result = match unsafe { call(node, input) }? {
         raft::Proposed::At(id) => quorate_raft_proposed {
             index: id.index,
             term: id.term,
@@ -115,19 +116,19 @@ unsafe fn propose(
         },
     };
     if !proposed.is_null() {
-        // SAFETY: the caller's contract.
-        unsafe { put(proposed, became) }?;
+        // SAFETY: the caller guarantees that `proposed` is NULL or writable.
+        unsafe { put(proposed, result) }?;
     }
     Ok(QUORATE_OK)
 }
 
-// ---- a node's life
+// ---- creating and saving
 
-/// Makes a node. Everything is copied. Free it with quorate_raft_node_free.
+/// Creates a node from copies of `config` and `stored`, and writes it to `node`. Free it with quorate_raft_node_free.
 ///
-/// QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range, QUORATE_ERR_INVALID_STORED or an error of membership for
-/// what does not fit together; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
-/// QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
+/// Returns QUORATE_ERR_INVALID_CONFIG for a setting outside its range, and QUORATE_ERR_INVALID_STORED or a membership
+/// error for an inconsistent stored state. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+/// NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown enum value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_new(
     config: *const quorate_raft_config,
@@ -136,7 +137,8 @@ pub unsafe extern "C" fn quorate_raft_node_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable, `stored` is NULL or readable, with valid views,
+    // `node` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(node, (error, cap), || {
             let (config, stored) = (required(config)?.to_core()?, required(stored)?.to_core()?);
@@ -145,9 +147,10 @@ pub unsafe extern "C" fn quorate_raft_node_new(
     })
 }
 
-/// As quorate_raft_node_new, for a group with an id from 1 to 9,000,000. Give it to every member at every start.
+/// Like quorate_raft_node_new, in a group with an ID from 1 to 9,000,000. Pass the ID to every member at every start.
 ///
-/// The disk of another group is QUORATE_ERR_INVALID_STORED, and its messages are QUORATE_ERR_INVALID_MESSAGE.
+/// The stored state of another group is rejected with QUORATE_ERR_INVALID_STORED, and its messages with
+/// QUORATE_ERR_INVALID_MESSAGE.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_with_group_id(
     config: *const quorate_raft_config,
@@ -157,7 +160,8 @@ pub unsafe extern "C" fn quorate_raft_node_with_group_id(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable, `stored` is NULL or readable, with valid views,
+    // `node` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(node, (error, cap), || {
             let (config, stored) = (required(config)?.to_core()?, required(stored)?.to_core()?);
@@ -166,23 +170,27 @@ pub unsafe extern "C" fn quorate_raft_node_with_group_id(
     })
 }
 
-/// Appends all that the node knows to `buffer`: outputs that wait to be polled and tickets that are open, too. It is for moving,
-/// showing and branching a node that runs, with this release and later ones, in any language and on any platform. One that comes
-/// back after a crash starts from quorate_raft_stored, for what was promised to others is there.
+/// Appends the node's complete state to `buffer`, including unpolled outputs and outstanding tickets.
+/// quorate_raft_node_from_state restores it, in any language, on any platform and in later releases. Its last eight
+/// bytes are the quorate_raft_node_state_hash, in little-endian order.
+///
+/// Use it to move, inspect or branch a running node. After a crash, restart from a quorate_raft_stored instead: only
+/// that is sure to hold the votes and acknowledgements that were sent.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_state(
     node: *const quorate_raft_node,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` and `buffer` are NULL or live handles.
     boundary::status(|| unsafe { append_state(node, buffer, raft::Node::state) })
 }
 
-/// Makes a node that goes on where the one that quorate_raft_node_state was asked of was. Free it with
-/// quorate_raft_node_free.
+/// Restores a node from the `len` bytes at `data`, which quorate_raft_node_state wrote, and writes it to `node`. Free
+/// it with quorate_raft_node_free.
 ///
-/// QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
-/// NUL, unless that is NULL. Any bytes are safe to give, but who can write what has the right hash decides what the node believes.
+/// Returns QUORATE_ERR_INVALID_STATE if the bytes are not a valid state. Unless `error` is NULL, the reason is then
+/// written to its `cap` bytes, NUL-terminated. Arbitrary bytes are safe to pass, but forged bytes with a valid checksum
+/// control the node's state.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_from_state(
     data: *const u8,
@@ -191,31 +199,32 @@ pub unsafe extern "C" fn quorate_raft_node_from_state(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `data` has `len` readable bytes, `node` is NULL or writable, and `error` is NULL
+    // or has `cap` writable bytes.
     boundary::status(|| unsafe { make(node, (error, cap), || Ok(raft::Node::from_state(slice(data, len)?))) })
 }
 
 // ---- outputs
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing. The views of the output before are
-/// gone then.
+/// Writes the next output to `output`, which invalidates the views of the previous one. Returns QUORATE_NOTHING, and
+/// leaves `output` unchanged, if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_poll(
     node: *mut quorate_raft_node,
     output: *mut quorate_raft_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe { write_view(node, output, |node, views| Some(views.own.polled.keep(node.poll()?))) })
 }
 
-/// As quorate_raft_node_poll, for applications that want to know the contexts of the entries that they apply:
-/// quorate_raft_decode_entry_context takes each apart.
+/// Like quorate_raft_node_poll, but keeps the contexts of the entries to apply. Split each such entry with
+/// quorate_raft_decode_entry_context. A call of either poll function invalidates the previous output.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_poll_with_contexts(
     node: *mut quorate_raft_node,
     output: *mut quorate_raft_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(node, output, |node, views| {
             Some(views.own.polled.keep(node.poll_with_contexts()?))
@@ -225,39 +234,41 @@ pub unsafe extern "C" fn quorate_raft_node_poll_with_contexts(
 
 // ---- inputs
 
-/// One tick of the clock.
+/// {@core raft::Node::tick}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_tick(node: *mut quorate_raft_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, raft::Node::tick) })
 }
 
-/// A message came from another member.
+/// {@core raft::Node::step}
 ///
-/// Only QUORATE_ERR_CORRUPT is about this node, which must be stopped then. All other errors are about the message, which is
-/// refused, and a driver goes on:
+/// Only QUORATE_ERR_CORRUPT is fatal: the node must then be stopped. All other errors reject just the message, and the
+/// caller should continue:
 ///
-/// - QUORATE_ERR_UNKNOWN_PEER: an answer of somebody who was removed. It happens, and means nothing.
-/// - QUORATE_ERR_PROPOSAL_DROPPED, QUORATE_ERR_READ_DROPPED: of a proposal or a read that was forwarded here. It happens while
-///   leadership changes, and whoever asked asks again.
-/// - QUORATE_ERR_LOCAL_MESSAGE, QUORATE_ERR_INVALID_MESSAGE, or an error of membership: no member sends such a message, which
-///   is worth a line in a log.
-/// - QUORATE_ERR_INVALID_ARGUMENT: a number is none of its enum.
+/// - QUORATE_ERR_UNKNOWN_PEER: a response from a removed member. This is normal and harmless.
+/// - QUORATE_ERR_PROPOSAL_DROPPED, QUORATE_ERR_READ_DROPPED: a forwarded proposal or read was dropped. This happens
+///   during leader changes, and the originator retries.
+/// - QUORATE_ERR_LOCAL_MESSAGE, QUORATE_ERR_INVALID_MESSAGE or a membership error: no correct member sends such a
+///   message, so it is worth logging.
+/// - QUORATE_ERR_INVALID_ARGUMENT: the kind of the message or of an entry is unknown.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_step(
     node: *mut quorate_raft_node,
     message: *const quorate_raft_message,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `message` is NULL or readable, with valid views.
         let message = unsafe { required(message)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.step(message)) }
     })
 }
 
-/// Messages came from other members. All are taken in, whatever is wrong with some; then the first error is returned, as by
-/// quorate_raft_node_step. QUORATE_ERR_INVALID_ARGUMENT is said before any is taken in.
+/// Processes `count` messages from other members. An error does not stop the remaining messages.
+///
+/// Returns the first error, as listed for quorate_raft_node_step. QUORATE_ERR_INVALID_ARGUMENT is returned before any
+/// message is processed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_step_many(
     node: *mut quorate_raft_node,
@@ -265,16 +276,17 @@ pub unsafe extern "C" fn quorate_raft_node_step_many(
     count: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `messages` has `count` readable elements with valid views.
         let messages = unsafe { each(messages, count, |message| message.to_core()) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.step_many(messages)) }
     })
 }
 
-/// A message came from another member, as the bytes that a member of that quorate_raft_dialect wrote.
+/// Decodes the `len` bytes at `data` and processes them as a message from another member. `dialect` is the sender's
+/// quorate_raft_dialect.
 ///
-/// QUORATE_ERR_INVALID_WIRE if they are none; else as quorate_raft_node_step.
+/// Returns QUORATE_ERR_INVALID_WIRE for malformed bytes, and the errors of quorate_raft_node_step.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_step_bytes(
     node: *mut quorate_raft_node,
@@ -282,7 +294,7 @@ pub unsafe extern "C" fn quorate_raft_node_step_bytes(
     len: usize,
     dialect: u32,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `data` has `len` readable bytes.
     boundary::status(|| unsafe {
         quorate_raft_node::check(node)?;
         let (dialect, data) = (dialect_of(dialect)?, slice(data, len)?);
@@ -293,25 +305,31 @@ pub unsafe extern "C" fn quorate_raft_node_step_bytes(
     })
 }
 
-/// What the ticket stands for is durable, and so is everything before it. QUORATE_ERR_UNKNOWN_TICKET if it was not given out, or
-/// was answered already.
+/// {@core raft::Node::persisted}
+///
+/// Returns QUORATE_ERR_UNKNOWN_TICKET if the ticket was never issued, or was already reported.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_persisted(node: *mut quorate_raft_node, ticket: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.persisted(ticket)) })
 }
 
-/// The state machine has applied everything up to `index`. QUORATE_ERR_NOT_APPLYING if that was not handed out to be applied, or
-/// its turn is over.
+/// {@core raft::Node::applied}
+///
+/// Returns QUORATE_ERR_NOT_APPLYING if `index` was not yet emitted for applying, or is below the applied index. Returns
+/// QUORATE_ERR_CONF_CHANGE_SKIPPED if this node has proposed a membership change, and reports one as applied without
+/// ever having called quorate_raft_node_apply_entry or quorate_raft_node_apply_conf_change.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_applied(node: *mut quorate_raft_node, index: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.applied(index)) })
 }
 
-/// Proposes a command of `len` bytes. `proposed`, unless it is NULL, becomes its place or who it was sent on to.
+/// Proposes the `len` bytes at `data` as a command. Unless `proposed` is NULL, it receives the entry's position, or the
+/// leader that the command was forwarded to.
 ///
-/// QUORATE_ERR_PROPOSAL_DROPPED; quorate_raft_node_error_details says why. It may be made again, perhaps elsewhere.
+/// Returns QUORATE_ERR_PROPOSAL_DROPPED if the proposal was dropped. It may be retried, possibly on another node;
+/// quorate_raft_node_error_details has the reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_propose(
     node: *mut quorate_raft_node,
@@ -320,16 +338,17 @@ pub unsafe extern "C" fn quorate_raft_node_propose(
     proposed: *mut quorate_raft_proposed,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let data = unsafe { slice(data, len) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle, and `proposed` is NULL or writable.
         unsafe { propose(node, proposed, |node| node.propose(data)) }
     })
 }
 
-/// Proposes `count` commands that follow one another: all of them or none. `proposed` names the last.
+/// Proposes `count` commands as consecutive entries, either all or none. Unless `proposed` is NULL, it receives the
+/// result for the last one.
 ///
-/// QUORATE_ERR_PROPOSAL_DROPPED, also for none at all.
+/// Returns QUORATE_ERR_PROPOSAL_DROPPED if they were dropped, or if `count` is 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_propose_many(
     node: *mut quorate_raft_node,
@@ -338,18 +357,19 @@ pub unsafe extern "C" fn quorate_raft_node_propose_many(
     proposed: *mut quorate_raft_proposed,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `commands` has `count` readable elements with valid views.
         let commands = unsafe { checked(commands, count) }?;
         let commands = commands.iter().map(Checked::as_ref);
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle, and `proposed` is NULL or writable.
         unsafe { propose(node, proposed, |node| node.propose_batch(commands)) }
     })
 }
 
-/// Proposes `count` entries that follow one another, all of them or none: commands and encoded changes of membership, with or
-/// without a context. Their terms and indices are not read. `proposed` names the last.
+/// Proposes `count` consecutive entries, either all or none: commands and encoded membership changes, with or without a
+/// context. Their terms and indexes are ignored. Unless `proposed` is NULL, it receives the result for the last one.
 ///
-/// QUORATE_ERR_PROPOSAL_DROPPED, also for none at all. QUORATE_ERR_INVALID_MESSAGE for a change that cannot be read.
+/// Returns QUORATE_ERR_PROPOSAL_DROPPED if they were dropped, or if `count` is 0. For a membership change, returns
+/// QUORATE_ERR_INVALID_MESSAGE if it cannot be decoded, and the errors of quorate_raft_node_propose_conf_change.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_propose_entries(
     node: *mut quorate_raft_node,
@@ -358,17 +378,17 @@ pub unsafe extern "C" fn quorate_raft_node_propose_entries(
     proposed: *mut quorate_raft_proposed,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `entries` has `count` readable elements with valid views.
         let entries = unsafe { each(entries, count, |entry| entry.to_core()) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle, and `proposed` is NULL or writable.
         unsafe { propose(node, proposed, |node| node.propose_entries(entries)) }
     })
 }
 
-/// Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it is
-/// applied. A leader answers QUORATE_ERR_PROPOSAL_DROPPED if it cannot make it now, or an error of membership.
+/// {@core raft::Node::propose_conf_change} Unless `proposed` is NULL, it receives the immediate result.
 ///
-/// QUORATE_ERR_PROPOSAL_DROPPED; QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
+/// Returns QUORATE_ERR_PROPOSAL_DROPPED if the proposal was dropped, or the leader cannot make the change now. A leader
+/// returns a membership error for an invalid change. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown enum value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_propose_conf_change(
     node: *mut quorate_raft_node,
@@ -376,39 +396,46 @@ pub unsafe extern "C" fn quorate_raft_node_propose_conf_change(
     proposed: *mut quorate_raft_proposed,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `change` is NULL or readable, with valid views.
         let change = unsafe { required(change)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle, and `proposed` is NULL or writable.
         unsafe { propose(node, proposed, |node| node.propose_conf_change(&change)) }
     })
 }
 
-/// Applies a change of membership that was handed out to be applied. `members`, unless it is NULL, becomes who is a member then:
-/// persist it with what is applied.
+/// Applies a committed membership change from QUORATE_RAFT_OUTPUT_APPLY. To decline a change, pass a change of node 0
+/// instead, on every member.
 ///
-/// An error of membership, such as QUORATE_ERR_NOT_JOINT, if it cannot be.
+/// Unless `members` is NULL, it receives the new membership: persist it with the applied state. Its views are valid
+/// until the node applies another change.
+///
+/// Returns a membership error, such as QUORATE_ERR_NOT_JOINT, if the change cannot be applied.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_apply_conf_change(
     node: *mut quorate_raft_node,
     change: *const quorate_raft_conf_change,
     members: *mut quorate_raft_conf_state,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, `change` is NULL or readable, with valid views,
+    // and `members` is NULL or writable.
     boundary::status(|| unsafe {
         let change = required(change)?.to_core()?;
         change_members(node, members, |node| node.apply_conf_change(&change))
     })
 }
 
-/// As quorate_raft_node_apply_conf_change, for the change that an entry holds. QUORATE_NOTHING, and nothing is done, if it holds a
-/// command. QUORATE_ERR_INVALID_WIRE if it holds what is no change.
+/// Like quorate_raft_node_apply_conf_change, for the membership change that is encoded in `entry`.
+///
+/// Returns QUORATE_NOTHING, and does nothing, if the entry is a command. Returns QUORATE_ERR_INVALID_WIRE if the change
+/// is malformed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_apply_entry(
     node: *mut quorate_raft_node,
     entry: *const quorate_raft_entry,
     members: *mut quorate_raft_conf_state,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, `entry` is NULL or readable, with valid views,
+    // and `members` is NULL or writable.
     boundary::status(|| unsafe {
         quorate_raft_node::check(node)?;
         let entry = required(entry)?.to_core()?;
@@ -419,10 +446,9 @@ pub unsafe extern "C" fn quorate_raft_node_apply_entry(
     })
 }
 
-/// Starts a linearizable read. It ends with one QUORATE_RAFT_OUTPUT_READ_READY or QUORATE_RAFT_OUTPUT_READ_LOST that has the `len`
-/// bytes at `context`.
+/// {@core raft::Node::read_index}
 ///
-/// QUORATE_ERR_READ_DROPPED: nobody leads.
+/// `context` has `len` bytes. Returns QUORATE_ERR_READ_DROPPED if no leader is known.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_read_index(
     node: *mut quorate_raft_node,
@@ -430,83 +456,85 @@ pub unsafe extern "C" fn quorate_raft_node_read_index(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `context` has `len` readable bytes.
         let context = unsafe { slice(context, len) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.read_index(context)) }
     })
 }
 
-/// Hands leadership over to `to`. Asked of a follower, it asks the leader.
+/// {@core raft::Node::transfer_leader}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_transfer_leader(node: *mut quorate_raft_node, to: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.transfer_leader(to)) })
 }
 
-/// Stands for election now.
+/// {@core raft::Node::campaign}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_campaign(node: *mut quorate_raft_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, raft::Node::campaign) })
 }
 
-/// Forgets who leads, so that the node may vote for another at once.
+/// {@core raft::Node::forget_leader}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_forget_leader(node: *mut quorate_raft_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, raft::Node::forget_leader) })
 }
 
-/// The last message to `peer` did not arrive.
+/// {@core raft::Node::report_unreachable}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_report_unreachable(
     node: *mut quorate_raft_node,
     peer: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.report_unreachable(peer)) })
 }
 
-/// The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
+/// {@core raft::Node::report_snapshot}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_report_snapshot(
     node: *mut quorate_raft_node,
     peer: u64,
     ok: bool,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.report_snapshot(peer, ok)) })
 }
 
-/// The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
+/// {@core raft::Node::snapshot_taken}
 ///
-/// QUORATE_ERR_USELESS_SNAPSHOT if it is older than the last, is not applied yet, or has the wrong term or members.
+/// Returns QUORATE_ERR_USELESS_SNAPSHOT if the snapshot is older than the previous one, covers unapplied entries, or
+/// has the wrong term or membership for its index.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_snapshot_taken(
     node: *mut quorate_raft_node,
     snapshot: *const quorate_raft_snapshot,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `snapshot` is NULL or readable, with valid views.
         let snapshot = unsafe { required(snapshot)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.snapshot_taken(snapshot)) }
     })
 }
 
-/// Drops the entries up to `index` from the window. QUORATE_ERR_NOT_COMPACTABLE if they are not all applied and durable, or are
-/// dropped already.
+/// {@core raft::Node::compact}
+///
+/// Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or are already compacted.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_compact(node: *mut quorate_raft_node, index: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.compact(index)) })
 }
 
-/// The entries that an output of QUORATE_RAFT_OUTPUT_FETCH asked for, for the member `to`: the one at `previous` first, and as
-/// many as there are behind it. None at all says that they are gone.
+/// Passes the `count` entries that QUORATE_RAFT_OUTPUT_FETCH requested for the member `to`: the one at `previous`
+/// first, then as many of the following ones as are available. Pass none if they no longer exist.
 ///
-/// QUORATE_ERR_INVALID_MESSAGE if they do not follow one another.
+/// Returns QUORATE_ERR_INVALID_MESSAGE if the entries are not consecutive.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_entries_fetched(
     node: *mut quorate_raft_node,
@@ -515,23 +543,24 @@ pub unsafe extern "C" fn quorate_raft_node_entries_fetched(
     count: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `entries` has `count` readable elements with valid views.
         let entries = unsafe { each(entries, count, |entry| entry.to_core()) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.entries_fetched(to, entries)) }
     })
 }
 
-/// Asks the leader for a snapshot, because this node's own state is of no use. Of raft-rs.
+/// {@core raft::Node::request_snapshot}
 ///
-/// QUORATE_ERR_PROPOSAL_DROPPED while no leader is known, or a snapshot is under way.
+/// Returns QUORATE_ERR_PROPOSAL_DROPPED on the leader, while no leader is known, or while a snapshot is being
+/// installed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_request_snapshot(node: *mut quorate_raft_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, raft::Node::request_snapshot) })
 }
 
-/// Puts members into groups, for group_commit. Ids of no member are passed over.
+/// Assigns `count` members to commit groups, for the setting `group_commit`. IDs that are not members are ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_assign_commit_groups(
     node: *mut quorate_raft_node,
@@ -539,53 +568,54 @@ pub unsafe extern "C" fn quorate_raft_node_assign_commit_groups(
     count: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         let node = unsafe { quorate_raft_node::get_mut(node) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `groups` has `count` readable elements.
         let groups = unsafe { each(groups, count, |member| Ok((member.id, member.group))) }?;
         node.machine_mut().inner.assign_commit_groups(&groups);
         Ok(QUORATE_OK)
     })
 }
 
-/// Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew: for tests and
-/// lessons in which it matters who is first.
+/// {@core raft::Node::set_election_timeout}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_set_election_timeout(
     node: *mut quorate_raft_node,
     ticks: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { update(node, |node| node.set_election_timeout(ticks)) })
 }
 
-// ---- questions
+// ---- queries
 
-/// What the node is called. 0 on misuse.
+/// Returns the node ID, or 0 if `node` is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_id(node: *const quorate_raft_node) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::guard(|| unsafe { query(node, raft::Node::id) })
 }
 
-/// The latest term that the node has seen. 0 on misuse.
+/// {@core raft::Node::term} Returns 0 if `node` is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_term(node: *const quorate_raft_node) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::guard(|| unsafe { query(node, raft::Node::term) })
 }
 
-/// What the node knows and believes.
+/// Writes the node's status to `status`, for monitoring and tests. Its views are valid until the next call of this
+/// function on `node`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_status(
     node: *mut quorate_raft_node,
     status: *mut quorate_raft_status,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `status` is NULL or writable.
     boundary::status(|| unsafe { write_status(node, status, raft::Node::status) })
 }
 
-/// The entries from `low` to before `high`, as far as the window has them.
+/// Writes the in-memory entries from index `low` up to but excluding `high` to `entries`, in their stored form, with
+/// contexts. The result is empty if `low` is compacted. It is valid until the next call of this function on `node`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_entries(
     node: *mut quorate_raft_node,
@@ -593,39 +623,41 @@ pub unsafe extern "C" fn quorate_raft_node_entries(
     high: u64,
     entries: *mut quorate_raft_entries,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `entries` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(node, entries, |node, views| {
             let views = &mut views.own;
             views.entries = node.entries(low, high);
-            views.entry_views.start(Room {
+            views.entry_views.start(Capacity {
                 entries: views.entries.len(),
-                ..Room::default()
+                ..Capacity::default()
             });
             Some(views.entry_views.entries(&views.entries))
         })
     })
 }
 
-/// The term of the entry at `index`. QUORATE_NOTHING, and `term` is left alone, where it is not known.
+/// Writes the term of the entry at `index` to `term`. Returns QUORATE_NOTHING, and leaves `term` unchanged, if the
+/// entry is compacted or beyond the end of the log.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_term_at(
     node: *const quorate_raft_node,
     index: u64,
     term: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `term` is NULL or writable.
     boundary::status(|| unsafe { write_answer(node, term, |node| node.term_at(index)) })
 }
 
 // ---- errors
 
-/// What the same error says beside its status and text.
+/// Writes the details of the last input that the node rejected to `error`. Its `status` is QUORATE_OK if there was
+/// none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_error_details(
     node: *const quorate_raft_node,
     error: *mut quorate_raft_error,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `error` is NULL or writable.
     boundary::status(|| unsafe { write_error_details(node, error) })
 }

@@ -1,4 +1,4 @@
-//! What a node says: a tagged struct, whose views stand in its handle.
+//! The outputs of a Raft node. Each is a tagged union whose views point into the node's handle.
 
 use core::ffi::c_char;
 
@@ -6,135 +6,121 @@ use quorate::raft;
 
 use super::message::*;
 use super::trace::{Text, quorate_raft_trace};
-use super::views::{Room, Views};
+use super::views::{Capacity, Views};
 use crate::boundary;
 use crate::bytes::quorate_bytes;
 
-/// What a node is.
+/// {@core raft::Role}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_raft_role {
-    /// It takes entries from a leader, or waits for one.
     QUORATE_RAFT_FOLLOWER = 0,
-    /// It asks whether it could win an election.
     QUORATE_RAFT_PRE_CANDIDATE = 1,
-    /// It asks for votes.
     QUORATE_RAFT_CANDIDATE = 2,
-    /// It leads.
     QUORATE_RAFT_LEADER = 3,
 }
 
 use quorate_raft_role::*;
 
-/// What an output is, and which member of `as` it is in.
+/// {@members raft::Output} The kind of a quorate_raft_output, which selects the member of its union `as`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_raft_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer library that this header does not know. Ignore it.
     QUORATE_RAFT_OUTPUT_UNLISTED = 0,
-    /// `as.send`: send this message to the member `to`. It may be lost, late, repeated or out of order.
+    /// {@core} See `as.send`.
     QUORATE_RAFT_OUTPUT_SEND = 1,
-    /// `as.persist`: make this durable, then call quorate_raft_node_persisted.
+    /// {@core} See `as.persist`.
     QUORATE_RAFT_OUTPUT_PERSIST = 2,
-    /// `as.apply`: apply these committed entries, at least one and without a gap, to the state machine, then call
-    /// quorate_raft_node_applied with the index of the last. One that is not QUORATE_RAFT_ENTRY_NORMAL goes to
-    /// quorate_raft_node_apply_entry before that.
+    /// Committed entries to apply to the state machine, in `as.apply`: at least one, with consecutive indexes. Pass
+    /// each that is not QUORATE_RAFT_ENTRY_NORMAL to quorate_raft_node_apply_entry. Then call quorate_raft_node_applied
+    /// with the index of the last.
     QUORATE_RAFT_OUTPUT_APPLY = 3,
-    /// `as.read_ready`: serve the read of that context now, or later. It is linearizable; with a lease, that relies on clocks.
+    /// {@core} See `as.read_ready`.
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
-    /// `as.read_lost`: the read of that context will not be answered: the leader changed, or did not answer in time. Ask again.
+    /// {@core} `as.read_lost` is its context.
     QUORATE_RAFT_OUTPUT_READ_LOST = 5,
-    /// `as.role_changed`: the node's role, its leader or its term changed.
+    /// {@core} See `as.role_changed`.
     QUORATE_RAFT_OUTPUT_ROLE_CHANGED = 6,
-    /// `as.fetch`: a member needs entries that are no longer in the window, and no snapshot is known that would do. Call
-    /// quorate_raft_node_entries_fetched with them, or take a snapshot and call quorate_raft_node_snapshot_taken.
+    /// {@core} See `as.fetch`.
     QUORATE_RAFT_OUTPUT_FETCH = 7,
-    /// `as.trace`: why something happened, or did not.
+    /// {@core} See `as.trace`.
     QUORATE_RAFT_OUTPUT_TRACE = 8,
 }
 
 use quorate_raft_output_kind::*;
 
-/// What is to be made durable: in the order of the tickets, and in each the snapshot first (it replaces the whole log), then the
-/// entries (they replace what is stored from the first one's index on), then the hard state.
+/// {@core raft::Output::Persist}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_persist {
-    /// What to answer with.
+    /// The ticket to pass to quorate_raft_node_persisted when the write is durable.
     pub ticket: u64,
     /// The hard state, or NULL if it did not change.
     pub hard_state: *const quorate_raft_hard_state,
-    /// A snapshot from the leader, a new group's empty one, or NULL. Load it into the state machine before the write is reported.
+    /// {@core} NULL if the write has no snapshot.
     pub snapshot: *const quorate_raft_snapshot,
-    /// Entries, without a gap.
     pub entries: quorate_raft_entries,
-    /// Whether it must reach the disk: false where only the commit index changed, which may be lost.
     pub must_sync: bool,
 }
 
-/// A read that may take place.
+/// {@core raft::ReadState}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_read_state {
-    /// The entry that must be applied before the read.
     pub index: u64,
-    /// What the read was asked for with.
+    /// The context that was passed to quorate_raft_node_read_index or quorate_raft_ready_node_read_index.
     pub context: quorate_bytes,
 }
 
-/// What a node is now.
+/// {@core raft::Output::RoleChanged}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_role_change {
-    /// Who leads, or QUORATE_RAFT_NONE.
     pub lead: u64,
-    /// The term.
     pub term: u64,
-    /// What the node is.
     pub role: quorate_raft_role,
 }
 
-/// Entries that a member needs.
+/// {@core raft::Output::Fetch}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_fetch {
-    /// Who needs them.
     pub to: u64,
-    /// The entry before the first that it needs, whose term is needed too.
     pub previous: u64,
-    /// One past the last entry that is not in the window.
     pub end: u64,
 }
 
-/// What an output holds. The output's kind says which member.
+/// The payload of a quorate_raft_output. The output's `kind` selects the member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub union quorate_raft_output_as {
-    /// QUORATE_RAFT_OUTPUT_SEND
+    /// For QUORATE_RAFT_OUTPUT_SEND, the message to send.
     pub send: quorate_raft_message,
-    /// QUORATE_RAFT_OUTPUT_PERSIST
+    /// For QUORATE_RAFT_OUTPUT_PERSIST, the write to make durable.
     pub persist: quorate_raft_persist,
-    /// QUORATE_RAFT_OUTPUT_APPLY
+    /// For QUORATE_RAFT_OUTPUT_APPLY, the committed entries to apply.
     pub apply: quorate_raft_entries,
-    /// QUORATE_RAFT_OUTPUT_READ_READY
+    /// For QUORATE_RAFT_OUTPUT_READ_READY, the read that may be served.
     pub read_ready: quorate_raft_read_state,
-    /// QUORATE_RAFT_OUTPUT_READ_LOST: its context
+    /// For QUORATE_RAFT_OUTPUT_READ_LOST, the context of the failed read.
     pub read_lost: quorate_bytes,
-    /// QUORATE_RAFT_OUTPUT_ROLE_CHANGED
+    /// For QUORATE_RAFT_OUTPUT_ROLE_CHANGED, the new role and leader.
     pub role_changed: quorate_raft_role_change,
-    /// QUORATE_RAFT_OUTPUT_FETCH
+    /// For QUORATE_RAFT_OUTPUT_FETCH, the range of entries to fetch.
     pub fetch: quorate_raft_fetch,
-    /// QUORATE_RAFT_OUTPUT_TRACE
+    /// For QUORATE_RAFT_OUTPUT_TRACE, the trace event.
     pub trace: quorate_raft_trace,
 }
 
-/// What the caller must do, or may want to know. Its views are valid until the next poll of the node, or until it is freed.
+/// An action for the caller to carry out, or an event from a Raft node. Its views are valid until the node is polled
+/// again or freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_output {
-    /// What it is.
+    /// The kind of output, which selects the member of `as`.
     pub kind: quorate_raft_output_kind,
-    /// What it holds, by its kind.
+    /// The output's payload.
     pub r#as: quorate_raft_output_as,
 }
 
@@ -149,7 +135,7 @@ impl quorate_raft_role {
     }
 }
 
-/// The output that was polled last, and the structs that its views are.
+/// The output that was last polled, and the C structs behind its views.
 #[derive(Default)]
 pub(super) struct Polled {
     output: Option<raft::Output>,
@@ -158,7 +144,7 @@ pub(super) struct Polled {
 }
 
 impl Polled {
-    /// Keeps an output, in place of the one before.
+    /// Stores an output, replacing the previous one, and returns its view.
     pub(super) fn keep(&mut self, output: raft::Output) -> quorate_raft_output {
         let Self {
             output: kept,
@@ -166,9 +152,9 @@ impl Polled {
             views,
         } = self;
         let output = kept.insert(output);
-        let (kind, of_kind) = match output {
+        let (kind, payload) = match output {
             raft::Output::Send(message) => {
-                views.start(Room::default().for_message(message));
+                views.start(Capacity::default().for_message(message));
                 let send = views.message(message);
                 (QUORATE_RAFT_OUTPUT_SEND, quorate_raft_output_as { send })
             }
@@ -179,10 +165,10 @@ impl Polled {
                 entries,
                 must_sync,
             } => {
-                views.start(Room {
+                views.start(Capacity {
                     entries: entries.len(),
                     snapshots: 1,
-                    ..Room::default()
+                    ..Capacity::default()
                 });
                 let persist = quorate_raft_persist {
                     ticket: *ticket,
@@ -194,9 +180,9 @@ impl Polled {
                 (QUORATE_RAFT_OUTPUT_PERSIST, quorate_raft_output_as { persist })
             }
             raft::Output::Apply(entries) => {
-                views.start(Room {
+                views.start(Capacity {
                     entries: entries.len(),
-                    ..Room::default()
+                    ..Capacity::default()
                 });
                 let apply = views.entries(entries);
                 (QUORATE_RAFT_OUTPUT_APPLY, quorate_raft_output_as { apply })
@@ -235,18 +221,18 @@ impl Polled {
                 let trace = trace.insert(Text::of(event)).view();
                 (QUORATE_RAFT_OUTPUT_TRACE, quorate_raft_output_as { trace })
             }
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive. This arm is not reached with the matching version of the core.
             _ => {
                 let read_lost = quorate_bytes::of(&[]);
                 (QUORATE_RAFT_OUTPUT_UNLISTED, quorate_raft_output_as { read_lost })
             }
         };
-        quorate_raft_output { kind, r#as: of_kind }
+        quorate_raft_output { kind, r#as: payload }
     }
 }
 
-/// The name of a quorate_raft_role in snake case, such as "pre_candidate"; "unlisted" if there is none of that number. Never
-/// NULL, valid for ever.
+/// Returns the name of a quorate_raft_role in snake case, such as "pre_candidate", or "unlisted" for an unknown number.
+/// The string is static, and never NULL.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_raft_role_str(role: u32) -> *const c_char {
     boundary::guard(|| {

@@ -1,4 +1,4 @@
-//! The node as users of etcd's RawNode drive it.
+//! A Raft node with the interface of etcd's RawNode.
 
 use core::ffi::c_char;
 
@@ -11,7 +11,7 @@ use super::output::{quorate_raft_read_state, quorate_raft_role};
 use super::shared::{NodeViews, append_state, change_members, try_update, write_error_details, write_status};
 use super::status::quorate_raft_status;
 use super::trace::{Text, quorate_raft_trace, quorate_raft_traces};
-use super::views::{Room, Views};
+use super::views::{Capacity, Views};
 use crate::boundary;
 use crate::bytes::{quorate_buffer, quorate_bytes, slice};
 use crate::error::*;
@@ -19,20 +19,20 @@ use crate::handle::Handle;
 use crate::lifecycle::lifecycle;
 use crate::machine::{Machine, machine, make, query, update, write_view};
 
-/// A node that is driven as etcd's RawNode is: take a quorate_raft_ready, do what it says, advance. quorate_raft_node is the safer
-/// way: it holds back by itself what must not leave before a write is durable.
+/// A Raft node with the interface of etcd's RawNode: take a quorate_raft_ready, process it, and advance.
+/// quorate_raft_node is safer, because it holds back the messages that depend on a write until that write is durable.
 ///
 ///     quorate_raft_ready ready;
 ///     quorate_raft_ready_node_tick(node);
 ///     while (quorate_raft_ready_node_ready(node, &ready) == QUORATE_OK) {
-///         write_to_disk(ready.snapshot, &ready.entries, ready.hard_state);    // first
+///         write_to_disk(ready.snapshot, &ready.entries, ready.hard_state);   // first
 ///         send_all(&ready.messages);                                         // then
 ///         apply(&ready.committed_entries);
 ///         quorate_raft_ready_node_advance(node);
 ///     }
 ///
-/// Inputs are copied, errors are kept, and views are valid as with quorate_raft_node; and any call that tells the node something
-/// may be refused with QUORATE_ERR_CORRUPT.
+/// Once an input has contradicted the committed log, the node is fenced, and any input may return QUORATE_ERR_CORRUPT.
+/// A function's views are valid until the same function is called again on that node, or the node is freed.
 pub struct quorate_raft_ready_node(Machine<ReadyNode, NodeViews<ReadyViews>>);
 machine!(
     quorate_raft_ready_node(ReadyNode, NodeViews<ReadyViews>),
@@ -52,51 +52,45 @@ pub(crate) struct ReadyViews {
     traces: Vec<quorate_raft_trace>,
 }
 
-/// What a node is, and who leads.
+/// {@core raft::SoftState}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_soft_state {
-    /// Who leads, or QUORATE_RAFT_NONE.
     pub lead: u64,
-    /// What the node is.
     pub role: quorate_raft_role,
 }
 
-/// What is to be done, in this order: write the snapshot, entries and hard state; send the messages; apply the committed entries.
-/// Its views are valid until the next ready of that node, or until it is freed.
+/// {@core raft::Ready}
+///
+/// Its views are valid until the next batch is taken from the node, or the node is freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_ready {
-    /// Who leads and what the node is, or NULL if that did not change.
+    /// The node's role and leader, or NULL if neither changed.
     pub soft_state: *const quorate_raft_soft_state,
-    /// What to write before messages are sent, or NULL if it did not change.
+    /// The hard state to write before the messages are sent, or NULL if it did not change.
     pub hard_state: *const quorate_raft_hard_state,
-    /// Reads that may take place.
     pub read_states: *const quorate_raft_read_state,
-    /// How many reads.
+    /// The number of elements in `read_states`.
     pub read_state_count: usize,
-    /// Entries to write.
     pub entries: quorate_raft_entries,
-    /// A snapshot to write, in place of all entries, or NULL.
+    /// A snapshot to write, which replaces all stored entries, or NULL.
     pub snapshot: *const quorate_raft_snapshot,
-    /// Entries to apply.
     pub committed_entries: quorate_raft_entries,
-    /// Messages to send. With asynchronous storage some are for the two threads.
     pub messages: quorate_raft_messages,
-    /// Whether what is written must be durable before messages are sent.
     pub must_sync: bool,
 }
 
 impl ReadyViews {
     fn keep(&mut self, ready: raft::Ready) -> quorate_raft_ready {
         let ready = self.ready.insert(ready);
-        let mut room = Room::default().for_messages(&ready.messages);
-        room.entries += ready.entries.len();
-        room.snapshots += 1;
-        self.views.start(room);
-        self.committed.start(Room {
+        let mut capacity = Capacity::default().for_messages(&ready.messages);
+        capacity.entries += ready.entries.len();
+        capacity.snapshots += 1;
+        self.views.start(capacity);
+        self.committed.start(Capacity {
             entries: ready.committed_entries.len(),
-            ..Room::default()
+            ..Capacity::default()
         });
         self.soft_states.clear();
         self.soft_states
@@ -124,9 +118,12 @@ impl ReadyViews {
     }
 }
 
-/// Makes a node, as quorate_raft_node_new does. With `async_storage` its writes and applications are messages to
-/// QUORATE_RAFT_APPEND_THREAD and QUORATE_RAFT_APPLY_THREAD, whose `responses` are stepped or sent once they are done; without it
-/// they are done when quorate_raft_ready_node_advance is called. Free it with quorate_raft_ready_node_free.
+/// Creates a node and writes it to `node`. The other arguments and the errors are those of quorate_raft_node_new. Free
+/// it with quorate_raft_ready_node_free.
+///
+/// With `async_storage`, writes and entries to apply are messages to QUORATE_RAFT_APPEND_THREAD and
+/// QUORATE_RAFT_APPLY_THREAD. When such a message has been processed, step or send its `responses`. Otherwise,
+/// quorate_raft_ready_node_advance reports their completion.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_new(
     config: *const quorate_raft_config,
@@ -136,7 +133,8 @@ pub unsafe extern "C" fn quorate_raft_ready_node_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable, `stored` is NULL or readable, with valid views,
+    // `node` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(node, (error, cap), || {
             let (config, stored) = (required(config)?.to_core()?, required(stored)?.to_core()?);
@@ -145,23 +143,26 @@ pub unsafe extern "C" fn quorate_raft_ready_node_new(
     })
 }
 
-/// Appends all that the node knows to `buffer`: outputs that wait to be polled and tickets that are open, too. It is for moving,
-/// showing and branching a node that runs, with this release and later ones, in any language and on any platform. One that comes
-/// back after a crash starts from quorate_raft_stored, for what was promised to others is there.
+/// Appends the node's complete state to `buffer`, including work that has not been taken yet.
+/// quorate_raft_ready_node_from_state restores it, in any language, on any platform and in later releases.
+///
+/// Use it to move, inspect or branch a running node. After a crash, restart from a quorate_raft_stored instead: only
+/// that is sure to hold the votes and acknowledgements that were sent.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_state(
     node: *const quorate_raft_ready_node,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` and `buffer` are NULL or live handles.
     boundary::status(|| unsafe { append_state(node, buffer, ReadyNode::state) })
 }
 
-/// Makes a node that goes on where the one that quorate_raft_ready_node_state was asked of was. Free it with
-/// quorate_raft_ready_node_free.
+/// Restores a node from the `len` bytes at `data`, which quorate_raft_ready_node_state wrote, and writes it to `node`.
+/// Free it with quorate_raft_ready_node_free.
 ///
-/// QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
-/// NUL, unless that is NULL. Any bytes are safe to give, but who can write what has the right hash decides what the node believes.
+/// Returns QUORATE_ERR_INVALID_STATE if the bytes are not a valid state. Unless `error` is NULL, the reason is then
+/// written to its `cap` bytes, NUL-terminated. Arbitrary bytes are safe to pass, but forged bytes with a valid checksum
+/// control the node's state.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_from_state(
     data: *const u8,
@@ -170,24 +171,26 @@ pub unsafe extern "C" fn quorate_raft_ready_node_from_state(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `data` has `len` readable bytes, `node` is NULL or writable, and `error` is NULL
+    // or has `cap` writable bytes.
     boundary::status(|| unsafe { make(node, (error, cap), || Ok(ReadyNode::from_state(slice(data, len)?))) })
 }
 
-/// Whether quorate_raft_ready_node_ready would have anything in it. False on misuse.
+/// {@core raft::ReadyNode::has_ready} Returns false if `node` is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_has_ready(node: *const quorate_raft_ready_node) -> bool {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::guard(|| unsafe { query(node, ReadyNode::has_ready) })
 }
 
-/// Takes out all there is to do. QUORATE_NOTHING, and `ready` is left alone, when there is nothing.
+/// Takes all pending work as one batch and writes it to `ready`, which invalidates the views of the previous batch.
+/// Returns QUORATE_NOTHING, and leaves `ready` unchanged, if there is no work.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_ready(
     node: *mut quorate_raft_ready_node,
     ready: *mut quorate_raft_ready,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `ready` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(node, ready, |node, views| {
             node.has_ready().then(|| views.own.keep(node.ready()))
@@ -195,14 +198,14 @@ pub unsafe extern "C" fn quorate_raft_ready_node_ready(
     })
 }
 
-/// As quorate_raft_ready_node_ready, for applications that want to know the contexts of the entries that they apply: see
-/// quorate_raft_node_poll_with_contexts.
+/// Like quorate_raft_ready_node_ready, but keeps the contexts of the entries to apply. Split each such entry with
+/// quorate_raft_decode_entry_context.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_ready_with_contexts(
     node: *mut quorate_raft_ready_node,
     ready: *mut quorate_raft_ready,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `ready` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(node, ready, |node, views| {
             node.has_ready().then(|| views.own.keep(node.ready_with_contexts()))
@@ -210,42 +213,51 @@ pub unsafe extern "C" fn quorate_raft_ready_node_ready_with_contexts(
     })
 }
 
-/// The last ready is done with: written, sent and applied. Not for asynchronous storage.
+/// {@core raft::ReadyNode::advance}
+///
+/// Returns QUORATE_ERR_CONF_CHANGE_SKIPPED as quorate_raft_node_applied does: apply the membership change, and call
+/// this again.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_advance(node: *mut quorate_raft_ready_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, ReadyNode::advance) })
 }
 
-/// One tick of the clock.
+/// {@core raft::ReadyNode::tick}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_tick(node: *mut quorate_raft_ready_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, ReadyNode::tick) })
 }
 
-/// A message from another member, or from one of the two threads. Errors as of quorate_raft_node_step.
+/// {@core raft::ReadyNode::step}
+///
+/// Returns the errors of quorate_raft_node_step, and for the apply thread's response those of
+/// quorate_raft_ready_node_advance.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_step(
     node: *mut quorate_raft_ready_node,
     message: *const quorate_raft_message,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `message` is NULL or readable, with valid views.
         let message = unsafe { required(message)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.step(message)) }
     })
 }
 
-/// Stands for election now.
+/// {@core raft::ReadyNode::campaign}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_campaign(node: *mut quorate_raft_ready_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, ReadyNode::campaign) })
 }
 
-/// Proposes a command of `len` bytes. QUORATE_ERR_PROPOSAL_DROPPED.
+/// Proposes the `len` bytes at `data` as a command.
+///
+/// Returns QUORATE_ERR_PROPOSAL_DROPPED if the proposal was dropped; quorate_raft_ready_node_error_details has the
+/// reason.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_propose(
     node: *mut quorate_raft_ready_node,
@@ -253,15 +265,16 @@ pub unsafe extern "C" fn quorate_raft_ready_node_propose(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let data = unsafe { slice(data, len) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.propose(data)) }
     })
 }
 
-/// Proposes entries that are encoded already: changes of membership of either kind, or commands. Their terms and indices are not
-/// read. QUORATE_ERR_PROPOSAL_DROPPED.
+/// {@core raft::ReadyNode::propose_entries}
+///
+/// The terms and indexes of the `count` entries are ignored. Returns QUORATE_ERR_PROPOSAL_DROPPED if they were dropped.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_propose_entries(
     node: *mut quorate_raft_ready_node,
@@ -269,35 +282,41 @@ pub unsafe extern "C" fn quorate_raft_ready_node_propose_entries(
     count: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `entries` has `count` readable elements with valid views.
         let entries = unsafe { each(entries, count, |entry| entry.to_core()) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.propose_entries(entries)) }
     })
 }
 
-/// Proposes a change of membership. QUORATE_ERR_PROPOSAL_DROPPED.
+/// {@core raft::ReadyNode::propose_conf_change}
+///
+/// Returns the errors of quorate_raft_node_propose_conf_change, such as QUORATE_ERR_PROPOSAL_DROPPED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_propose_conf_change(
     node: *mut quorate_raft_ready_node,
     change: *const quorate_raft_conf_change,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `change` is NULL or readable, with valid views.
         let change = unsafe { required(change)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.propose_conf_change(&change)) }
     })
 }
 
-/// Applies a change of membership that was handed out to be applied, as quorate_raft_node_apply_conf_change does.
+/// Applies a membership change from a batch's `committed_entries`. Unless `members` is NULL, it receives the new
+/// membership, whose views are valid until the node applies another change.
+///
+/// Returns a membership error, such as QUORATE_ERR_NOT_JOINT, if the change cannot be applied.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_apply_conf_change(
     node: *mut quorate_raft_ready_node,
     change: *const quorate_raft_conf_change,
     members: *mut quorate_raft_conf_state,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, `change` is NULL or readable, with valid views,
+    // and `members` is NULL or writable.
     boundary::status(|| unsafe {
         quorate_raft_ready_node::check(node)?;
         let change = required(change)?.to_core()?;
@@ -305,45 +324,47 @@ pub unsafe extern "C" fn quorate_raft_ready_node_apply_conf_change(
     })
 }
 
-/// Hands leadership over to `to`.
+/// {@core raft::ReadyNode::transfer_leader}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_transfer_leader(
     node: *mut quorate_raft_ready_node,
     to: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.transfer_leader(to)) })
 }
 
-/// Forgets who leads.
+/// {@core raft::ReadyNode::forget_leader}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_forget_leader(node: *mut quorate_raft_ready_node) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, ReadyNode::forget_leader) })
 }
 
-/// The last message to `peer` did not arrive.
+/// {@core raft::ReadyNode::report_unreachable}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_report_unreachable(
     node: *mut quorate_raft_ready_node,
     peer: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.report_unreachable(peer)) })
 }
 
-/// The snapshot for `peer` was sent, or could not be.
+/// {@core raft::ReadyNode::report_snapshot}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_report_snapshot(
     node: *mut quorate_raft_ready_node,
     peer: u64,
     ok: bool,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.report_snapshot(peer, ok)) })
 }
 
-/// Asks for an index from which a read is linearizable. The answer comes in `read_states`. QUORATE_ERR_READ_DROPPED.
+/// {@core raft::ReadyNode::read_index}
+///
+/// `context` has `len` bytes. Returns QUORATE_ERR_READ_DROPPED if no leader is known.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_read_index(
     node: *mut quorate_raft_ready_node,
@@ -351,65 +372,71 @@ pub unsafe extern "C" fn quorate_raft_ready_node_read_index(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `context` has `len` readable bytes.
         let context = unsafe { slice(context, len) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.read_index(context)) }
     })
 }
 
-/// The application took a snapshot, which members that are too far behind may be sent. QUORATE_ERR_USELESS_SNAPSHOT.
+/// {@core raft::ReadyNode::snapshot_taken}
+///
+/// Returns QUORATE_ERR_USELESS_SNAPSHOT if the snapshot is older than the previous one, covers unapplied entries, or
+/// has the wrong term or membership for its index.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_snapshot_taken(
     node: *mut quorate_raft_ready_node,
     snapshot: *const quorate_raft_snapshot,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `snapshot` is NULL or readable, with valid views.
         let snapshot = unsafe { required(snapshot)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { try_update(node, |node| node.snapshot_taken(snapshot)) }
     })
 }
 
-/// Drops the entries up to `index` from the window. QUORATE_ERR_NOT_COMPACTABLE.
+/// {@core raft::ReadyNode::compact}
+///
+/// Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or are already compacted.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_compact(
     node: *mut quorate_raft_ready_node,
     index: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.compact(index)) })
 }
 
-/// Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew.
+/// {@core raft::ReadyNode::set_election_timeout}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_set_election_timeout(
     node: *mut quorate_raft_ready_node,
     ticks: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { update(node, |node| node.set_election_timeout(ticks)) })
 }
 
-/// What the node knows and believes.
+/// Writes the node's status to `status`, for monitoring and tests. Its views are valid until the next call of this
+/// function on `node`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_status(
     node: *mut quorate_raft_ready_node,
     status: *mut quorate_raft_status,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `status` is NULL or writable.
     boundary::status(|| unsafe { write_status(node, status, ReadyNode::status) })
 }
 
-/// The traces since the last call, if `trace` of quorate_raft_config is on. They are valid until the next call, or until the node
-/// is freed.
+/// Takes the trace events since the last call and writes them to `traces`. There are none unless `trace` is on in
+/// quorate_raft_config. They are valid until the next call of this function on `node`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_traces(
     node: *mut quorate_raft_ready_node,
     traces: *mut quorate_raft_traces,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `traces` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(node, traces, |node, views| {
             let views = &mut views.own;
@@ -423,12 +450,13 @@ pub unsafe extern "C" fn quorate_raft_ready_node_traces(
     })
 }
 
-/// What the latest error says beside its text. The status is QUORATE_OK if there was none.
+/// Writes the details of the last input that the node rejected to `error`. Its `status` is QUORATE_OK if there was
+/// none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_error_details(
     node: *const quorate_raft_ready_node,
     error: *mut quorate_raft_error,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `error` is NULL or writable.
     boundary::status(|| unsafe { write_error_details(node, error) })
 }

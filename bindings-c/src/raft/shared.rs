@@ -4,7 +4,7 @@ use quorate::raft::{self, ConfState};
 
 use super::error::{LastError, quorate_raft_error};
 use super::message::quorate_raft_conf_state;
-use super::status::{Asked, quorate_raft_status};
+use super::status::{StatusViews, quorate_raft_status};
 use crate::bytes::quorate_buffer;
 use crate::error::*;
 use crate::handle::{Handle, put};
@@ -17,7 +17,7 @@ coded!(raft::Error, LastError);
 pub(crate) struct NodeViews<V> {
     pub(super) own: V,
     members: ConfState,
-    status: Asked,
+    status: StatusViews,
     /// The last error with its details. The `Machine` keeps only its status and text.
     error: Option<LastError>,
 }

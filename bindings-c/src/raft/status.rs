@@ -1,4 +1,4 @@
-//! What a node knows and believes.
+//! The status of a Raft node.
 
 use core::ffi::c_char;
 use std::ffi::CString;
@@ -8,110 +8,83 @@ use quorate::raft;
 use super::message::*;
 use super::output::quorate_raft_role;
 
-/// How a leader sends entries to a member.
+/// {@core raft::ProgressState}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_raft_progress_state {
-    /// One message at a time, until it is known where the logs part.
     QUORATE_RAFT_PROGRESS_PROBE = 0,
-    /// As many as fit the window, each optimistically after the one before.
     QUORATE_RAFT_PROGRESS_REPLICATE = 1,
-    /// None, for a snapshot is on its way.
     QUORATE_RAFT_PROGRESS_SNAPSHOT = 2,
 }
 
 use quorate_raft_progress_state::*;
 
-/// How far a log is durable, committed and applied.
+/// {@core raft::LogSummary}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_log_summary {
-    /// The last committed entry.
     pub committed: u64,
-    /// The last applied entry.
     pub applied: u64,
-    /// The last entry that was handed out to be applied.
     pub applying: u64,
-    /// One past the last durable entry.
     pub stable_end: u64,
-    /// One past the last entry that was handed out to be made durable.
     pub persisting_end: u64,
-    /// How many entries are not durable.
     pub unstable: u64,
 }
 
-/// What a leader knows of one member.
+/// {@members raft::Progress} A leader's replication progress for one member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_progress {
-    /// Which member.
+    /// The member's node ID.
     pub id: u64,
-    /// The last entry that the member is known to have (matchIndex).
     pub matched: u64,
-    /// The next entry to send (nextIndex).
     pub next: u64,
-    /// The index of the snapshot on its way, or 0.
+    /// The index of the snapshot in flight, or 0.
     pub pending_snapshot: u64,
-    /// How many messages were sent and not acknowledged.
+    /// The number of unacknowledged append messages.
     pub inflight: u64,
-    /// Which group it belongs to, for group_commit; 0 for none.
     pub commit_group: u64,
-    /// How entries are sent.
     pub state: quorate_raft_progress_state,
-    /// Whether anything came from the member since the last quorum check.
     pub recent_active: bool,
-    /// Whether nothing is sent before an answer comes.
+    /// Whether sending entries to the member is paused until it responds.
     pub paused: bool,
-    /// Whether it has no vote.
     pub is_learner: bool,
 }
 
-/// A vote.
+/// One voter's response in an election.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_vote {
-    /// Whose.
+    /// The voter's node ID.
     pub id: u64,
-    /// Whether it was given: 0 is no, anything else is yes.
+    /// Nonzero if the vote was granted, 0 if it was rejected.
     pub granted: u8,
 }
 
-/// What a node knows and believes, for people and tests. Its views are valid until the status of the same node is asked for
-/// again, or until it is freed.
+/// {@core raft::Status} Its views are valid until the node's status is read again, or the node is freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_status {
-    /// What the node is called.
     pub id: u64,
-    /// Who leads, or QUORATE_RAFT_NONE.
     pub lead: u64,
-    /// What it would find after a restart, were all written.
     pub hard_state: quorate_raft_hard_state,
-    /// How far the log is durable, committed and applied.
     pub log: quorate_raft_log_summary,
-    /// The first entry in the window.
     pub first_index: u64,
-    /// The last entry.
     pub last: quorate_raft_entry_id,
-    /// Who is a member.
+    /// {@core config}
     pub conf_state: quorate_raft_conf_state,
-    /// What a leader knows of each member, in the order of their ids; none of others.
+    /// The replication progress of each member, in ascending order of ID. Empty unless this node is the leader.
     pub progress: *const quorate_raft_progress,
-    /// How many members that are.
+    /// The number of elements in `progress`.
     pub progress_count: usize,
-    /// The votes of this election, as far as they came.
     pub votes: *const quorate_raft_vote,
-    /// How many votes.
+    /// The number of elements in `votes`.
     pub vote_count: usize,
-    /// Who is to lead next, or QUORATE_RAFT_NONE.
     pub transferee: u64,
-    /// Ticks since the last word from a leader.
     pub election_elapsed: u64,
-    /// After how many of them the node stands for election.
     pub election_timeout: u64,
-    /// Why the node takes no more input, ended by NUL; NULL if it does.
+    /// The NUL-terminated error message if the node is fenced and rejects all input, otherwise NULL.
     pub fenced: *const c_char,
-    /// What it is.
     pub role: quorate_raft_role,
 }
 
@@ -136,16 +109,16 @@ impl quorate_raft_progress {
     }
 }
 
-/// The status that was asked for last, for views of it.
+/// The storage behind the views of the status that was last read.
 #[derive(Default)]
-pub(super) struct Asked {
+pub(super) struct StatusViews {
     conf_state: raft::ConfState,
     progress: Vec<quorate_raft_progress>,
     votes: Vec<quorate_raft_vote>,
     fenced: Option<CString>,
 }
 
-impl Asked {
+impl StatusViews {
     pub(super) fn keep(&mut self, status: &raft::Status) -> quorate_raft_status {
         self.conf_state = status.config.conf_state();
         self.progress.clear();

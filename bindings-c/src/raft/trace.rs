@@ -1,4 +1,4 @@
-//! Traces as a word and a JSON text. There are some sixty of them, so that what serde says of each is what is used.
+//! Trace events as a name and a JSON object. There are some sixty kinds, so they are serialized with serde.
 
 use core::ffi::c_char;
 
@@ -6,28 +6,28 @@ use quorate::raft;
 
 use crate::text::TraceJson;
 
-/// Why something happened, or did not. Only with `trace` of quorate_raft_config.
+/// A diagnostic event that explains a decision of a Raft node. Emitted only if `trace` is on in quorate_raft_config.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_trace {
-    /// What happened, in snake case, such as "became_leader" or "vote_refused". Ended by NUL.
+    /// The event's name in snake case, such as "became_leader" or "vote_refused". NUL-terminated.
     pub kind: *const c_char,
-    /// What goes with it, as a JSON object in one line, such as {"term":1,"to":2}, by name. Names of variants are in snake case.
-    /// Ended by NUL.
+    /// The event's fields as a one-line JSON object with sorted keys, such as {"term":1,"to":2}. Enum values are in
+    /// snake case. NUL-terminated.
     pub json: *const c_char,
 }
 
-/// A view of traces.
+/// A view of an array of trace events.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_traces {
-    /// The first trace.
+    /// The first trace event.
     pub data: *const quorate_raft_trace,
-    /// How many traces.
+    /// The number of trace events.
     pub len: usize,
 }
 
-/// The texts that a trace points to.
+/// The strings that a `quorate_raft_trace` points to.
 pub(super) struct Text(TraceJson);
 
 impl Text {

@@ -1,13 +1,14 @@
-//! Where the views that are handed out stand.
+//! Storage for the C structs that returned views point to.
 
 use quorate::raft;
 
 use super::message::*;
 use crate::bytes::quorate_bytes;
 
-/// The structs behind views of messages, entries and snapshots. What they point to stays with its owner, which is kept beside.
+/// The C structs behind views of messages, entries and snapshots. They borrow from core values, which the owner of this
+/// storage must keep alive.
 ///
-/// Room is made before the first is written, so that none moves.
+/// Capacity is reserved before the first struct is written, so that none of them moves.
 #[derive(Default)]
 pub(super) struct Views {
     entries: Vec<quorate_raft_entry>,
@@ -17,17 +18,17 @@ pub(super) struct Views {
     hard_states: Vec<quorate_raft_hard_state>,
 }
 
-/// How much room.
+/// The number of structs of each type to reserve.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Room {
+pub(super) struct Capacity {
     pub(super) entries: usize,
     pub(super) snapshots: usize,
     pub(super) messages: usize,
     pub(super) responses: usize,
 }
 
-impl Room {
-    /// For what one message points to.
+impl Capacity {
+    /// Adds the structs that one message points to.
     pub(super) fn for_message(mut self, message: &raft::Message) -> Self {
         for message in message.responses.iter().chain([message]) {
             self.entries += message.entries.len();
@@ -37,7 +38,7 @@ impl Room {
         self
     }
 
-    /// For messages and what they point to.
+    /// Adds the messages and the structs that they point to.
     pub(super) fn for_messages(mut self, messages: &[raft::Message]) -> Self {
         self.messages += messages.len();
         messages.iter().fold(self, Self::for_message)
@@ -45,16 +46,16 @@ impl Room {
 }
 
 impl Views {
-    /// Forgets what was there, and makes room. Nothing more may be written than there is room for.
-    pub(super) fn start(&mut self, room: Room) {
+    /// Invalidates the previous views and reserves `capacity`. Writing more than that would move the new views.
+    pub(super) fn start(&mut self, capacity: Capacity) {
         self.entries.clear();
-        self.entries.reserve(room.entries);
+        self.entries.reserve(capacity.entries);
         self.snapshots.clear();
-        self.snapshots.reserve(room.snapshots);
+        self.snapshots.reserve(capacity.snapshots);
         self.messages.clear();
-        self.messages.reserve(room.messages);
+        self.messages.reserve(capacity.messages);
         self.responses.clear();
-        self.responses.reserve(room.responses);
+        self.responses.reserve(capacity.responses);
         self.hard_states.clear();
     }
 
@@ -73,9 +74,9 @@ impl Views {
             return core::ptr::null();
         };
         debug_assert!(self.snapshots.capacity() > self.snapshots.len());
-        let place = self.snapshots.len();
+        let index = self.snapshots.len();
         self.snapshots.push(quorate_raft_snapshot::of(snapshot));
-        &self.snapshots[place]
+        &self.snapshots[index]
     }
 
     pub(super) fn hard_state(&mut self, state: Option<raft::HardState>) -> *const quorate_raft_hard_state {
@@ -100,11 +101,11 @@ impl Views {
         debug_assert!(self.responses.capacity() - self.responses.len() >= message.responses.len());
         let first = self.responses.len();
         for response in &message.responses {
-            // Answers have no answers of their own.
-            let view = self.alone(response);
+            // Responses have no responses of their own.
+            let view = self.without_responses(response);
             self.responses.push(view);
         }
-        let mut view = self.alone(message);
+        let mut view = self.without_responses(message);
         if !message.responses.is_empty() {
             view.responses = self.responses[first..].as_ptr();
             view.response_count = message.responses.len();
@@ -112,7 +113,7 @@ impl Views {
         view
     }
 
-    fn alone(&mut self, message: &raft::Message) -> quorate_raft_message {
+    fn without_responses(&mut self, message: &raft::Message) -> quorate_raft_message {
         quorate_raft_message {
             to: message.to,
             from: message.from,

@@ -1,4 +1,4 @@
-//! Messages, entries and changes as bytes of raftpb and eraftpb.
+//! The Raft wire format. It is the protocol buffers of etcd (raftpb) or of raft-rs (eraftpb).
 
 use core::ffi::c_char;
 
@@ -6,21 +6,20 @@ use quorate::raft::{self, wire};
 
 use super::error::{LastError, quorate_raft_error};
 use super::message::*;
-use super::views::{Room, Views};
+use super::views::{Capacity, Views};
 use crate::boundary;
 use crate::bytes::{quorate_buffer, quorate_bytes, slice, text};
 use crate::error::*;
 use crate::handle::{Handle, handle, put};
 use crate::lifecycle::lifecycle;
 
-/// Whose messages are read and written. They differ in the last fields of a message, and in the numbers of changes of
-/// membership, which are translated where a message is read and written: a quorate_raft_entry is the same in both.
+/// {@core raft::wire::Dialect}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_raft_dialect {
-    /// Those of etcd-io/raft (raftpb).
+    /// etcd-io/raft (raftpb).
     QUORATE_RAFT_DIALECT_ETCD = 0,
-    /// Those of raft-rs (eraftpb). It has no QUORATE_RAFT_UPDATE_NODE, and takes one for a change of nobody.
+    /// raft-rs (eraftpb). It has no QUORATE_RAFT_UPDATE_NODE, which is sent as a change that raft-rs members ignore.
     QUORATE_RAFT_DIALECT_RAFT_RS = 1,
 }
 
@@ -32,7 +31,7 @@ pub(super) fn dialect_of(dialect: u32) -> Result<wire::Dialect, quorate_status> 
     }
 }
 
-/// Reads protocol buffers, and keeps what it read: a log or a peer's connection has one.
+/// A decoder of Raft's protocol buffers, which owns the decoded data. Use one per log or peer connection.
 ///
 ///     quorate_raft_decoder *decoder = quorate_raft_decoder_new();
 ///     quorate_raft_message message;
@@ -41,8 +40,8 @@ pub(super) fn dialect_of(dialect: u32) -> Result<wire::Dialect, quorate_status> 
 ///     }
 ///     quorate_raft_decoder_free(decoder);
 ///
-/// What a function hands out is valid until the same function is called again on that decoder, or until it is freed. Bytes that
-/// are not what they should be are QUORATE_ERR_INVALID_WIRE, and quorate_raft_decoder_error says where and why.
+/// A function's views are valid until the same function is called again on that decoder, or the decoder is freed.
+/// Malformed bytes give QUORATE_ERR_INVALID_WIRE, and quorate_raft_decoder_error has the offset and the reason.
 pub struct quorate_raft_decoder {
     message: Option<raft::Message>,
     views: Views,
@@ -50,19 +49,19 @@ pub struct quorate_raft_decoder {
     with_context: Option<raft::Entry>,
     snapshot: raft::Snapshot,
     change: Change,
-    of_entry: Change,
+    entry_change: Change,
     last_error: Option<LastError>,
 }
 handle!(quorate_raft_decoder, b"Qrwire\x00\x01");
 lifecycle!(quorate_raft_decoder: free);
 
 impl quorate_raft_decoder {
-    fn refused(&mut self, error: wire::WireError) -> quorate_status {
+    fn record_error(&mut self, error: wire::WireError) -> quorate_status {
         self.last_error.insert(error.into()).status()
     }
 }
 
-/// A change, and the structs that views of it are.
+/// A decoded membership change, and the C structs behind its view.
 #[derive(Default)]
 struct Change {
     change: raft::ConfChangeV2,
@@ -88,7 +87,7 @@ impl Change {
     }
 }
 
-/// Makes a decoder. Free it with quorate_raft_decoder_free.
+/// Returns a new decoder. Free it with quorate_raft_decoder_free.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_raft_decoder_new() -> *mut quorate_raft_decoder {
     boundary::guard(|| {
@@ -99,14 +98,17 @@ pub extern "C" fn quorate_raft_decoder_new() -> *mut quorate_raft_decoder {
             with_context: None,
             snapshot: raft::Snapshot::default(),
             change: Change::default(),
-            of_entry: Change::default(),
+            entry_change: Change::default(),
             last_error: None,
         }
         .open()
     })
 }
 
-/// Reads a message that a member of that quorate_raft_dialect wrote.
+/// Decodes the `len` bytes at `data` into `message`. `dialect` is the sender's quorate_raft_dialect. The views are
+/// valid until the next call of this function on `decoder`.
+///
+/// Returns QUORATE_ERR_INVALID_WIRE for malformed bytes, and QUORATE_ERR_INVALID_ARGUMENT for an unknown dialect.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decode_message(
     decoder: *mut quorate_raft_decoder,
@@ -116,22 +118,25 @@ pub unsafe extern "C" fn quorate_raft_decode_message(
     message: *mut quorate_raft_message,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let (decoder, bytes) = unsafe { (quorate_raft_decoder::get_mut(decoder)?, slice(data, len)?) };
         let dialect = dialect_of(dialect)?;
         if message.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
-        let read = wire::decode_message(bytes, dialect).map_err(|error| decoder.refused(error))?;
+        let read = wire::decode_message(bytes, dialect).map_err(|error| decoder.record_error(error))?;
         let read = decoder.message.insert(read);
-        decoder.views.start(Room::default().for_message(read));
-        // SAFETY: the caller's contract.
+        decoder.views.start(Capacity::default().for_message(read));
+        // SAFETY: the header requires that `message` is NULL or writable.
         unsafe { put(message, decoder.views.message(read)) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Reads an entry, as quorate_raft_encode_entry wrote it.
+/// Decodes the `len` bytes at `data`, as written by quorate_raft_encode_entry, into `entry`. Its data is valid until
+/// this function or quorate_raft_decode_entry_as is next called on `decoder`.
+///
+/// Returns QUORATE_ERR_INVALID_WIRE for malformed bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decode_entry(
     decoder: *mut quorate_raft_decoder,
@@ -139,12 +144,13 @@ pub unsafe extern "C" fn quorate_raft_decode_entry(
     len: usize,
     entry: *mut quorate_raft_entry,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle, `data` has `len` readable bytes, and `entry`
+    // is NULL or writable.
     boundary::status(|| unsafe { read_entry(decoder, data, len, wire::Dialect::Etcd, entry) })
 }
 
-/// Reads an entry that a member of that quorate_raft_dialect stored. What it hands out is valid as long as that of
-/// quorate_raft_decode_entry.
+/// Like quorate_raft_decode_entry, for an entry that was stored in the given quorate_raft_dialect. A call of either
+/// function invalidates the entry that the other returned.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decode_entry_as(
     decoder: *mut quorate_raft_decoder,
@@ -153,12 +159,16 @@ pub unsafe extern "C" fn quorate_raft_decode_entry_as(
     dialect: u32,
     entry: *mut quorate_raft_entry,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle, `data` has `len` readable bytes, and `entry`
+    // is NULL or writable.
     boundary::status(|| unsafe { read_entry(decoder, data, len, dialect_of(dialect)?, entry) })
 }
 
+/// Decodes a stored entry and writes its view to `entry`.
+///
 /// # Safety
-/// As [`Handle::get_mut`] and [`slice`]; `entry` is NULL or writable.
+/// `decoder` is NULL or a live handle that no other thread uses, `data` has `len` readable bytes, and `entry` is NULL
+/// or writable.
 unsafe fn read_entry(
     decoder: *mut quorate_raft_decoder,
     data: *const u8,
@@ -166,19 +176,21 @@ unsafe fn read_entry(
     dialect: wire::Dialect,
     entry: *mut quorate_raft_entry,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `decoder` is NULL or a live handle, and `data` has `len` readable bytes.
     let (decoder, bytes) = unsafe { (quorate_raft_decoder::get_mut(decoder)?, slice(data, len)?) };
     if entry.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    let read = wire::decode_entry_as(bytes, dialect).map_err(|error| decoder.refused(error))?;
-    // SAFETY: the caller's contract.
+    let read = wire::decode_entry_as(bytes, dialect).map_err(|error| decoder.record_error(error))?;
+    // SAFETY: the caller guarantees that `entry` is NULL or writable.
     unsafe { put(entry, quorate_raft_entry::of(decoder.entry.insert(read))) }?;
     Ok(QUORATE_OK)
 }
 
-/// Takes an entry apart: `content` becomes what it holds beside its context, and `context` whatever its proposer gave it beside
-/// the command. QUORATE_NOTHING, and both are left alone, if it has no context. See quorate_raft_entry_with_context.
+/// Splits `entry` into `content`, which has its real kind and payload, and the `context` that its proposer attached
+/// with quorate_raft_entry_with_context. Both are valid until the next call of this function on `decoder`.
+///
+/// Returns QUORATE_NOTHING, and leaves both unchanged, if the entry has no context.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decode_entry_context(
     decoder: *mut quorate_raft_decoder,
@@ -187,9 +199,9 @@ pub unsafe extern "C" fn quorate_raft_decode_entry_context(
     context: *mut quorate_bytes,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_raft_decoder::get_mut(decoder) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `entry` is NULL or readable, with valid views.
         let entry = unsafe { required(entry)?.to_core() }?;
         if content.is_null() || context.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -199,22 +211,22 @@ pub unsafe extern "C" fn quorate_raft_decode_entry_context(
         }
         let entry = decoder.with_context.insert(entry);
         let (kind, data) = entry.content();
-        let apart = quorate_raft_entry {
+        let payload = quorate_raft_entry {
             term: entry.term,
             index: entry.index,
             data: quorate_bytes::of(data),
             kind: kind.number().into(),
         };
-        // SAFETY: the caller's contract, for both.
+        // SAFETY: the header requires that `content` and `context` are NULL or writable.
         unsafe {
-            put(content, apart)?;
+            put(content, payload)?;
             put(context, quorate_bytes::of(entry.context()))?;
         }
         Ok(QUORATE_OK)
     })
 }
 
-/// Reads a hard state.
+/// Decodes the `len` bytes at `data` into the hard state `state`. Returns QUORATE_ERR_INVALID_WIRE for malformed bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decode_hard_state(
     decoder: *mut quorate_raft_decoder,
@@ -223,16 +235,17 @@ pub unsafe extern "C" fn quorate_raft_decode_hard_state(
     state: *mut quorate_raft_hard_state,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let (decoder, bytes) = unsafe { (quorate_raft_decoder::get_mut(decoder)?, slice(data, len)?) };
-        let read = wire::decode_hard_state(bytes).map_err(|error| decoder.refused(error))?;
-        // SAFETY: the caller's contract.
+        let read = wire::decode_hard_state(bytes).map_err(|error| decoder.record_error(error))?;
+        // SAFETY: the header requires that `state` is NULL or writable.
         unsafe { put(state, quorate_raft_hard_state::of(read)) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Reads a snapshot.
+/// Decodes the `len` bytes at `data` into `snapshot`. Its views are valid until the next call of this function on
+/// `decoder`. Returns QUORATE_ERR_INVALID_WIRE for malformed bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decode_snapshot(
     decoder: *mut quorate_raft_decoder,
@@ -241,20 +254,22 @@ pub unsafe extern "C" fn quorate_raft_decode_snapshot(
     snapshot: *mut quorate_raft_snapshot,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let (decoder, bytes) = unsafe { (quorate_raft_decoder::get_mut(decoder)?, slice(data, len)?) };
         if snapshot.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
-        decoder.snapshot = wire::decode_snapshot(bytes).map_err(|error| decoder.refused(error))?;
-        // SAFETY: the caller's contract.
+        decoder.snapshot = wire::decode_snapshot(bytes).map_err(|error| decoder.record_error(error))?;
+        // SAFETY: the header requires that `snapshot` is NULL or writable.
         unsafe { put(snapshot, quorate_raft_snapshot::of(&decoder.snapshot)) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Reads a change of membership, as quorate_raft_encode_conf_change wrote it. No bytes at all are the change that leaves a joint
-/// configuration.
+/// Decodes the `len` bytes at `data`, as written by quorate_raft_encode_conf_change, into `change`. Empty input is the
+/// change that leaves a joint configuration. The views are valid until the next call of this function on `decoder`.
+///
+/// Returns QUORATE_ERR_INVALID_WIRE for malformed bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decode_conf_change(
     decoder: *mut quorate_raft_decoder,
@@ -263,20 +278,23 @@ pub unsafe extern "C" fn quorate_raft_decode_conf_change(
     change: *mut quorate_raft_conf_change,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let (decoder, bytes) = unsafe { (quorate_raft_decoder::get_mut(decoder)?, slice(data, len)?) };
         if change.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
-        let read = wire::decode_change_v2(bytes).map_err(|error| decoder.refused(error))?;
-        // SAFETY: the caller's contract.
+        let read = wire::decode_change_v2(bytes).map_err(|error| decoder.record_error(error))?;
+        // SAFETY: the header requires that `change` is NULL or writable.
         unsafe { put(change, decoder.change.keep(read)) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Reads the change of membership that an entry holds, of either kind. QUORATE_NOTHING, and `change` is left alone, if it holds a
-/// command.
+/// Decodes the membership change in `entry`, of either format, into `change`. Its views are valid until the next call
+/// of this function on `decoder`.
+///
+/// Returns QUORATE_NOTHING, and leaves `change` unchanged, if the entry is a command. Returns QUORATE_ERR_INVALID_WIRE
+/// for a malformed change.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decode_entry_conf_change(
     decoder: *mut quorate_raft_decoder,
@@ -284,39 +302,42 @@ pub unsafe extern "C" fn quorate_raft_decode_entry_conf_change(
     change: *mut quorate_raft_conf_change,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_raft_decoder::get_mut(decoder) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `entry` is NULL or readable, with valid views.
         let entry = unsafe { required(entry)?.to_core() }?;
         if change.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
-        let Some(read) = entry.conf_change().map_err(|error| decoder.refused(error))? else {
+        let Some(read) = entry.conf_change().map_err(|error| decoder.record_error(error))? else {
             return Ok(QUORATE_NOTHING);
         };
-        // SAFETY: the caller's contract.
-        unsafe { put(change, decoder.of_entry.keep(read)) }?;
+        // SAFETY: the header requires that `change` is NULL or writable.
+        unsafe { put(change, decoder.entry_change.keep(read)) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// What the latest error says beside its status and text. The status is QUORATE_OK if there was none.
+/// Writes the details of the decoder's last error to `error`. Its `status` is QUORATE_OK if there was none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decoder_error_details(
     decoder: *const quorate_raft_decoder,
     error: *mut quorate_raft_error,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_raft_decoder::get(decoder) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `error` is NULL or writable.
         unsafe { put(error, quorate_raft_error::of(decoder.last_error.as_ref())) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Writes the latest error in words, such as "at byte 3: a known kind of message": at most `cap` bytes, ended by NUL. Returns the
-/// length of the whole text without the NUL, as snprintf does. 0, and nothing written, when there was none, or on misuse.
+/// Writes the message of the decoder's last error, such as "at byte 3: expected a known message type", to `buf`: at
+/// most `cap` bytes, NUL-terminated.
+///
+/// Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+/// no error, or if `decoder` is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_decoder_error(
     decoder: *const quorate_raft_decoder,
@@ -324,32 +345,34 @@ pub unsafe extern "C" fn quorate_raft_decoder_error(
     cap: usize,
 ) -> usize {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_raft_decoder::get(decoder) };
         match decoder.ok().and_then(|decoder| decoder.last_error.as_ref()) {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `buf` is NULL or has `cap` writable bytes.
             Some(error) => unsafe { text(error, buf, cap) },
             None => 0,
         }
     })
 }
 
-// ---- writing
+// ---- encoding
 
 /// Appends bytes to the caller's buffer.
 ///
 /// # Safety
-/// As [`Handle::get_mut`].
+/// `buffer` is NULL or a live handle that no other thread uses.
 unsafe fn append(buffer: *mut quorate_buffer, bytes: &[u8]) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `buffer` is NULL or a live handle.
     unsafe { quorate_buffer::get_mut(buffer) }?
         .bytes
         .extend_from_slice(bytes);
     Ok(QUORATE_OK)
 }
 
-/// Appends a message to `buffer`, as members of that quorate_raft_dialect read it. Fields that only the other has are left out,
-/// and so are `responses`. QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
+/// Encodes `message` in the given quorate_raft_dialect, and appends it to `buffer`. `responses` and the fields that
+/// only the other dialect has are omitted.
+///
+/// Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown dialect, message kind or entry kind.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_encode_message(
     message: *const quorate_raft_message,
@@ -357,29 +380,29 @@ pub unsafe extern "C" fn quorate_raft_encode_message(
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `message` is NULL or readable, with valid views.
         let message = unsafe { required(message)?.to_core() }?;
         let bytes = wire::encode_message(&message, dialect_of(dialect)?);
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         unsafe { append(buffer, &bytes) }
     })
 }
 
-/// Appends an entry to `buffer`, as it may be stored.
+/// Encodes `entry` for storage, in etcd's dialect, and appends it to `buffer`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_encode_entry(
     entry: *const quorate_raft_entry,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `entry` is NULL or readable, with valid views.
         let entry = unsafe { required(entry)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         unsafe { append(buffer, &wire::encode_entry(&entry)) }
     })
 }
 
-/// Appends an entry to `buffer`, as members of that quorate_raft_dialect store it.
+/// Encodes `entry` for storage, in the given quorate_raft_dialect, and appends it to `buffer`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_encode_entry_as(
     entry: *const quorate_raft_entry,
@@ -387,21 +410,22 @@ pub unsafe extern "C" fn quorate_raft_encode_entry_as(
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `entry` is NULL or readable, with valid views.
         let entry = unsafe { required(entry)?.to_core() }?;
         let bytes = wire::encode_entry_as(&entry, dialect_of(dialect)?);
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         unsafe { append(buffer, &bytes) }
     })
 }
 
-/// Gives an entry a context of `len` bytes, in place of the one that it had; none if `len` is 0. `with_context`, which may be
-/// `entry` itself, becomes the whole. Its data is appended to `buffer`, and valid until the next call that changes that.
+/// Writes a copy of `entry` to `with_context`, with its context replaced by the `len` bytes at `context`. An empty
+/// context removes it. `with_context` may be `entry` itself. The copy's data is appended to `buffer`, and is valid
+/// until `buffer` next changes.
 ///
-/// raft-rs has contexts, and hands one out beside each entry that it applies; etcd's members pass over them. Such an entry has
-/// both in its `data`, and a `kind` that says nothing. So whatever is stored or sent keeps its context, and
-/// quorate_raft_decode_entry_context takes them apart. What quorate_raft_node_poll says is to be applied has none;
-/// quorate_raft_node_poll_with_contexts leaves them there.
+/// Contexts are a raft-rs extension: opaque bytes that are delivered with each applied entry. etcd members ignore them.
+/// An entry with a context packs both context and payload into `data`, and its `kind` is only a marker, so split it
+/// with quorate_raft_decode_entry_context. Stored and sent entries therefore keep their contexts. Entries to apply have
+/// theirs removed, unless you use quorate_raft_node_poll_with_contexts.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_entry_with_context(
     entry: *const quorate_raft_entry,
@@ -411,13 +435,14 @@ pub unsafe extern "C" fn quorate_raft_entry_with_context(
     with_context: *mut quorate_raft_entry,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `entry` is NULL or readable, with valid views, and `context` has `len`
+        // readable bytes.
         let (entry, context) = unsafe { (required(entry)?.to_core()?, slice(context, len)?) };
         if with_context.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
         let whole = entry.with_context(context);
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         let buffer = unsafe { quorate_buffer::get_mut(buffer) }?;
         let start = buffer.bytes.len();
         buffer.bytes.extend_from_slice(&whole.data);
@@ -425,50 +450,51 @@ pub unsafe extern "C" fn quorate_raft_entry_with_context(
             data: quorate_bytes::of(&buffer.bytes[start..]),
             ..quorate_raft_entry::of(&whole)
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `with_context` is NULL or writable.
         unsafe { put(with_context, view) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Appends a hard state to `buffer`, as it may be stored.
+/// Encodes a hard state for storage, and appends it to `buffer`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_encode_hard_state(
     state: *const quorate_raft_hard_state,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `state` is NULL or readable.
         let state = unsafe { required(state) }?.to_core();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         unsafe { append(buffer, &wire::encode_hard_state(&state)) }
     })
 }
 
-/// Appends a snapshot to `buffer`, as it may be stored.
+/// Encodes `snapshot` for storage, and appends it to `buffer`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_encode_snapshot(
     snapshot: *const quorate_raft_snapshot,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `snapshot` is NULL or readable, with valid views.
         let snapshot = unsafe { required(snapshot)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         unsafe { append(buffer, &wire::encode_snapshot(&snapshot)) }
     })
 }
 
-/// Appends a change of membership to `buffer`, as an entry holds it. The one that leaves a joint configuration has no bytes.
+/// Encodes a membership change as the data of an entry, and appends it to `buffer`. The change that leaves a joint
+/// configuration encodes to no bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_encode_conf_change(
     change: *const quorate_raft_conf_change,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `change` is NULL or readable, with valid views.
         let change = unsafe { required(change)?.to_core() }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         unsafe { append(buffer, &wire::encode_change_v2(&change)) }
     })
 }

@@ -1,4 +1,4 @@
-//! What clients of etcd do: a lease, a lock, an election, a transaction, a watch that misses nothing.
+//! etcd client recipes: sessions, locks, elections, transactions and resumable watches.
 
 use core::ffi::c_char;
 use std::ffi::CString;
@@ -20,31 +20,33 @@ use crate::handle::{Handle, put};
 use crate::machine::{self, Machine, MachineHandle, call, coded, machine, query, update, write_handle, write_view};
 use crate::text::c_text;
 
-/// A client of etcd. All are driven alike, whatever they do; the functions of one kind are QUORATE_ERR_WRONG_KIND for the others.
+/// An etcd client recipe: a session, lock, election candidate, observer, transaction, watch tracker, watch cache or ID
+/// worker. All are driven by the quorate_revision_client functions, and freed with quorate_revision_client_free. A
+/// function for one kind of recipe returns QUORATE_ERR_WRONG_KIND for the others.
 ///
 ///     quorate_revision_client *mutex;
-///     quorate_revision_mutex_new((const uint8_t *)"queue", 5, lease, &mutex);                   // 1. make it
-///     quorate_revision_mutex_lock(mutex);                                                       // 2. want something of it
-///     while (quorate_revision_client_poll(mutex, &output) == QUORATE_OK) { ... }                // 3. do what it says, and
-///     quorate_revision_client_answer(mutex, id, body, length, now);                             //    hand over what comes
+///     quorate_revision_mutex_new((const uint8_t *)"queue", 5, lease, &mutex);           // 1. create it
+///     quorate_revision_mutex_lock(mutex);                                               // 2. start an operation
+///     while (quorate_revision_client_poll(mutex, &output) == QUORATE_OK) { ... }        // 3. carry out the outputs
+///     quorate_revision_client_answer(mutex, id, body, length, now);                     // 4. pass in the responses
 ///
-/// Calls are those of etcd's JSON gateway, so the driver needs HTTP and no more; quorate_revision_serve answers them as well. Times are milliseconds of
-/// any clock that does not go back.
+/// Requests use etcd's JSON gateway, so the caller needs only HTTP; quorate_revision_serve handles them too. Times are
+/// in milliseconds of any monotonic clock.
 pub struct quorate_revision_client(Machine<Client, Views>);
 machine!(quorate_revision_client(Client, Views), b"Qrevcli\x01");
 lifecycle!(quorate_revision_client: free, clone, state, from_state, state_hash, error_code, error);
 
-/// What the views of a client point to.
+/// The storage behind a client's views.
 #[derive(Default)]
 pub(crate) struct Views {
     polled: PolledClient,
     value: Vec<u8>,
     guard: CString,
     pub(super) range: super::Found,
-    pub(super) news: super::output::PolledStore,
+    pub(super) watch_output: super::output::PolledStore,
 }
 
-/// How each kind is found in the handle.
+/// A kind of recipe that a `Client` may hold.
 pub(super) trait Kind: Sized + Into<Client> {
     fn of(client: &mut Client) -> Option<&mut Self>;
 }
@@ -69,25 +71,28 @@ impl Kind for Session {
 
 coded!(quorate::revision::client::Failure);
 
-/// Does something with a client of one kind.
+/// Calls `act` on the client if it is of kind `K`, and otherwise fails with `QUORATE_ERR_WRONG_KIND`.
 ///
 /// # Safety
-/// As [`Handle::get_mut`].
+/// `client` is NULL or a live handle that no other thread uses.
 pub(super) unsafe fn with<K: Kind>(
     client: *mut quorate_revision_client,
     act: impl FnOnce(&mut K),
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `client` is NULL or a live handle.
     let machine = unsafe { quorate_revision_client::get_mut(client) }?.machine_mut();
     act(K::of(&mut machine.inner).ok_or(QUORATE_ERR_WRONG_KIND)?);
     Ok(QUORATE_OK)
 }
 
-/// A client of one kind, and what it lends out.
+/// Borrows a client of kind `K` and the storage behind its views.
+///
+/// # Safety
+/// `client` is NULL or a live handle that is not otherwise used during `'a`.
 pub(super) unsafe fn parts<'a, K: Kind>(
     client: *mut quorate_revision_client,
 ) -> Result<(&'a mut K, &'a mut Views), quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `client` is NULL or a live handle.
     let machine = unsafe { quorate_revision_client::get_mut(client) }?.machine_mut();
     Ok((
         K::of(&mut machine.inner).ok_or(QUORATE_ERR_WRONG_KIND)?,
@@ -95,12 +100,13 @@ pub(super) unsafe fn parts<'a, K: Kind>(
     ))
 }
 
-// ---- what all clients have
+// ---- functions of all recipes
 
-/// The answer to QUORATE_REVISION_CALL: the JSON that etcd's gateway answered with, whatever the HTTP status was. `data` is NULL if there is none, because
-/// the connection failed or time ran out. An answer that came too late is passed over.
+/// Passes the response to the QUORATE_REVISION_CALL with this `id`: the `len` bytes of JSON at `data`, whatever the
+/// HTTP status was. Pass NULL as `data` if the connection failed or timed out. A response to a superseded call is
+/// ignored. `now` is in milliseconds.
 ///
-/// QUORATE_ERR_INVALID_MESSAGE for what is no answer of the gateway: NULL is to be said then.
+/// Returns QUORATE_ERR_INVALID_MESSAGE if the body is not a gateway response. Call this again with NULL in that case.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_answer(
     client: *mut quorate_revision_client,
@@ -112,7 +118,7 @@ pub unsafe extern "C" fn quorate_revision_client_answer(
     boundary::status(|| {
         let body = match data.is_null() {
             true => None,
-            // SAFETY: the caller's contract, as the header says it.
+            // SAFETY: the header requires that `data` has `len` readable bytes.
             false => Some(unsafe { slice(data, len) }?),
         };
         let answer = |client: &mut Client| {
@@ -124,12 +130,16 @@ pub unsafe extern "C" fn quorate_revision_client_answer(
             client.answer(id, answer, now);
             Ok::<_, quorate::revision::InvalidMessage>(())
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `client` is NULL or a live handle.
         unsafe { call(client, answer) }.map(|()| QUORATE_OK)
     })
 }
 
-/// A line of the stream of the watch that was asked for last. QUORATE_ERR_INVALID_MESSAGE if it is no news: the watch is lost then.
+/// Passes one JSON line, of `len` bytes, from the stream of the latest QUORATE_REVISION_WATCH. `now` is in
+/// milliseconds.
+///
+/// Returns QUORATE_ERR_INVALID_MESSAGE if the line is not a watch response. Treat the stream as lost in that case, and
+/// call quorate_revision_client_watch_lost.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_watched(
     client: *mut quorate_revision_client,
@@ -138,71 +148,76 @@ pub unsafe extern "C" fn quorate_revision_client_watched(
     now: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `line` has `len` readable bytes.
         let line = unsafe { slice(line, len) }?;
-        let watched = |client: &mut Client| WatchResponse::from_json(line).map(|news| client.watched(&news, now));
-        // SAFETY: the caller's contract.
+        let watched =
+            |client: &mut Client| WatchResponse::from_json(line).map(|response| client.watched(&response, now));
+        // SAFETY: the header requires that `client` is NULL or a live handle.
         unsafe { call(client, watched) }.map(|()| QUORATE_OK)
     })
 }
 
-/// The stream of the watch is lost, or could not be made.
+/// {@core revision::client::Client::watch_lost} `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_watch_lost(
     client: *mut quorate_revision_client,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { update(client, |client| client.watch_lost(now)) })
 }
 
-/// The session that a lock or a candidate rests on has ended, or must be thought to have. It is nothing to the others.
+/// {@core revision::client::Client::session_ended}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_session_ended(client: *mut quorate_revision_client) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { update(client, Client::session_ended) })
 }
 
-/// The clock reads `now`.
+/// {@core revision::client::Client::tick}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_tick(
     client: *mut quorate_revision_client,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { update(client, |client| client.tick(now)) })
 }
 
-/// When quorate_revision_client_tick has something to do next. QUORATE_NOTHING while there is nothing.
+/// Writes the time in milliseconds at which quorate_revision_client_tick is next due to `now`. Returns QUORATE_NOTHING
+/// if no timer is pending.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_next_tick(
     client: *const quorate_revision_client,
     now: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `now` is NULL or writable.
     boundary::status(|| unsafe { machine::write_answer(client, now, Client::next_tick_ms) })
 }
 
-/// The next thing to do, put to `output`. QUORATE_NOTHING when there is nothing.
+/// Writes the next output to `output`, which invalidates the views of the previous one. Returns QUORATE_NOTHING if
+/// there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_poll(
     client: *mut quorate_revision_client,
     output: *mut quorate_revision_client_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(client, output, |client, views| {
-            client.poll().map(|said| views.polled.keep(said))
+            client.poll().map(|next| views.polled.keep(next))
         })
     })
 }
 
 // ---- sessions
 
-/// Makes a session: a lease of one's own, which is kept alive three times in its life. It ends for its holder before it can end for the server.
+/// Creates a session, and writes it to `client`: a lease that is kept alive, with three keep-alives per TTL. It ends
+/// for its holder before it can expire on the server. It sends nothing until quorate_revision_session_start.
 ///
-/// `ttl_s` is how many seconds the lease lasts when it is not kept alive (60 is usual); `lease` its number, 0 to have one chosen; `margin_ms` how long
-/// before it can end its holder must think it lost (1,000 is usual): more than clocks drift in that time, and than it takes to stop what the holder does.
+/// `ttl_s` is the lease TTL in seconds (typically 60). `lease` is the lease ID, or 0 to let the server choose. The
+/// holder treats the lease as lost `margin_ms` milliseconds before it can expire (typically 1,000). That margin should
+/// exceed the clock drift over one TTL plus the time needed to stop work.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_session_new(
     ttl_s: i64,
@@ -216,47 +231,53 @@ pub unsafe extern "C" fn quorate_revision_session_new(
             lease,
             margin_ms,
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `client` is NULL or writable.
         unsafe { write_handle(client, Session::new(config)) }
     })
 }
 
-/// Asks for the lease: QUORATE_REVISION_STARTED.
+/// {@core revision::client::Session::start} QUORATE_REVISION_STARTED follows. `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_session_start(
     client: *mut quorate_revision_client,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, |session: &mut Session| session.start(now)) })
 }
 
-/// Ends the lease, and with it all keys that live by it: QUORATE_REVISION_CLOSED.
+/// Closes the session: revokes its lease, which deletes all keys attached to it. QUORATE_REVISION_CLOSED follows. `now`
+/// is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_session_close(
     client: *mut quorate_revision_client,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, |session: &mut Session| session.close(now)) })
 }
 
-/// Up to when the holder of a session may act on what rests on its lease. 0 if it may not, and for other clients that have none.
+/// {@core revision::client::Session::valid_until_ms}
+///
+/// Returns 0 if the session has not obtained a lease yet, or if `client` has no session. The value is not reset when
+/// the session ends, so do not rely on it after QUORATE_REVISION_CLOSED, QUORATE_REVISION_EXPIRED or
+/// QUORATE_REVISION_FAILED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_session_valid_until_ms(client: *const quorate_revision_client) -> u64 {
     boundary::guard(|| {
         let valid = |client: &Client| client.session().map_or(0, Session::valid_until_ms);
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `client` is NULL or a live handle.
         unsafe { query(client, valid) }
     })
 }
 
 // ---- locks and elections
 
-/// Makes a lock over a name, which is held by a lease: that of a session that has started. Its queue is the one of etcdctl and of other clients.
-/// quorate_revision_mutex_of_session needs no such care.
+/// Creates a lock whose name is the `len` bytes at `name`, and writes it to `client`. It shares its queue with etcdctl
+/// and other etcd clients. `lease` is the lease ID of a started session that is kept alive elsewhere;
+/// quorate_revision_mutex_of_session manages the lease itself.
 ///
-/// QUORATE_ERR_NO_LEASE for lease 0.
+/// Returns QUORATE_ERR_NO_LEASE if `lease` is 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_mutex_new(
     name: *const u8,
@@ -264,11 +285,11 @@ pub unsafe extern "C" fn quorate_revision_mutex_new(
     lease: i64,
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { write_handle(client, Mutex::new(slice(name, len)?, leased(lease)?)) })
+    // SAFETY: the header requires that `name` has `len` readable bytes, and `client` is NULL or writable.
+    boundary::status(|| unsafe { write_handle(client, Mutex::new(slice(name, len)?, require_lease(lease)?)) })
 }
 
-fn leased(lease: i64) -> Result<i64, quorate_status> {
+fn require_lease(lease: i64) -> Result<i64, quorate_status> {
     if lease == 0 {
         Err(QUORATE_ERR_NO_LEASE)
     } else {
@@ -276,63 +297,68 @@ fn leased(lease: i64) -> Result<i64, quorate_status> {
     }
 }
 
-/// Makes a lock over a name of a session: the handle is that of the lock from now on, and functions of sessions still take it. The session begins and ends
-/// with the lock, is kept alive by the same loop, and when it ends the lock says so. Nothing else is to be told.
+/// Converts the session `client` into a lock whose name is the `len` bytes at `name`. The handle stays the same, and
+/// session functions still accept it. The session runs from locking until unlocking, and is kept alive by the same
+/// loop. The lock reports its end, so there is no need to call quorate_revision_client_session_ended.
 ///
-/// QUORATE_ERR_NO_SESSION for what is none.
+/// Returns QUORATE_ERR_NO_SESSION if `client` is not a session.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_mutex_of_session(
     client: *mut quorate_revision_client,
     name: *const u8,
     len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `name` has `len` readable bytes.
     boundary::status(|| unsafe {
         let name = slice(name, len)?;
         call(client, |session| session.become_mutex(name)).map(|()| QUORATE_OK)
     })
 }
 
-/// Sets after how many milliseconds without news a lock, a candidate or an observer looks for itself, because its watch may be dead: 30,000 if nobody does.
+/// Sets the watch idle timeout of a lock, candidate or observer, in milliseconds. After waiting this long, it reads its
+/// keys again, in case its watch is dead. Default 30,000. Other recipes ignore it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_set_patience(
     client: *mut quorate_revision_client,
     milliseconds: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { update(client, |client| client.set_patience_ms(milliseconds)) })
 }
 
-/// Whether requests wait for a new token: the last one was refused because its own is not valid any more. Get one from /v3/auth/authenticate; they are
-/// sent again by themselves. False on misuse.
+/// {@core revision::client::Client::needs_token} Returns false if `client` is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_needs_token(client: *const quorate_revision_client) -> bool {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::guard(|| unsafe { query(client, Client::needs_token) })
 }
 
-/// Takes the lock, and waits for it if somebody has it: QUORATE_REVISION_HELD.
+/// {@core revision::client::Mutex::lock} QUORATE_REVISION_HELD follows once it is held.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_mutex_lock(client: *mut quorate_revision_client) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, Mutex::lock) })
 }
 
-/// Takes the lock if nobody has it; else QUORATE_REVISION_FAILED with QUORATE_ERR_LOCKED.
+/// Acquires the lock if it is free. Either QUORATE_REVISION_HELD follows, or QUORATE_REVISION_FAILED with the status
+/// QUORATE_ERR_LOCKED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_mutex_try_lock(client: *mut quorate_revision_client) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, Mutex::try_lock) })
 }
 
-/// Gives the lock back, or stops to wait for it: QUORATE_REVISION_RELEASED.
+/// {@core revision::client::Mutex::unlock}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_mutex_unlock(client: *mut quorate_revision_client) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, Mutex::unlock) })
 }
 
-/// Makes a candidate for a name, by a lease: that of a session that has started. QUORATE_ERR_NO_LEASE for lease 0.
+/// Creates a candidate in the election whose name is the `len` bytes at `name`, and writes it to `client`. `lease` is
+/// the lease ID of a started session that is kept alive elsewhere.
+///
+/// Returns QUORATE_ERR_NO_LEASE if `lease` is 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_election_new(
     name: *const u8,
@@ -340,61 +366,67 @@ pub unsafe extern "C" fn quorate_revision_election_new(
     lease: i64,
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { write_handle(client, Election::new(slice(name, len)?, leased(lease)?)) })
+    // SAFETY: the header requires that `name` has `len` readable bytes, and `client` is NULL or writable.
+    boundary::status(|| unsafe { write_handle(client, Election::new(slice(name, len)?, require_lease(lease)?)) })
 }
 
-/// Makes a candidate for a name of a session, as quorate_revision_mutex_of_session makes a lock.
+/// Converts the session `client` into a candidate in the election whose name is the `len` bytes at `name`. The handle
+/// stays the same, and the candidate manages the session, as with quorate_revision_mutex_of_session.
+///
+/// Returns QUORATE_ERR_NO_SESSION if `client` is not a session.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_election_of_session(
     client: *mut quorate_revision_client,
     name: *const u8,
     len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `name` has `len` readable bytes.
     boundary::status(|| unsafe {
         let name = slice(name, len)?;
         call(client, |session| session.become_election(name)).map(|()| QUORATE_OK)
     })
 }
 
-/// Becomes a candidate with a value, and waits until it is elected: QUORATE_REVISION_ELECTED.
+/// {@core revision::client::Election::campaign}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_election_campaign(
     client: *mut quorate_revision_client,
     value: *const u8,
     len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `value` has `len` readable bytes.
     boundary::status(|| unsafe {
         let value = slice(value, len)?;
         with(client, |election: &mut Election| election.campaign(value))
     })
 }
 
-/// Puts another value in place of the leader's: QUORATE_REVISION_PROCLAIMED or QUORATE_REVISION_NOT_LEADER.
+/// {@core revision::client::Election::proclaim}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_election_proclaim(
     client: *mut quorate_revision_client,
     value: *const u8,
     len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `value` has `len` readable bytes.
     boundary::status(|| unsafe {
         let value = slice(value, len)?;
         with(client, |election: &mut Election| election.proclaim(value))
     })
 }
 
-/// Stops to lead, or to be a candidate: QUORATE_REVISION_RESIGNED.
+/// {@core revision::client::Election::resign} QUORATE_REVISION_RESIGNED follows.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_election_resign(client: *mut quorate_revision_client) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, Election::resign) })
 }
 
-/// The condition for transactions that the client holds its lock or leads: as JSON that goes into their `compare`. They do nothing if it does not any
-/// more. Valid until the next call of this function with the client. QUORATE_ERR_WRONG_KIND for what is neither a lock nor a candidate.
+/// Writes to `guard` a transaction comparison that holds only while this client holds its lock or is the leader. It is
+/// NUL-terminated JSON for the `compare` list of a gateway transaction, and is valid until the next call of this
+/// function on `client`.
+///
+/// Returns QUORATE_ERR_WRONG_KIND unless `client` is a lock or a candidate.
 #[unsafe(no_mangle)]
 #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds of client lack this method")]
 pub unsafe extern "C" fn quorate_revision_client_guard(
@@ -402,7 +434,7 @@ pub unsafe extern "C" fn quorate_revision_client_guard(
     guard: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `client` is NULL or a live handle.
         let machine = unsafe { quorate_revision_client::get_mut(client) }?.machine_mut();
         let condition = match &machine.inner {
             Client::Mutex(mutex) => mutex.guard(),
@@ -410,43 +442,42 @@ pub unsafe extern "C" fn quorate_revision_client_guard(
             _ => return Err(QUORATE_ERR_WRONG_KIND),
         };
         machine.views.guard = c_text(condition.to_json());
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `guard` is NULL or writable.
         unsafe { put(guard, machine.views.guard.as_ptr()) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Makes somebody who wants to know who leads, without being a candidate: QUORATE_REVISION_LEADER.
+/// Creates an observer of the election whose name is the `len` bytes at `name`, and writes it to `client`. It starts
+/// immediately, and reports the leader with QUORATE_REVISION_LEADER without being a candidate.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_observer_new(
     name: *const u8,
     len: usize,
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `name` has `len` readable bytes, and `client` is NULL or writable.
     boundary::status(|| unsafe { write_handle(client, Observer::new(slice(name, len)?)) })
 }
 
 // ---- transactions
 
-/// What a transaction may see of others.
+/// {@core revision::client::Isolation}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_revision_isolation {
-    /// All that it reads is of one revision, and neither that nor what it writes has changed since.
     QUORATE_REVISION_SERIALIZABLE_SNAPSHOT = 0,
-    /// All that it reads is of one revision, and has not changed since.
     QUORATE_REVISION_SERIALIZABLE = 1,
-    /// What it reads has not changed since it was read.
     QUORATE_REVISION_REPEATABLE_READS = 2,
-    /// What it reads was there.
     QUORATE_REVISION_READ_COMMITTED = 3,
 }
 
 use quorate_revision_isolation::*;
 
-/// Makes a transaction that reads first and writes later. `isolation` is a quorate_revision_isolation. Read, write and commit; at
-/// QUORATE_REVISION_CONFLICT, do the same again.
+/// Creates an optimistic transaction (software transactional memory), and writes it to `client`. Read, write and
+/// commit, and repeat after QUORATE_REVISION_CONFLICT.
+///
+/// `isolation` is a quorate_revision_isolation. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown one.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_stm_new(
     isolation: u32,
@@ -461,13 +492,15 @@ pub unsafe extern "C" fn quorate_revision_stm_new(
         ];
         let known = isolations.into_iter().find(|(known, _)| *known as u32 == isolation);
         let (_, isolation) = known.ok_or(QUORATE_ERR_INVALID_ARGUMENT)?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `client` is NULL or writable.
         unsafe { write_handle(client, Stm::new(isolation)) }
     })
 }
 
-/// Reads a key: as this transaction wrote it, or as it is in the store. The `data` of `value` is NULL if there is none. QUORATE_NEED_MORE says that it has
-/// to be asked for first: read again when QUORATE_REVISION_ANSWERED has come. `value` is valid until the next read.
+/// Reads a key into `value`: this transaction's own write if there is one, and otherwise the value from the store. The
+/// `data` of `value` is NULL if the key does not exist. It is valid until the next call of this function on `client`.
+///
+/// Returns QUORATE_NEED_MORE while the key is being fetched. Read it again after QUORATE_REVISION_ANSWERED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_stm_read(
     client: *mut quorate_revision_client,
@@ -479,7 +512,7 @@ pub unsafe extern "C" fn quorate_revision_stm_read(
         if value.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `client` is NULL or a live handle, and `key` has `len` readable bytes.
         let (key, machine) = unsafe {
             (
                 slice(key, len)?,
@@ -497,13 +530,13 @@ pub unsafe extern "C" fn quorate_revision_stm_read(
                 quorate_bytes::of(&machine.views.value)
             }
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `value` is NULL or writable.
         unsafe { put(value, found) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Writes a key, once the transaction is committed. `lease` is what it lives by, 0 for none.
+/// {@core revision::client::Stm::write}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_stm_write(
     client: *mut quorate_revision_client,
@@ -513,40 +546,44 @@ pub unsafe extern "C" fn quorate_revision_stm_write(
     value_len: usize,
     lease: i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `key` and `value` are readable for their
+    // lengths.
     boundary::status(|| unsafe {
         let (key, value) = (slice(key, key_len)?, slice(value, value_len)?);
         with(client, |stm: &mut Stm| stm.write(key, value, lease))
     })
 }
 
-/// Deletes a key, once the transaction is committed.
+/// {@core revision::client::Stm::delete}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_stm_delete(
     client: *mut quorate_revision_client,
     key: *const u8,
     len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `key` has `len` readable bytes.
     boundary::status(|| unsafe {
         let key = slice(key, len)?;
         with(client, |stm: &mut Stm| stm.delete(key))
     })
 }
 
-/// Does it, if what it read still holds: QUORATE_REVISION_COMMITTED, QUORATE_REVISION_CONFLICT or QUORATE_REVISION_UNKNOWN.
+/// {@core revision::client::Stm::commit} QUORATE_REVISION_COMMITTED, QUORATE_REVISION_CONFLICT or
+/// QUORATE_REVISION_UNKNOWN follows.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_stm_commit(client: *mut quorate_revision_client) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, Stm::commit) })
 }
 
 // ---- watches
 
-/// Makes a watch that misses nothing, repeats nothing and splits nothing, whatever becomes of its connection. It begins with what there is.
+/// Creates a watch tracker, and writes it to `client`: a watch that survives lost connections without missing,
+/// repeating or splitting a revision. It starts by reporting the existing keys. It covers `key`, or the keys up to but
+/// excluding `range_end` if `range_end_len` is not 0.
 ///
-/// It is of one key, or of a range if `range_end_len` is not 0. `progress_ms` is after how long without news it is asked how far the watch is, 0 for never;
-/// `patience_ms` how long an answer may take (30,000 is usual).
+/// `progress_ms` is the idle time in milliseconds after which it sends a progress request, or 0 for never.
+/// `patience_ms` is the time in milliseconds to wait for a response before reconnecting (typically 30,000).
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_tracker_new(
     key: *const u8,
@@ -557,7 +594,8 @@ pub unsafe extern "C" fn quorate_revision_tracker_new(
     patience_ms: u64,
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `key` and `range_end` are readable for their lengths, and `client` is NULL or
+    // writable.
     boundary::status(|| unsafe {
         let config = TrackerConfig {
             key: slice(key, key_len)?.into(),
@@ -570,7 +608,8 @@ pub unsafe extern "C" fn quorate_revision_tracker_new(
     })
 }
 
-/// Up to which revision everything was told; -1 before anything was, and for other clients.
+/// {@core revision::client::WatchTracker::revision} Returns -1 for other kinds of client, and 0 if `client` is NULL or
+/// invalid.
 #[unsafe(no_mangle)]
 #[expect(clippy::wildcard_enum_match_arm, reason = "other kinds of client lack this method")]
 pub unsafe extern "C" fn quorate_revision_tracker_revision(client: *const quorate_revision_client) -> i64 {
@@ -579,12 +618,15 @@ pub unsafe extern "C" fn quorate_revision_tracker_revision(client: *const quorat
             Client::WatchTracker(tracker) => tracker.revision(),
             _ => -1,
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `client` is NULL or a live handle.
         unsafe { query(client, revision) }
     })
 }
 
-/// A leader that goes on where it was, by the `token` and the `lease` that QUORATE_REVISION_ELECTED had.
+/// Creates a candidate that resumes its leadership of the election `name` after a restart, and writes it to `client`.
+/// `token` and `lease` are those of its QUORATE_REVISION_ELECTED.
+///
+/// Returns QUORATE_ERR_NO_LEASE if `lease` is 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_election_resume(
     name: *const u8,
@@ -593,18 +635,20 @@ pub unsafe extern "C" fn quorate_revision_election_resume(
     lease: i64,
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `name` has `name_len` readable bytes, and `client` is NULL or writable.
     boundary::status(|| unsafe {
-        let leader = Election::new(slice(name, name_len)?, leased(lease)?).leader_key();
+        let leader = Election::new(slice(name, name_len)?, require_lease(lease)?).leader_key();
         write_handle(client, Election::resume(LeaderKey { rev: token, ..leader }))
     })
 }
 
-/// Lets a holder's token pass unless a greater one came before: QUORATE_ERR_STALE_TOKEN. `greatest` is the whole fence: it begins as 0, and is
-/// kept with what is protected.
+/// Checks a lock holder's fencing token against `greatest`, the highest token admitted so far, and updates `greatest`.
+/// Start it at 0, and persist it with the protected data.
+///
+/// Returns QUORATE_ERR_STALE_TOKEN if a higher token was already admitted.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_fence_admit(greatest: *mut i64, token: i64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `greatest` is NULL or points to an initialised, writable integer.
     boundary::status(|| unsafe {
         let (greatest, mut fence) = (greatest.as_mut().ok_or(QUORATE_ERR_NULL)?, Fence::new());
         fence
@@ -616,8 +660,13 @@ pub unsafe extern "C" fn quorate_revision_fence_admit(greatest: *mut i64, token:
     })
 }
 
-/// Reads a range, as quorate_revision_stm_read does a key: `kvs` has keys and values alone, until the next call. It is a conflict if a key of it comes,
-/// goes or changes.
+/// Reads the keys from `key` up to but excluding `range_end`, including this transaction's own writes. The commit
+/// conflicts if a key in the range is created, deleted or changed.
+///
+/// `kvs` receives an array in key order, with only `key` and `value` set, and `count` its length. It is valid until the
+/// next call of this function on `client`.
+///
+/// Returns QUORATE_NEED_MORE while the range is being fetched. Read it again after QUORATE_REVISION_ANSWERED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_stm_read_range(
     client: *mut quorate_revision_client,
@@ -628,7 +677,8 @@ pub unsafe extern "C" fn quorate_revision_stm_read_range(
     kvs: *mut *const quorate_revision_key_value,
     count: *mut usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, `key` and `range_end` are readable for their
+    // lengths, and `kvs` and `count` are NULL or writable.
     boundary::status(|| unsafe {
         let (stm, views) = parts::<Stm>(client)?;
         let found = stm
@@ -643,7 +693,7 @@ pub unsafe extern "C" fn quorate_revision_stm_read_range(
     })
 }
 
-/// Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+/// {@core revision::client::Stm::delete_range}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_stm_delete_range(
     client: *mut quorate_revision_client,
@@ -652,7 +702,8 @@ pub unsafe extern "C" fn quorate_revision_stm_delete_range(
     range_end: *const u8,
     range_end_len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `key` and `range_end` are readable for
+    // their lengths.
     boundary::status(|| unsafe {
         let (key, range_end) = (slice(key, key_len)?, slice(range_end, range_end_len)?);
         with(client, |stm: &mut Stm| stm.delete_range(key, range_end))

@@ -1,4 +1,4 @@
-//! A server of etcd's JSON gateway, before a store or as a proxy.
+//! A server for etcd's JSON gateway, which serves a store or proxies a cluster.
 
 use core::ffi::c_char;
 
@@ -14,44 +14,46 @@ use crate::lifecycle::lifecycle;
 use crate::machine::{Machine, MachineHandle, machine, update, write_answer, write_handle, write_view};
 use crate::text::read;
 
-/// A server of etcd's JSON gateway without its sockets. Tell it of each connection of a client and of what is read, tick it when it wants that, and do
-/// what it says.
+/// {@summary revision::gateway::Gateway}
+///
+/// Call quorate_revision_gateway_accept for each client connection, pass incoming bytes to
+/// quorate_revision_gateway_received, call quorate_revision_gateway_tick when it is due, and carry out the outputs of
+/// quorate_revision_gateway_poll.
 pub struct quorate_revision_gateway(Machine<Gateway, Vec<u8>>);
 machine!(quorate_revision_gateway(Gateway, Vec<u8>), b"Qrevgat\x01");
 lifecycle!(quorate_revision_gateway: free);
 
-/// What a gateway can want.
+/// {@members revision::gateway::Output} The kind of a quorate_revision_gateway_output.
 #[repr(C)]
 pub enum quorate_revision_gateway_output_kind {
-    /// Connect to `member`, and say quorate_revision_gateway_connected or quorate_revision_gateway_closed.
     QUORATE_REVISION_GATEWAY_CONNECT = 1,
-    /// Write `data`.
     QUORATE_REVISION_GATEWAY_SEND = 2,
-    /// Close the connection once all is written.
     QUORATE_REVISION_GATEWAY_CLOSE = 3,
 }
 
-/// What a gateway wants done. It is valid until the next poll.
+/// An action that a gateway asks the caller to perform. Its `data` is valid until the gateway is polled again or freed.
 #[repr(C)]
 pub struct quorate_revision_gateway_output {
-    /// What.
+    /// The action to perform.
     pub kind: quorate_revision_gateway_output_kind,
-    /// With which connection.
+    /// The ID of the connection.
     pub link: u32,
-    /// Which member, from 0 on.
+    /// For QUORATE_REVISION_GATEWAY_CONNECT, the index of the cluster member, from 0.
     pub member: u32,
-    /// What is written.
+    /// For QUORATE_REVISION_GATEWAY_SEND, the bytes to write.
     pub data: quorate_bytes,
 }
 
-/// One that answers from a copy of a store, as a cluster of one member that clients find at `url`.
+/// Creates a gateway that serves a copy of `store` as a single-member cluster, and writes it to `gateway`. `url` is the
+/// NUL-terminated client URL that it advertises. Free it with quorate_revision_gateway_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_of_store(
     store: *const quorate_revision_store,
     url: *const c_char,
     gateway: *mut *mut quorate_revision_gateway,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle, `url` is NULL or a C string, and `gateway` is
+    // NULL or writable.
     boundary::status(|| unsafe {
         write_handle(
             gateway,
@@ -60,7 +62,11 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_store(
     })
 }
 
-/// One that asks so many members, each of which may take `timeout_ms` (5000 is usual). Serializable reads are cached for `cache_ms` (1000).
+/// Creates a gateway that forwards requests to a cluster of `members` members, and writes it to `gateway`. Free it with
+/// quorate_revision_gateway_free.
+///
+/// `timeout_ms` is the request timeout in milliseconds (typically 5,000). Serializable reads are cached for `cache_ms`
+/// milliseconds (typically 1,000); 0 disables the cache.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_of_proxy(
     members: u32,
@@ -68,7 +74,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_proxy(
     cache_ms: u64,
     gateway: *mut *mut quorate_revision_gateway,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `gateway` is NULL or writable.
     boundary::status(|| unsafe {
         let mut config = Config::new(members);
         (config.timeout_ms, config.cache_ms) = (timeout_ms, cache_ms);
@@ -76,27 +82,27 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_proxy(
     })
 }
 
-/// A client has connected. `link` becomes what the connection is called.
+/// Call this when a client connects. Writes the ID of the connection to `link`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_accept(
     gateway: *mut quorate_revision_gateway,
     link: *mut u32,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `gateway` is NULL or a live handle, and `link` is NULL or writable.
     boundary::status(|| unsafe { write_view(gateway, link, |gateway, _| Some(gateway.accept())) })
 }
 
-/// A connection to a member stands.
+/// {@core revision::gateway::Gateway::connected}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_connected(
     gateway: *mut quorate_revision_gateway,
     link: u32,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `gateway` is NULL or a live handle.
     boundary::status(|| unsafe { update(gateway, |gateway| gateway.connected(link)) })
 }
 
-/// Bytes came, in whatever pieces.
+/// {@core revision::gateway::Gateway::received} `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_received(
     gateway: *mut quorate_revision_gateway,
@@ -105,51 +111,53 @@ pub unsafe extern "C" fn quorate_revision_gateway_received(
     data_len: usize,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `gateway` is NULL or a live handle, and `data` has `data_len` readable bytes.
     boundary::status(|| unsafe {
         let data = slice(data, data_len)?;
         update(gateway, |gateway| gateway.received(link, data, now))
     })
 }
 
-/// A connection is gone, or did not come about.
+/// {@core revision::gateway::Gateway::closed} `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_closed(
     gateway: *mut quorate_revision_gateway,
     link: u32,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `gateway` is NULL or a live handle.
     boundary::status(|| unsafe { update(gateway, |gateway| gateway.closed(link, now)) })
 }
 
-/// The clock reads `now`: milliseconds of any clock that does not go back.
+/// {@core revision::gateway::Gateway::tick}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_tick(
     gateway: *mut quorate_revision_gateway,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `gateway` is NULL or a live handle.
     boundary::status(|| unsafe { update(gateway, |gateway| gateway.tick(now)) })
 }
 
-/// When quorate_revision_gateway_tick has something to do, or QUORATE_NOTHING.
+/// Writes the time in milliseconds at which quorate_revision_gateway_tick is next due to `now`. Returns QUORATE_NOTHING
+/// if no timer is pending.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_next_tick(
     gateway: *const quorate_revision_gateway,
     now: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `gateway` is NULL or a live handle, and `now` is NULL or writable.
     boundary::status(|| unsafe { write_answer(gateway, now, Gateway::next_tick_ms) })
 }
 
-/// The next thing to do, or QUORATE_NOTHING.
+/// Writes the next output to `output`, which invalidates the data of the previous one. Returns QUORATE_NOTHING if there
+/// is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_poll(
     gateway: *mut quorate_revision_gateway,
     output: *mut quorate_revision_gateway_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `gateway` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         use quorate_revision_gateway_output_kind::*;
         write_view(gateway, output, |gateway, kept| {

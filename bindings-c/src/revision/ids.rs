@@ -1,4 +1,4 @@
-//! Snowflake ids, and numbers for the workers that make them.
+//! Snowflake IDs, and worker numbers leased from etcd.
 
 use quorate::revision::client::{IdError, Snowflake, SnowflakeConfig, WhenBehind, Worker};
 
@@ -10,31 +10,28 @@ use crate::handle::{Handle, put};
 use crate::lifecycle::lifecycle;
 use crate::machine::{Machine, machine, query, write_handle};
 
-/// What is done when the clock is behind the last id.
+/// The policy of a Snowflake generator for when the clock is behind the last ID.
 #[repr(C)]
 pub enum quorate_revision_when_behind {
-    /// QUORATE_ERR_ID_NOT_DUE, until it has caught up.
+    /// Fail with QUORATE_ERR_ID_NOT_DUE until the clock has caught up.
     QUORATE_REVISION_WAIT = 0,
-    /// Ids go on with times that are yet to come.
+    /// {@core revision::client::WhenBehind::Borrow}
     QUORATE_REVISION_BORROW = 1,
-    /// QUORATE_ERR_CLOCK_WENT_BACK.
+    /// Fail with QUORATE_ERR_CLOCK_WENT_BACK.
     QUORATE_REVISION_REFUSE = 2,
 }
 
-/// How ids are made; NULL in its place is the defaults. All who make ids of one kind have the same epoch and bits, at most 64 in all.
+/// {@core revision::client::SnowflakeConfig} Pass NULL instead for the defaults.
 #[repr(C)]
 pub struct quorate_revision_snowflake_config {
-    /// The Unix time from which milliseconds are counted. Default 1577836800000, the beginning of 2020.
+    /// The Unix time in milliseconds from which timestamps count. Default 1577836800000, the start of 2020.
     pub epoch_ms: u64,
-    /// Default 41.
     pub time_bits: u32,
-    /// Default 10; at most 16.
     pub worker_bits: u32,
-    /// Default 12.
     pub sequence_bits: u32,
-    /// A quorate_revision_when_behind. Default QUORATE_REVISION_WAIT.
+    /// The policy for when the clock is behind the last ID: a quorate_revision_when_behind. Default
+    /// QUORATE_REVISION_WAIT.
     pub when_behind: u32,
-    /// How far the clock may go back before that is refused in any case, and how much time is borrowed. Default 10000.
     pub tolerance_ms: u64,
 }
 
@@ -56,26 +53,38 @@ fn status(error: IdError) -> quorate_status {
     quorate_status::of_code(error.code())
 }
 
-unsafe fn hand_out(
-    made: Result<u64, IdError>,
+/// Writes a generated ID to `id`, or the time until the next one is available to `wait_ms`.
+///
+/// # Safety
+/// `id` and `wait_ms` are NULL or writable.
+unsafe fn write_id(
+    result: Result<u64, IdError>,
     id: *mut u64,
     wait_ms: *mut u64,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `id` and `wait_ms` are NULL or writable.
     unsafe {
-        if let (Err(IdError::Wait(wait)), false) = (made, wait_ms.is_null()) {
+        if let (Err(IdError::Wait(wait)), false) = (result, wait_ms.is_null()) {
             put(wait_ms, wait)?;
         }
-        put(id, made.map_err(status)?).map(|()| QUORATE_OK)
+        put(id, result.map_err(status)?).map(|()| QUORATE_OK)
     }
 }
 
-/// Makes ids that only grow, for a worker whose number is given.
+/// A generator of strictly increasing Snowflake IDs for a fixed worker number. To get the number from etcd instead, use
+/// quorate_revision_worker_new.
 pub struct quorate_revision_snowflake(Machine<Snowflake, ()>);
 machine!(quorate_revision_snowflake(Snowflake, ()), b"Qrevids\x01");
 lifecycle!(quorate_revision_snowflake: free);
 
-/// `after_ms` is the quorate_revision_snowflake_last_ms of the worker's last life, or 0. QUORATE_ERR_INVALID_CONFIG.
+/// Creates an ID generator for the worker number `worker`, and writes it to `ids`. `config` may be NULL for the
+/// defaults. Free it with quorate_revision_snowflake_free.
+///
+/// Its IDs have timestamps after the Unix time `after_ms`: pass the quorate_revision_snowflake_last_ms of the previous
+/// generator with this worker number, or 0.
+///
+/// Returns QUORATE_ERR_INVALID_CONFIG for a setting outside its range, and QUORATE_ERR_INVALID_ARGUMENT for an unknown
+/// `when_behind`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_snowflake_new(
     config: *const quorate_revision_snowflake_config,
@@ -83,7 +92,7 @@ pub unsafe extern "C" fn quorate_revision_snowflake_new(
     after_ms: u64,
     ids: *mut *mut quorate_revision_snowflake,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable, and `ids` is NULL or writable.
     boundary::status(|| unsafe {
         write_handle(
             ids,
@@ -92,8 +101,10 @@ pub unsafe extern "C" fn quorate_revision_snowflake_new(
     })
 }
 
-/// The next id, when the wall clock reads `unix_ms`. With QUORATE_ERR_ID_NOT_DUE, `wait_ms`, unless it is NULL, becomes how long to wait.
-/// QUORATE_ERR_CLOCK_WENT_BACK, QUORATE_ERR_TIME_OUT_OF_RANGE.
+/// Writes the next ID to `id`. `unix_ms` is the current Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_ID_NOT_DUE if the ID is not available yet. Unless `wait_ms` is NULL, it then receives the
+/// milliseconds to wait. Other errors: QUORATE_ERR_CLOCK_WENT_BACK, QUORATE_ERR_TIME_OUT_OF_RANGE.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_snowflake_next_id(
     ids: *mut quorate_revision_snowflake,
@@ -101,9 +112,9 @@ pub unsafe extern "C" fn quorate_revision_snowflake_next_id(
     id: *mut u64,
     wait_ms: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ids` is NULL or a live handle, and `id` and `wait_ms` are NULL or writable.
     boundary::status(|| unsafe {
-        hand_out(
+        write_id(
             quorate_revision_snowflake::get_mut(ids)?.0.inner.next_id(unix_ms),
             id,
             wait_ms,
@@ -111,15 +122,19 @@ pub unsafe extern "C" fn quorate_revision_snowflake_next_id(
     })
 }
 
-/// The Unix time in the last id. 0 on misuse.
+/// {@core revision::client::Snowflake::last_ms} Returns 0 if `ids` is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_snowflake_last_ms(ids: *const quorate_revision_snowflake) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ids` is NULL or a live handle.
     boundary::guard(|| unsafe { query(ids, Snowflake::last_ms) })
 }
 
-/// A client that holds the least free number under a name, by a lease of its own, and makes ids with it: none comes twice, whatever clocks and pauses
-/// do. It says QUORATE_REVISION_HELD, QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED.
+/// Creates a Snowflake ID generator that leases the lowest free worker number from etcd, and writes it to `client`. No
+/// ID is generated twice, even if clocks jump or processes pause. It emits QUORATE_REVISION_HELD,
+/// QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED. Free it with quorate_revision_client_free.
+///
+/// `name` is its key prefix, and `ttl_s` its lease TTL in seconds. `config` may be NULL for the defaults. Returns
+/// QUORATE_ERR_INVALID_CONFIG for a setting outside its range.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_worker_new(
     name: *const u8,
@@ -128,7 +143,8 @@ pub unsafe extern "C" fn quorate_revision_worker_new(
     config: *const quorate_revision_snowflake_config,
     client: *mut *mut quorate_revision_client,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `name` has `name_len` readable bytes, `config` is NULL or readable, and `client`
+    // is NULL or writable.
     boundary::status(|| unsafe {
         write_handle(
             client,
@@ -137,34 +153,34 @@ pub unsafe extern "C" fn quorate_revision_worker_new(
     })
 }
 
-/// Claims a number. `unix_ms` is the wall clock, `now` the clock that does not go back.
+/// {@core revision::client::Worker::claim}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_worker_claim(
     client: *mut quorate_revision_client,
     unix_ms: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, |worker: &mut Worker| worker.claim(unix_ms, now)) })
 }
 
-/// Gives the number back, so that the next holder need not wait.
+/// {@core revision::client::Worker::release} `now` is the monotonic clock in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_worker_release(
     client: *mut quorate_revision_client,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { with(client, |worker: &mut Worker| worker.release(now)) })
 }
 
-/// Its number, or QUORATE_ERR_NO_NUMBER.
+/// Writes the worker number to `number`. Returns QUORATE_ERR_NO_NUMBER if none is held.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_worker_number(
     client: *mut quorate_revision_client,
     number: *mut u32,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `number` is NULL or writable.
     boundary::status(|| unsafe {
         put(
             number,
@@ -174,7 +190,11 @@ pub unsafe extern "C" fn quorate_revision_worker_number(
     })
 }
 
-/// As quorate_revision_snowflake_next_id; QUORATE_ERR_NO_NUMBER if it has none, or its lease may have ended. After QUORATE_ERR_ID_NOT_DUE, poll it.
+/// Writes the worker's next ID to `id`, like quorate_revision_snowflake_next_id. `unix_ms` is the wall clock and `now`
+/// the monotonic clock, both in milliseconds.
+///
+/// Also returns QUORATE_ERR_NO_NUMBER if the worker has no number, or its lease may have expired. After
+/// QUORATE_ERR_ID_NOT_DUE, poll the client: it may need to reserve more timestamps.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_worker_next_id(
     client: *mut quorate_revision_client,
@@ -183,6 +203,6 @@ pub unsafe extern "C" fn quorate_revision_worker_next_id(
     id: *mut u64,
     wait_ms: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { hand_out(parts::<Worker>(client)?.0.next_id(unix_ms, now), id, wait_ms) })
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `id` and `wait_ms` are NULL or writable.
+    boundary::status(|| unsafe { write_id(parts::<Worker>(client)?.0.next_id(unix_ms, now), id, wait_ms) })
 }

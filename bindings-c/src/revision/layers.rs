@@ -1,4 +1,4 @@
-//! Namespaces, users and roles, for requests as the gateway's text.
+//! Namespaces, users and roles for JSON gateway requests.
 
 use core::ffi::c_char;
 
@@ -13,8 +13,10 @@ use crate::lifecycle::lifecycle;
 use crate::machine::{Machine, MachineHandle, machine, write_handle};
 use crate::text::read;
 
-/// Appends to `buffer` what is sent to `path` in place of `body`, so that the keys under `prefix` look like all keys. QUORATE_ERR_INVALID_MESSAGE, also
-/// for a path that is not about keys, leases or watches.
+/// Adds `prefix` to the keys in the JSON `body` of a gateway request to the NUL-terminated `path`, and appends the new
+/// body to `buffer`. The keys under the prefix then look like the whole key space.
+///
+/// Returns QUORATE_ERR_INVALID_MESSAGE for a malformed body, or a path that is not about keys, leases or watches.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_namespace_request(
     prefix: *const u8,
@@ -24,14 +26,18 @@ pub unsafe extern "C" fn quorate_revision_namespace_request(
     body_len: usize,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `prefix` and `body` are readable for their lengths, `path` is NULL or a C
+    // string, and `buffer` is NULL or a live handle.
     boundary::status(|| unsafe {
         let text = Namespace::new(slice(prefix, prefix_len)?).request_json(read(path)?, slice(body, body_len)?);
         append(text, quorate_buffer::get_mut(buffer)?)
     })
 }
 
-/// The same for an answer from `path`, or a line of /v3/watch: the prefix is taken off.
+/// Removes `prefix` from the keys in the JSON `body` of a gateway response from the NUL-terminated `path`, and appends
+/// the new body to `buffer`. For /v3/watch, pass one line at a time.
+///
+/// Returns QUORATE_ERR_INVALID_MESSAGE for a malformed body.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_namespace_response(
     prefix: *const u8,
@@ -41,7 +47,8 @@ pub unsafe extern "C" fn quorate_revision_namespace_response(
     body_len: usize,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `prefix` and `body` are readable for their lengths, `path` is NULL or a C
+    // string, and `buffer` is NULL or a live handle.
     boundary::status(|| unsafe {
         let text = Namespace::new(slice(prefix, prefix_len)?).response_json(read(path)?, slice(body, body_len)?);
         append(text, quorate_buffer::get_mut(buffer)?)
@@ -55,103 +62,111 @@ fn append(text: Result<String, InvalidMessage>, buffer: &mut quorate_buffer) -> 
     Ok(QUORATE_OK)
 }
 
-/// Users, their roles, and what these may do. The role "root" may do everything. Names are ended by NUL.
+/// {@core revision::Auth} The role "root" has every permission. User and role names are NUL-terminated.
 pub struct quorate_revision_auth(Machine<Auth, ()>);
 machine!(quorate_revision_auth(Auth, ()), b"Qrevaut\x01");
 lifecycle!(quorate_revision_auth: free, state, from_state);
 
-/// What a role may do with a range of keys.
+/// {@core revision::PermissionType}
 #[repr(C)]
 pub enum quorate_revision_permission {
-    /// Read.
     QUORATE_REVISION_READ = 0,
-    /// Write.
     QUORATE_REVISION_WRITE = 1,
-    /// Both.
+    /// {@core ReadWrite}
     QUORATE_REVISION_READWRITE = 2,
 }
 
-unsafe fn of<'a>(auth: *mut quorate_revision_auth) -> Result<&'a mut Auth, quorate_status> {
-    // SAFETY: the caller's contract.
+/// Borrows the users and roles of a handle.
+///
+/// # Safety
+/// `auth` is NULL or a live handle that is not otherwise used during `'a`.
+unsafe fn inner<'a>(auth: *mut quorate_revision_auth) -> Result<&'a mut Auth, quorate_status> {
+    // SAFETY: the caller guarantees that `auth` is NULL or a live handle.
     Ok(&mut unsafe { quorate_revision_auth::get_mut(auth) }?.0.inner)
 }
 
-fn allowed(result: Result<(), AuthError>) -> Result<quorate_status, quorate_status> {
+fn to_status(result: Result<(), AuthError>) -> Result<quorate_status, quorate_status> {
     result
         .map(|()| QUORATE_OK)
         .map_err(|error| quorate_status::of_code(error.code()))
 }
 
-/// Makes one without users.
+/// Creates an instance with no users and the role "root", and writes it to `auth`. Free it with
+/// quorate_revision_auth_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_new(auth: *mut *mut quorate_revision_auth) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `auth` is NULL or writable.
     boundary::status(|| unsafe { write_handle(auth, Auth::new()) })
 }
 
-/// Adds a user without roles. QUORATE_ERR_USER_EXISTS.
+/// {@core revision::Auth::add_user} Returns QUORATE_ERR_USER_EXISTS if the name is taken.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_add_user(
     auth: *mut quorate_revision_auth,
     user: *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { allowed(of(auth)?.add_user(read(user)?)) })
+    // SAFETY: the header requires that `auth` is NULL or a live handle, and `user` is NULL or a C string.
+    boundary::status(|| unsafe { to_status(inner(auth)?.add_user(read(user)?)) })
 }
 
-/// Removes a user. QUORATE_ERR_USER_NOT_FOUND.
+/// {@core revision::Auth::delete_user} Returns QUORATE_ERR_USER_NOT_FOUND if the user does not exist.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_delete_user(
     auth: *mut quorate_revision_auth,
     user: *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { allowed(of(auth)?.delete_user(read(user)?)) })
+    // SAFETY: the header requires that `auth` is NULL or a live handle, and `user` is NULL or a C string.
+    boundary::status(|| unsafe { to_status(inner(auth)?.delete_user(read(user)?)) })
 }
 
-/// Adds a role that may do nothing. QUORATE_ERR_ROLE_EXISTS.
+/// {@core revision::Auth::add_role} Returns QUORATE_ERR_ROLE_EXISTS if the name is taken.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_add_role(
     auth: *mut quorate_revision_auth,
     role: *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { allowed(of(auth)?.add_role(read(role)?)) })
+    // SAFETY: the header requires that `auth` is NULL or a live handle, and `role` is NULL or a C string.
+    boundary::status(|| unsafe { to_status(inner(auth)?.add_role(read(role)?)) })
 }
 
-/// Removes a role, from its users too. QUORATE_ERR_ROLE_NOT_FOUND.
+/// {@core revision::Auth::delete_role} Returns QUORATE_ERR_ROLE_NOT_FOUND if the role does not exist.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_delete_role(
     auth: *mut quorate_revision_auth,
     role: *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { allowed(of(auth)?.delete_role(read(role)?)) })
+    // SAFETY: the header requires that `auth` is NULL or a live handle, and `role` is NULL or a C string.
+    boundary::status(|| unsafe { to_status(inner(auth)?.delete_role(read(role)?)) })
 }
 
-/// Gives a user a role. QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_FOUND.
+/// {@core revision::Auth::grant_role} Errors: QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_FOUND.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_grant_role(
     auth: *mut quorate_revision_auth,
     user: *const c_char,
     role: *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { allowed(of(auth)?.grant_role(read(user)?, read(role)?)) })
+    // SAFETY: the header requires that `auth` is NULL or a live handle, and `user` and `role` are NULL or C strings.
+    boundary::status(|| unsafe { to_status(inner(auth)?.grant_role(read(user)?, read(role)?)) })
 }
 
-/// Takes a role from a user. QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_GRANTED.
+/// {@core revision::Auth::revoke_role} Errors: QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_GRANTED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_revoke_role(
     auth: *mut quorate_revision_auth,
     user: *const c_char,
     role: *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
-    boundary::status(|| unsafe { allowed(of(auth)?.revoke_role(read(user)?, read(role)?)) })
+    // SAFETY: the header requires that `auth` is NULL or a live handle, and `user` and `role` are NULL or C strings.
+    boundary::status(|| unsafe { to_status(inner(auth)?.revoke_role(read(user)?, read(role)?)) })
 }
 
-/// Gives a role a quorate_revision_permission for a key or a range. QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_INVALID_AUTH_MGMT.
+/// Grants a role access to `key`, or to the keys up to but excluding `range_end` if `range_end_len` is not 0.
+/// `permission` is a quorate_revision_permission. It replaces the role's permission for exactly that range, if it has
+/// one.
+///
+/// Errors: QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_INVALID_AUTH_MGMT for an empty range, and
+/// QUORATE_ERR_INVALID_ARGUMENT for an unknown `permission`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_grant_permission(
     auth: *mut quorate_revision_auth,
@@ -162,11 +177,12 @@ pub unsafe extern "C" fn quorate_revision_auth_grant_permission(
     range_end: *const u8,
     range_end_len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `auth` is NULL or a live handle, `role` is NULL or a C string, and `key` and
+    // `range_end` are readable for their lengths.
     boundary::status(|| unsafe {
         let kinds = [PermissionType::Read, PermissionType::Write, PermissionType::ReadWrite];
         let kind = *kinds.get(permission as usize).ok_or(QUORATE_ERR_INVALID_ARGUMENT)?;
-        allowed(of(auth)?.grant_permission(
+        to_status(inner(auth)?.grant_permission(
             read(role)?,
             kind,
             slice(key, key_len)?,
@@ -175,7 +191,7 @@ pub unsafe extern "C" fn quorate_revision_auth_grant_permission(
     })
 }
 
-/// Takes that back. QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_PERMISSION_NOT_GRANTED.
+/// {@core revision::Auth::revoke_permission} Errors: QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_PERMISSION_NOT_GRANTED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_revoke_permission(
     auth: *mut quorate_revision_auth,
@@ -185,14 +201,18 @@ pub unsafe extern "C" fn quorate_revision_auth_revoke_permission(
     range_end: *const u8,
     range_end_len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `auth` is NULL or a live handle, `role` is NULL or a C string, and `key` and
+    // `range_end` are readable for their lengths.
     boundary::status(|| unsafe {
-        allowed(of(auth)?.revoke_permission(read(role)?, slice(key, key_len)?, slice(range_end, range_end_len)?))
+        to_status(inner(auth)?.revoke_permission(read(role)?, slice(key, key_len)?, slice(range_end, range_end_len)?))
     })
 }
 
-/// Whether the user may send that JSON to that path: QUORATE_ERR_PERMISSION_DENIED, QUORATE_ERR_INVALID_MESSAGE. The store is asked which keys live by a
-/// lease.
+/// Checks that `user` may send the JSON `body` to the NUL-terminated gateway `path`. `store` is used to look up the
+/// keys attached to a lease.
+///
+/// Returns QUORATE_OK if the request is allowed, QUORATE_ERR_PERMISSION_DENIED if it is not or the user is unknown, and
+/// QUORATE_ERR_INVALID_MESSAGE if it is malformed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_auth_check(
     auth: *const quorate_revision_auth,
@@ -202,7 +222,8 @@ pub unsafe extern "C" fn quorate_revision_auth_check(
     body_len: usize,
     store: *const quorate_revision_store,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `auth` and `store` are NULL or live handles, `user` and `path` are NULL or C
+    // strings, and `body` has `body_len` readable bytes.
     boundary::status(|| unsafe {
         let (auth, store) = (
             quorate_revision_auth::get(auth)?,
@@ -212,6 +233,6 @@ pub unsafe extern "C" fn quorate_revision_auth_check(
             .0
             .inner
             .check_json(read(user)?, read(path)?, slice(body, body_len)?, &store.inner);
-        allowed(checked.map_err(|_| QUORATE_ERR_INVALID_MESSAGE)?)
+        to_status(checked.map_err(|_| QUORATE_ERR_INVALID_MESSAGE)?)
     })
 }

@@ -1,4 +1,4 @@
-//! etcd's history of every key, and what its clients do. File by file as the core has them.
+//! etcd's multi-version key-value store and its client recipes. File names follow the core's.
 
 pub mod cache;
 pub mod client;
@@ -15,25 +15,19 @@ use crate::machine::coded;
 
 coded!(Error, InvalidMessage, InvalidSnapshot);
 
-/// A key as it was at one revision.
+/// {@core revision::KeyValue}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_revision_key_value {
-    /// The key.
     pub key: quorate_bytes,
-    /// Its value.
     pub value: quorate_bytes,
-    /// The revision in which it was created last. 0 in the event of its deletion.
     pub create_revision: i64,
-    /// The revision in which it was changed last.
     pub mod_revision: i64,
-    /// How often it was put since it was created. 0 in the event of its deletion.
     pub version: i64,
-    /// The lease that it lives by; 0 for none.
     pub lease: i64,
 }
 
-/// Keys that were found, and what C sees of them.
+/// The result of a range read, and the C structs behind its view.
 #[derive(Default)]
 struct Found {
     kvs: Vec<KeyValue>,
@@ -49,7 +43,7 @@ impl Found {
 }
 
 impl quorate_revision_key_value {
-    /// A view of a key that is kept elsewhere.
+    /// Returns a view that borrows from `kv`.
     fn of(kv: &KeyValue) -> Self {
         Self {
             key: quorate_bytes::of(&kv.key),
@@ -61,15 +55,15 @@ impl quorate_revision_key_value {
         }
     }
 
-    /// None.
+    /// Returns the value for an absent key: all fields are 0 or NULL.
     fn none() -> Self {
-        let nothing = quorate_bytes {
+        let empty = quorate_bytes {
             data: core::ptr::null(),
             len: 0,
         };
         Self {
-            key: nothing,
-            value: nothing,
+            key: empty,
+            value: empty,
             create_revision: 0,
             mod_revision: 0,
             version: 0,

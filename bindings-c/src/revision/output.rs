@@ -1,28 +1,27 @@
-//! What stores and clients say: structs whose views stand in their handles.
+//! The outputs of stores and clients. Their views point into the handle that returned them.
 
 use core::ffi::c_char;
 use std::ffi::CString;
 
-use quorate::revision::client::{EndReason, Failure, Output as Said, RelistReason};
-use quorate::revision::{Event, EventType, KeyValue, Output as TraceJson};
+use quorate::revision::client::{EndReason, Failure, Output as ClientOutput, RelistReason};
+use quorate::revision::{Event, EventType, KeyValue, Output as StoreOutput};
 
 use super::quorate_revision_key_value;
 use crate::error::*;
 use crate::text::c_text;
 
-/// A change.
+/// {@core revision::Event}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_revision_event {
-    /// Whether the key was deleted, or its lease ended; else it was put.
+    /// True if the key was deleted, also by the end of its lease; false if it was put.
     pub deleted: bool,
-    /// The key as it is now; of a deleted one only its name and the revision.
     pub kv: quorate_revision_key_value,
-    /// What it was before, if that was asked for and is known; its `mod_revision` is 0 if not.
+    /// {@core} Otherwise its `mod_revision` is 0.
     pub prev_kv: quorate_revision_key_value,
 }
 
-/// Events, and views of them.
+/// Watch events, and the C structs behind their view.
 #[derive(Default)]
 struct Events {
     events: Vec<Event>,
@@ -47,49 +46,47 @@ impl Events {
 
 // ---- stores
 
-/// What a store says.
+/// {@members revision::Output} The kind of a quorate_revision_store_output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_revision_store_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer library that this header does not know. Ignore it.
     QUORATE_REVISION_STORE_UNLISTED = 0,
-    /// Send this over a stream of watches.
+    /// Send a watch response on the stream `stream`.
     QUORATE_REVISION_NEWS = 1,
-    /// The time of `lease` is over. Have it revoked: by the group, if the store is one of several. Comes again if it is not.
+    /// {@core} `lease` is its ID.
     QUORATE_REVISION_LEASE_ENDED = 2,
 }
 
 use quorate_revision_store_output_kind::*;
 
-/// What the caller must do. Its views are valid until the next poll of the store, or until it is freed.
+/// {@members revision::WatchResponse} An action that a store asks the caller to perform. All fields except `kind` and
+/// `lease` describe a watch response (QUORATE_REVISION_NEWS). Its views are valid until the store is polled again or
+/// freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_revision_store_output {
-    /// What it is. All that follows but `lease` is of news.
+    /// The action to perform.
     pub kind: quorate_revision_store_output_kind,
-    /// QUORATE_REVISION_LEASE_ENDED: which.
+    /// For QUORATE_REVISION_LEASE_ENDED, the ID of the expired lease.
     pub lease: i64,
-    /// Over which stream.
+    /// The ID of the watch stream to send the response on.
     pub stream: u64,
-    /// Of which watch; -1 for all of the stream.
     pub watch_id: i64,
-    /// The store's revision. If there are no events, and it is not 0, all up to there were told.
+    /// The store's revision. In a progress notification, which has no events, a nonzero revision means that all events
+    /// up to it have been sent.
     pub revision: i64,
-    /// Not 0 if the watch ended because what it wanted is forgotten: up to there.
     pub compact_revision: i64,
-    /// What changed, in order.
     pub events: *const quorate_revision_event,
-    /// How many.
+    /// The number of elements in `events`.
     pub event_count: usize,
-    /// The same as a line of the stream that etcd's gateway has, without an end of line. Ended by NUL.
+    /// The whole response as one JSON line of a gateway watch stream, without a line break. NUL-terminated.
     pub json: *const c_char,
-    /// The watch was made.
     pub created: bool,
-    /// The watch has ended.
     pub canceled: bool,
 }
 
-/// The output of a store that was polled last.
+/// The storage behind the store output that was last polled.
 #[derive(Default)]
 pub(super) struct PolledStore {
     events: Events,
@@ -97,9 +94,9 @@ pub(super) struct PolledStore {
 }
 
 impl PolledStore {
-    /// Keeps an output, in place of the one before.
-    pub(super) fn keep(&mut self, output: TraceJson) -> quorate_revision_store_output {
-        let nothing = quorate_revision_store_output {
+    /// Stores an output, replacing the previous one, and returns its view.
+    pub(super) fn keep(&mut self, output: StoreOutput) -> quorate_revision_store_output {
+        let empty = quorate_revision_store_output {
             kind: QUORATE_REVISION_STORE_UNLISTED,
             lease: 0,
             stream: 0,
@@ -113,7 +110,7 @@ impl PolledStore {
             canceled: false,
         };
         match output {
-            TraceJson::News { stream, response } => {
+            StoreOutput::News { stream, response } => {
                 self.json = c_text(response.to_json());
                 let (events, event_count) = self.events.keep(response.events);
                 quorate_revision_store_output {
@@ -130,114 +127,126 @@ impl PolledStore {
                     canceled: response.canceled,
                 }
             }
-            TraceJson::LeaseEnded { id } => quorate_revision_store_output {
+            StoreOutput::LeaseEnded { id } => quorate_revision_store_output {
                 kind: QUORATE_REVISION_LEASE_ENDED,
                 lease: id,
-                ..nothing
+                ..empty
             },
-            // The core's enum may grow; the binding is built with the core it was written for.
-            _ => nothing,
+            // The core's enum is non-exhaustive. This arm is not reached with the matching version of the core.
+            _ => empty,
         }
     }
 }
 
 // ---- clients
 
-/// What a client wants done, or says. The first five are for the driver, and alike for all; of the others each client says its own.
+/// {@members revision::client::Output} The kind of a quorate_revision_client_output. QUORATE_REVISION_CALL,
+/// QUORATE_REVISION_WATCH, QUORATE_REVISION_REQUEST_PROGRESS and QUORATE_REVISION_END_WATCH are IO for the caller. They
+/// and QUORATE_REVISION_FAILED are common to all recipes. The others are events of specific recipes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_revision_client_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer library that this header does not know. Ignore it.
     QUORATE_REVISION_CLIENT_UNLISTED = 0,
-    /// Send `body` to etcd's gateway by POST at `path`, and hand over the body of the answer with quorate_revision_client_answer and `id`.
+    /// POST `body` to `path` on etcd's gateway, and pass the response body and `id` to quorate_revision_client_answer.
     QUORATE_REVISION_CALL = 1,
-    /// Make a watch on a new stream, in place of the last one: send `body` by POST at `path`, and hand over each line that comes with
-    /// quorate_revision_client_watched; or call quorate_revision_client_watch_lost. `message` is a line of the HTTP header, without its end, that belongs to
-    /// it: else a server that has lost its leader says nothing, and keeps the stream open.
+    /// Create a watch on a new stream, replacing the previous stream: POST `body` to `path`. Pass each response line to
+    /// quorate_revision_client_watched, and call quorate_revision_client_watch_lost if the stream breaks.
+    ///
+    /// `message` is an HTTP header line, without its line break, to send with the request. Without it, a member that
+    /// has lost its leader keeps the stream open and sends nothing.
     QUORATE_REVISION_WATCH = 2,
-    /// Ask on that stream how far the watch is. Where one cannot, leave it: the watch is made anew when no answer comes.
+    /// {@core} If that is not possible, skip it: the watch is created again when no response arrives.
     QUORATE_REVISION_REQUEST_PROGRESS = 3,
-    /// Close that stream.
     QUORATE_REVISION_END_WATCH = 4,
-    /// The client gave up: `status` and `message` say why. It holds nothing, waits for nothing, and may be begun again.
+    /// {@core} `status` and `message` give the reason.
     QUORATE_REVISION_FAILED = 5,
-    /// The `lease` of a session is there.
+    /// A session has obtained its lease, whose ID is `lease`.
     QUORATE_REVISION_STARTED = 6,
-    /// A session was closed. Nothing that rests on the lease holds any more, as in the next two.
+    /// A session has ended because the application closed it. Immediately stop all work that depends on its lease.
     QUORATE_REVISION_CLOSED = 7,
-    /// A session is over: the server has no such lease any more. Stop at once.
+    /// A session has ended because the server reported that its lease no longer exists. Immediately stop all work that
+    /// depends on the lease.
     QUORATE_REVISION_EXPIRED = 8,
-    /// A session is over: it was not heard in time that the lease lives on. Stop at once.
+    /// A session has ended because no keep-alive was acknowledged in time, so its lease may have expired. Immediately
+    /// stop all work that depends on the lease.
     QUORATE_REVISION_UNSURE = 9,
-    /// A lock is held. `token` is greater than that of everybody who held it before: what the lock protects must refuse a lesser one. Without that a
-    /// lock excludes nobody, for who held it may not know yet that it lost it.
+    /// A lock has been acquired, or a worker has obtained its number, as of `revision`. `token` is the fencing token,
+    /// which is greater than that of every earlier holder. The protected resource must reject lower tokens
+    /// (quorate_revision_fence_admit, quorate_revision_client_guard). Without that check there is no mutual exclusion,
+    /// because an earlier holder may not know yet that it lost the lock.
     QUORATE_REVISION_HELD = 10,
-    /// A lock is given back.
+    /// A lock has been released, or a worker has released its number.
     QUORATE_REVISION_RELEASED = 11,
-    /// An election is won; `token` is as that of a lock.
+    /// The candidate has won its election, which it joined at `revision`. `token` is a fencing token, as for a lock,
+    /// and `lease` is the leader's lease ID.
     QUORATE_REVISION_ELECTED = 12,
-    /// The new value of a leader is there, since `revision`.
+    /// The leader's new value has been stored, in `revision`.
     QUORATE_REVISION_PROCLAIMED = 13,
-    /// It is no leader and no candidate any more, because it wanted so.
     QUORATE_REVISION_RESIGNED = 14,
-    /// It does not lead: it wanted to say something, and somebody else does.
     QUORATE_REVISION_NOT_LEADER = 15,
-    /// An observer sees that somebody leads, or says something else: `kv`. Nobody leads if its `mod_revision` is 0.
+    /// An observer has seen a change of the leader or of its value. `kv` has the leader's key and value; its
+    /// `mod_revision` is 0 if there is no leader.
     QUORATE_REVISION_LEADER = 16,
-    /// What a transaction read last is known now: read it again.
+    /// The pending read of a transaction has completed, so repeat the read to get its result. From a watch cache, the
+    /// refresh has completed.
     QUORATE_REVISION_ANSWERED = 17,
-    /// A transaction is done, in `revision` if it wrote something.
+    /// A transaction has committed. `revision` is the revision of the commit, or the current revision if it wrote
+    /// nothing.
     QUORATE_REVISION_COMMITTED = 18,
-    /// What a transaction read has changed: run it again from its first read. Its writes are forgotten.
+    /// A transaction conflicted with another write. Its writes were discarded; run it again from its first read.
     QUORATE_REVISION_CONFLICT = 19,
-    /// The commit of a transaction has no answer: it may be done, and may not. Look before it is run again.
+    /// The outcome of a transaction's commit is unknown. Check whether it was applied before running it again.
     QUORATE_REVISION_UNKNOWN = 20,
-    /// A tracker asks what there is, instead of going on: `message` says why ("start", "compacted", "behind", "other_cluster").
+    /// A watch tracker is listing all its keys, because it has no revision to resume from. `message` is the reason:
+    /// "start", "compacted", "behind" or "other_cluster".
     QUORATE_REVISION_RELISTING = 21,
-    /// All that changed in one revision: `events`. If `relisted`, all that changed since the last one: then several changes of a key are one.
+    /// {@core} See `events` and `revision`.
     QUORATE_REVISION_CHANGED = 22,
-    /// Nothing else happened up to `revision`.
+    /// The watched keys had no further changes up to `revision`.
     QUORATE_REVISION_PROGRESS = 23,
-    /// Revisions begin anew at `revision`: the store was restored, or is another. The next changes are the difference.
+    /// {@core} `revision` is the current revision of the new history.
     QUORATE_REVISION_RESTARTED = 24,
 }
 
 use quorate_revision_client_output_kind::*;
 
-/// What the caller must do, or may want to know. What its kind does not name is 0 or NULL. Its views are valid until the next poll of the client, or until
-/// it is freed. Texts are ended by NUL.
+/// An action or an event from a client recipe. Fields that its kind does not use are 0 or NULL. Strings are
+/// NUL-terminated. Its views are valid until the client is polled again or freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_revision_client_output {
-    /// What it is.
+    /// The kind of output, which determines the fields that are set.
     pub kind: quorate_revision_client_output_kind,
-    /// Why the client gave up: QUORATE_ERR_SESSION_EXPIRED, QUORATE_ERR_LOCKED, QUORATE_ERR_WATCH_ENDED, or what etcd refused.
+    /// For QUORATE_REVISION_FAILED, the reason, such as QUORATE_ERR_SESSION_EXPIRED, QUORATE_ERR_LOCKED,
+    /// QUORATE_ERR_WATCH_ENDED or the error with which etcd rejected a request.
     pub status: quorate_status,
-    /// What to answer a call with.
+    /// For QUORATE_REVISION_CALL, the ID to pass to quorate_revision_client_answer.
     pub id: u64,
-    /// Where the gateway takes a call or a watch.
+    /// For a call or a watch, the gateway path to POST to.
     pub path: *const c_char,
-    /// The JSON of a call or a watch.
+    /// For a call or a watch, the JSON request body.
     pub body: *const c_char,
-    /// Words for people; of a watch a line of the header.
+    /// For QUORATE_REVISION_FAILED, the error message. For QUORATE_REVISION_WATCH, an HTTP header line. For
+    /// QUORATE_REVISION_RELISTING, the reason.
     pub message: *const c_char,
-    /// The number of a lease.
+    /// For QUORATE_REVISION_STARTED and QUORATE_REVISION_ELECTED, the lease ID.
     pub lease: i64,
-    /// The token of a lock, or of a leader.
+    /// For QUORATE_REVISION_HELD and QUORATE_REVISION_ELECTED, the fencing token.
     pub token: i64,
-    /// A revision of the store.
+    /// The store revision that the event refers to; see each kind.
     pub revision: i64,
-    /// A leader's key.
+    /// For QUORATE_REVISION_LEADER, the leader's key and value.
     pub kv: quorate_revision_key_value,
-    /// What changed, in order.
+    /// For QUORATE_REVISION_CHANGED, the events, in order.
     pub events: *const quorate_revision_event,
-    /// How many.
+    /// The number of elements in `events`.
     pub event_count: usize,
-    /// Whether the events are a difference between then and now.
+    /// For QUORATE_REVISION_CHANGED, whether the events are a diff computed from a listing.
     pub relisted: bool,
 }
 
-/// The output of a client that was polled last.
+/// The storage behind the client output that was last polled.
 #[derive(Default)]
 pub(super) struct PolledClient {
     events: Events,
@@ -246,8 +255,8 @@ pub(super) struct PolledClient {
 }
 
 impl PolledClient {
-    /// Keeps an output, in place of the one before.
-    pub(super) fn keep(&mut self, output: Said) -> quorate_revision_client_output {
+    /// Stores an output, replacing the previous one, and returns its view.
+    pub(super) fn keep(&mut self, output: ClientOutput) -> quorate_revision_client_output {
         let mut out = quorate_revision_client_output {
             kind: QUORATE_REVISION_CLIENT_UNLISTED,
             status: QUORATE_OK,
@@ -264,65 +273,65 @@ impl PolledClient {
             relisted: false,
         };
         out.kind = match output {
-            Said::Call(call) => {
+            ClientOutput::Call(call) => {
                 self.texts = [call.path().to_owned(), call.body()].map(c_text);
                 out.id = call.id;
                 [out.path, out.body] = self.texts.each_ref().map(|text| text.as_ptr());
                 QUORATE_REVISION_CALL
             }
-            Said::Watch(request) => {
+            ClientOutput::Watch(request) => {
                 out.body = self.keep_text(request.to_json());
                 out.path = c"/v3/watch".as_ptr();
                 out.message = c"Grpc-Metadata-hasleader: true".as_ptr();
                 QUORATE_REVISION_WATCH
             }
-            Said::RequestProgress => QUORATE_REVISION_REQUEST_PROGRESS,
-            Said::EndWatch => QUORATE_REVISION_END_WATCH,
-            Said::Failed(failure) => {
+            ClientOutput::RequestProgress => QUORATE_REVISION_REQUEST_PROGRESS,
+            ClientOutput::EndWatch => QUORATE_REVISION_END_WATCH,
+            ClientOutput::Failed(failure) => {
                 out.status = quorate_status::of_code(Failure::code(&failure));
                 out.message = self.keep_text(failure.to_string());
                 QUORATE_REVISION_FAILED
             }
-            Said::Started { lease } => {
+            ClientOutput::Started { lease } => {
                 out.lease = lease;
                 QUORATE_REVISION_STARTED
             }
-            Said::Ended { reason } => match reason {
+            ClientOutput::Ended { reason } => match reason {
                 EndReason::Closed => QUORATE_REVISION_CLOSED,
                 EndReason::Expired => QUORATE_REVISION_EXPIRED,
                 EndReason::Unsure => QUORATE_REVISION_UNSURE,
                 _ => QUORATE_REVISION_UNSURE,
             },
-            Said::Held { token, revision } => {
+            ClientOutput::Held { token, revision } => {
                 (out.token, out.revision) = (token, revision);
                 QUORATE_REVISION_HELD
             }
-            Said::Released => QUORATE_REVISION_RELEASED,
-            Said::Elected { leader, revision } => {
+            ClientOutput::Released => QUORATE_REVISION_RELEASED,
+            ClientOutput::Elected { leader, revision } => {
                 (out.token, out.lease, out.revision) = (leader.rev, leader.lease, revision);
                 QUORATE_REVISION_ELECTED
             }
-            Said::Proclaimed { revision } => {
+            ClientOutput::Proclaimed { revision } => {
                 out.revision = revision;
                 QUORATE_REVISION_PROCLAIMED
             }
-            Said::Resigned => QUORATE_REVISION_RESIGNED,
-            Said::NotLeader => QUORATE_REVISION_NOT_LEADER,
-            Said::Leader { kv } => {
+            ClientOutput::Resigned => QUORATE_REVISION_RESIGNED,
+            ClientOutput::NotLeader => QUORATE_REVISION_NOT_LEADER,
+            ClientOutput::Leader { kv } => {
                 if let Some(kv) = kv {
                     self.leader = kv;
                     out.kv = quorate_revision_key_value::of(&self.leader);
                 }
                 QUORATE_REVISION_LEADER
             }
-            Said::Answered => QUORATE_REVISION_ANSWERED,
-            Said::Committed { revision } => {
+            ClientOutput::Answered => QUORATE_REVISION_ANSWERED,
+            ClientOutput::Committed { revision } => {
                 out.revision = revision;
                 QUORATE_REVISION_COMMITTED
             }
-            Said::Conflict => QUORATE_REVISION_CONFLICT,
-            Said::Unknown => QUORATE_REVISION_UNKNOWN,
-            Said::Relisting { reason } => {
+            ClientOutput::Conflict => QUORATE_REVISION_CONFLICT,
+            ClientOutput::Unknown => QUORATE_REVISION_UNKNOWN,
+            ClientOutput::Relisting { reason } => {
                 out.message = match reason {
                     RelistReason::Start => c"start",
                     RelistReason::Compacted => c"compacted",
@@ -333,7 +342,7 @@ impl PolledClient {
                 .as_ptr();
                 QUORATE_REVISION_RELISTING
             }
-            Said::Changed {
+            ClientOutput::Changed {
                 revision,
                 events,
                 relisted,
@@ -342,15 +351,15 @@ impl PolledClient {
                 (out.events, out.event_count) = self.events.keep(events);
                 QUORATE_REVISION_CHANGED
             }
-            Said::Progress { revision } => {
+            ClientOutput::Progress { revision } => {
                 out.revision = revision;
                 QUORATE_REVISION_PROGRESS
             }
-            Said::Restarted { to, .. } => {
+            ClientOutput::Restarted { to, .. } => {
                 out.revision = to;
                 QUORATE_REVISION_RESTARTED
             }
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive. This arm is not reached with the matching version of the core.
             _ => QUORATE_REVISION_CLIENT_UNLISTED,
         };
         out

@@ -1,4 +1,4 @@
-//! The store.
+//! The key-value store.
 
 use core::ffi::c_char;
 use std::ffi::CString;
@@ -18,33 +18,27 @@ use crate::lifecycle::lifecycle;
 use crate::machine::{self, Machine, MachineHandle, call, machine, try_update, update, write_answer, write_view};
 use crate::text::{c_text, read};
 
-/// Settings of a store, to be filled by quorate_revision_config_init before single ones are changed.
+/// {@members revision::Config} The settings of a quorate_revision_store. Fill them with quorate_revision_config_init,
+/// then change individual fields.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_revision_config {
-    /// What answers say which cluster it is. Default 0.
     pub cluster_id: u64,
-    /// What answers say which member it is. Default 0.
     pub member_id: u64,
-    /// The most requests, or conditions, of a transaction; those of one within count too. Default 128.
     pub max_txn_ops: u64,
-    /// What a lease lasts at least, in seconds: longer than an election. Default 2.
     pub min_lease_ttl_s: i64,
-    /// After how long without news a watch that wants it is told how far it is. Default 600,000.
     pub progress_notify_ms: u64,
-    /// The most bytes of events in an answer that may be cut in parts. Default 2 MiB.
     pub max_response_bytes: u64,
-    /// The most revisions in an answer to a watch that is behind. Default 1,000.
     pub max_batch_revisions: u64,
-    /// How many superseded changes are dropped with each write, after history is forgotten. Default 16.
     pub sweep_per_write: u64,
-    /// Whether the rules of etcd 3.4 hold where they differ from the latest ones: 0 for no and anything else for yes. Default no.
+    /// Nonzero to follow etcd 3.4 where it differs from the latest versions. Default 0. For other versions, see
+    /// quorate_revision_store_of_version.
     pub as_v3_4: u8,
 }
 
 impl quorate_revision_config {
     fn to_core(self) -> Config {
-        let places = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
+        let to_usize = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
         Config {
             profile: if self.as_v3_4 == 0 {
                 Profile::Latest
@@ -53,17 +47,17 @@ impl quorate_revision_config {
             },
             cluster_id: self.cluster_id,
             member_id: self.member_id,
-            max_txn_ops: places(self.max_txn_ops),
+            max_txn_ops: to_usize(self.max_txn_ops),
             min_lease_ttl_s: self.min_lease_ttl_s,
             progress_notify_ms: self.progress_notify_ms,
-            max_response_bytes: places(self.max_response_bytes),
-            max_batch_revisions: places(self.max_batch_revisions),
-            sweep_per_write: places(self.sweep_per_write),
+            max_response_bytes: to_usize(self.max_response_bytes),
+            max_batch_revisions: to_usize(self.max_batch_revisions),
+            sweep_per_write: to_usize(self.sweep_per_write),
         }
     }
 }
 
-/// Fills in the defaults.
+/// Fills `config` with the default settings.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_config_init(config: *mut quorate_revision_config) -> quorate_status {
     boundary::status(|| {
@@ -79,27 +73,31 @@ pub unsafe extern "C" fn quorate_revision_config_init(config: *mut quorate_revis
             sweep_per_write: core.sweep_per_write as u64,
             as_v3_4: 0,
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, filled) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// etcd's history of every key: a store that remembers each version, tells what changes, and forgets when told to. Times are milliseconds of any
-/// clock that does not go back; they matter to leases and to progress alone.
+/// etcd's multi-version key-value store, with watches, leases and compaction. Times are in milliseconds of any
+/// monotonic clock, and matter only for leases and progress notifications.
 ///
 ///     quorate_revision_store *store;
-///     quorate_revision_store_new(NULL, &store);                                                        // 1. make it
-///     quorate_revision_put(store, (const uint8_t *)"a", 1, (const uint8_t *)"1", 1, 0, &revision);     // 2. ask it for things
-///     while (quorate_revision_store_poll(store, &output) == QUORATE_OK) { ... }                        // 3. do what it says
+///     quorate_revision_store_new(NULL, &store);                                                    // 1. create it
+///     quorate_revision_put(store, (const uint8_t *)"a", 1, (const uint8_t *)"1", 1, 0, &revision); // 2. make requests
+///     while (quorate_revision_store_poll(store, &output) == QUORATE_OK) { ... }                    // 3. poll outputs
 ///
-/// What is not a function here is a request of etcd's JSON gateway: quorate_revision_serve. A refused request changes nothing. What a function
-/// hands out is valid until the same function is called again on that store, or until it is freed.
+/// For requests that have no function here, such as transactions, use quorate_revision_serve. A rejected request
+/// changes nothing, and its error message is etcd's. A function's views are valid until the same function is called
+/// again on that store, or the store is freed.
+///
+/// The saved state has a snapshot, the settings, the clock and the store's role in its group. It omits the watches,
+/// which belong to connections; a clone keeps them. The state hash covers only the contents of a snapshot.
 pub struct quorate_revision_store(Machine<Store, Views>);
 machine!(quorate_revision_store(Store, Views), b"Qrevstr\x01");
 lifecycle!(quorate_revision_store: free, clone, state, from_state, state_hash, error_code, error);
 
-/// What the views of a store point to.
+/// The storage behind a store's views.
 #[derive(Default)]
 pub(crate) struct Views {
     polled: PolledStore,
@@ -108,15 +106,15 @@ pub(crate) struct Views {
     served: CString,
 }
 
-/// Reads what bounds a range.
+/// Returns a range request with copies of the two bounds, each given as a pointer and a length.
 ///
 /// # Safety
-/// As [`slice`], for both.
+/// `key` and `range_end` are readable for their lengths.
 pub(super) unsafe fn range_of(
     key: (*const u8, usize),
     range_end: (*const u8, usize),
 ) -> Result<RangeRequest, quorate_status> {
-    // SAFETY: the caller's contract, for both.
+    // SAFETY: the caller guarantees that `key` and `range_end` are readable for their lengths.
     let (key, range_end) = unsafe { (slice(key.0, key.1)?, slice(range_end.0, range_end.1)?) };
     Ok(RangeRequest {
         key: key.into(),
@@ -125,9 +123,10 @@ pub(super) unsafe fn range_of(
     })
 }
 
-// ---- a store's life
+// ---- creating and saving
 
-/// Makes an empty store, at revision 1. `config` may be NULL for the defaults. Free it with quorate_revision_store_free.
+/// Creates an empty store at revision 1, and writes it to `store`. `config` may be NULL for the defaults. Free it with
+/// quorate_revision_store_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_new(
     config: *const quorate_revision_config,
@@ -136,32 +135,34 @@ pub unsafe extern "C" fn quorate_revision_store_new(
     boundary::status(|| {
         let config = match config.is_null() {
             true => Config::default(),
-            // SAFETY: the caller's contract, as the header says it.
+            // SAFETY: the header requires that `config` is NULL or readable.
             false => unsafe { required(config) }?.to_core(),
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or writable.
         unsafe { put(store, quorate_revision_store::of(Store::new(config)).open()) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Appends everything that members of a group have in common to `buffer`: keys with their history, revisions, leases. Stores that applied the same
-/// requests give the same bytes, in every language.
+/// {@core revision::Store::snapshot}
+///
+/// The snapshot is appended to `buffer`, and is the same in every language.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_snapshot(
     store: *const quorate_revision_store,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `store` and `buffer` are NULL or live handles.
         let (store, buffer) = unsafe { (quorate_revision_store::get(store)?, quorate_buffer::get_mut(buffer)?) };
         buffer.bytes.extend(store.machine().inner.snapshot());
         Ok(QUORATE_OK)
     })
 }
 
-/// Takes over what a snapshot has, in place of what is here. Watches stay, and are told what they did not hear of yet, or that it is forgotten; if it
-/// is older than what is here, they end. QUORATE_ERR_INVALID_SNAPSHOT.
+/// {@core revision::Store::restore}
+///
+/// Returns QUORATE_ERR_INVALID_SNAPSHOT if the `len` bytes at `data` are not a valid snapshot.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_restore(
     store: *mut quorate_revision_store,
@@ -169,18 +170,19 @@ pub unsafe extern "C" fn quorate_revision_store_restore(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let snapshot = unsafe { slice(data, len) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         unsafe { try_update(store, |store| store.restore(snapshot)) }
     })
 }
 
 // ---- requests
 
-/// Writes a key. `lease` is what it lives by from now on, 0 for none. `revision`, unless it is NULL, becomes that in which it was written.
+/// Writes a key, and attaches it to the lease with the ID `lease`, or to none if that is 0. Unless `revision` is NULL,
+/// it receives the revision of the write.
 ///
-/// QUORATE_ERR_EMPTY_KEY, QUORATE_ERR_LEASE_NOT_FOUND.
+/// Returns QUORATE_ERR_EMPTY_KEY if the key is empty, and QUORATE_ERR_LEASE_NOT_FOUND if the lease does not exist.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_put(
     store: *mut quorate_revision_store,
@@ -192,7 +194,7 @@ pub unsafe extern "C" fn quorate_revision_put(
     revision: *mut i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `key` and `value` are readable for their lengths.
         let (key, value) = unsafe { (slice(key, key_len)?, slice(value, value_len)?) };
         let request = PutRequest {
             key: key.into(),
@@ -200,24 +202,28 @@ pub unsafe extern "C" fn quorate_revision_put(
             lease,
             ..PutRequest::default()
         };
-        // SAFETY: the caller's contract.
-        unsafe { say_revision(revision, call(store, |store| store.put(&request))?.header.revision) }
+        // SAFETY: the header requires that `store` is NULL or a live handle, and `revision` is NULL or writable.
+        unsafe { put_optional(revision, call(store, |store| store.put(&request))?.header.revision) }
     })
 }
 
+/// Writes `value` to `out` unless that is NULL.
+///
 /// # Safety
 /// `out` is NULL or writable.
-unsafe fn say_revision(out: *mut i64, revision: i64) -> Result<quorate_status, quorate_status> {
+unsafe fn put_optional(out: *mut i64, value: i64) -> Result<quorate_status, quorate_status> {
     if !out.is_null() {
-        // SAFETY: the caller's contract.
-        unsafe { put(out, revision) }?;
+        // SAFETY: the caller guarantees that `out` is NULL or writable.
+        unsafe { put(out, value) }?;
     }
     Ok(QUORATE_OK)
 }
 
-/// Reads a key as it is, or as it was at `revision` if that is not 0. QUORATE_NOTHING if there is none.
+/// Reads a key at `revision`, or at the current revision if that is 0, into `kv`. Its views are valid until the next
+/// call of this function on `store`.
 ///
-/// QUORATE_ERR_EMPTY_KEY, QUORATE_ERR_FUTURE_REVISION, QUORATE_ERR_COMPACTED.
+/// Returns QUORATE_NOTHING if the key does not exist. Errors: QUORATE_ERR_EMPTY_KEY, QUORATE_ERR_FUTURE_REVISION,
+/// QUORATE_ERR_COMPACTED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_get(
     store: *mut quorate_revision_store,
@@ -227,14 +233,14 @@ pub unsafe extern "C" fn quorate_revision_get(
     kv: *mut quorate_revision_key_value,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `key` has `key_len` readable bytes.
         let request = RangeRequest {
             revision,
             ..unsafe { range_of((key, key_len), (core::ptr::null(), 0)) }?
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         let found = unsafe { call(store, |store| store.range(&request)) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or a live handle, and `kv` is NULL or writable.
         unsafe {
             write_view(store, kv, |_, views| {
                 views.found = found.kvs.into_iter().next()?;
@@ -244,8 +250,11 @@ pub unsafe extern "C" fn quorate_revision_get(
     })
 }
 
-/// Reads a range of keys as they are, or as they were at `revision` if that is not 0: `count` of them, in order. `range_end` is the key behind the
-/// last one; one zero byte for all keys from `key` on. `limit` is the most that are wanted, 0 for all. Errors as of quorate_revision_get.
+/// Reads the keys from `key` up to but excluding `range_end` at `revision`, or at the current revision if that is 0. A
+/// `range_end` of one zero byte selects all keys from `key` on. `limit` is the maximum number of keys, or 0 for all.
+///
+/// `kvs` receives an array in key order, and `count` its length. It is valid until the next call of this function on
+/// `store`. Errors: QUORATE_ERR_EMPTY_KEY, QUORATE_ERR_FUTURE_REVISION, QUORATE_ERR_COMPACTED.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_range(
     store: *mut quorate_revision_store,
@@ -259,24 +268,25 @@ pub unsafe extern "C" fn quorate_revision_range(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `key` and `range_end` are readable for their lengths.
         let request = RangeRequest {
             revision,
             limit,
             ..unsafe { range_of((key, key_len), (range_end, range_end_len)) }?
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         let found = unsafe { call(store, |store| store.range(&request)) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         let views = &mut unsafe { quorate_revision_store::get_mut(store) }?.machine_mut().views;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `kvs` and `count` are NULL or writable.
         unsafe { put_list(kvs, count, views.range.keep(found.kvs)) }
     })
 }
 
-/// Deletes a key, or a range of them if `range_end_len` is not 0. `deleted`, unless it is NULL, becomes how many there were.
+/// Deletes `key`, or the keys from `key` up to but excluding `range_end` if `range_end_len` is not 0. Unless `deleted`
+/// is NULL, it receives the number of deleted keys.
 ///
-/// QUORATE_ERR_EMPTY_KEY.
+/// Returns QUORATE_ERR_EMPTY_KEY if the key is empty.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_delete(
     store: *mut quorate_revision_store,
@@ -287,21 +297,23 @@ pub unsafe extern "C" fn quorate_revision_delete(
     deleted: *mut i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `key` and `range_end` are readable for their lengths.
         let RangeRequest { key, range_end, .. } = unsafe { range_of((key, key_len), (range_end, range_end_len)) }?;
         let request = DeleteRangeRequest {
             key,
             range_end,
             prev_kv: false,
         };
-        // SAFETY: the caller's contract.
-        unsafe { say_revision(deleted, call(store, |store| store.delete_range(&request))?.deleted) }
+        // SAFETY: the header requires that `store` is NULL or a live handle, and `deleted` is NULL or writable.
+        unsafe { put_optional(deleted, call(store, |store| store.delete_range(&request))?.deleted) }
     })
 }
 
-/// Forgets what was superseded before a revision. It is so at once for all who ask; what is dropped goes bit by bit, with later writes and ticks.
+/// Compacts the history, so that revisions before `revision` can no longer be read or watched. This takes effect
+/// immediately. The memory is freed incrementally by later writes and ticks.
 ///
-/// QUORATE_ERR_COMPACTED, QUORATE_ERR_FUTURE_REVISION.
+/// Returns QUORATE_ERR_COMPACTED if `revision` is already compacted, and QUORATE_ERR_FUTURE_REVISION if it does not
+/// exist yet.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_compact(store: *mut quorate_revision_store, revision: i64) -> quorate_status {
     boundary::status(|| {
@@ -309,17 +321,19 @@ pub unsafe extern "C" fn quorate_revision_compact(store: *mut quorate_revision_s
             revision,
             physical: false,
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         unsafe { try_update(store, |store| store.compact(&request).map(drop)) }
     })
 }
 
-/// Grants a lease for `ttl` seconds. `id` 0 has a number chosen. `granted`, unless it is NULL, becomes its number.
+/// Grants a lease for `ttl` seconds. With an `id` of 0, the store chooses the lease ID. Unless `granted` is NULL, it
+/// receives the ID. `now` is in milliseconds.
 ///
-/// When its time is over, quorate_revision_store_poll says QUORATE_REVISION_LEASE_ENDED: have it revoked then. In a Raft group only the primary's store
-/// does; its members say quorate_revision_set_term before they apply anything.
+/// When the lease expires, quorate_revision_store_poll returns QUORATE_REVISION_LEASE_ENDED, and the caller must revoke
+/// it. In a Raft group only the primary reports this, so each member must call quorate_revision_set_term before it
+/// applies anything.
 ///
-/// QUORATE_ERR_LEASE_EXISTS, QUORATE_ERR_LEASE_TTL_TOO_LARGE.
+/// Errors: QUORATE_ERR_LEASE_EXISTS, QUORATE_ERR_LEASE_TTL_TOO_LARGE.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_lease_grant(
     store: *mut quorate_revision_store,
@@ -330,23 +344,23 @@ pub unsafe extern "C" fn quorate_revision_lease_grant(
 ) -> quorate_status {
     boundary::status(|| {
         let request = LeaseGrantRequest { ttl, id };
-        // SAFETY: the caller's contract, as the header says it.
-        unsafe { say_revision(granted, call(store, |store| store.lease_grant(&request, now))?.id) }
+        // SAFETY: the header requires that `store` is NULL or a live handle, and `granted` is NULL or writable.
+        unsafe { put_optional(granted, call(store, |store| store.lease_grant(&request, now))?.id) }
     })
 }
 
-/// Ends a lease, and deletes its keys in one revision. QUORATE_ERR_LEASE_NOT_FOUND.
+/// {@core revision::Store::lease_revoke} Returns QUORATE_ERR_LEASE_NOT_FOUND if no lease has this `id`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_lease_revoke(store: *mut quorate_revision_store, id: i64) -> quorate_status {
     boundary::status(|| {
         let request = LeaseRevokeRequest { id };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         unsafe { try_update(store, |store| store.lease_revoke(&request).map(drop)) }
     })
 }
 
-/// Keeps a lease alive. `ttl`, unless it is NULL, becomes how many seconds it lasts from now on: 0 if there is no such lease any more, or its time is
-/// over.
+/// Renews the lease `id` at the time `now`, in milliseconds. Unless `ttl` is NULL, it receives the new TTL in seconds,
+/// which is 0 if the lease has expired or does not exist. In a Raft group, call this on the primary.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_lease_keep_alive(
     store: *mut quorate_revision_store,
@@ -355,19 +369,20 @@ pub unsafe extern "C" fn quorate_revision_lease_keep_alive(
     ttl: *mut i64,
 ) -> quorate_status {
     boundary::status(|| {
-        let kept = |store: &mut Store| Ok::<_, quorate::revision::Error>(store.lease_keep_alive(id, now).ttl);
-        // SAFETY: the caller's contract, as the header says it.
-        unsafe { say_revision(ttl, call(store, kept)?) }
+        let renew = |store: &mut Store| Ok::<_, quorate::revision::Error>(store.lease_keep_alive(id, now).ttl);
+        // SAFETY: the header requires that `store` is NULL or a live handle, and `ttl` is NULL or writable.
+        unsafe { put_optional(ttl, call(store, renew)?) }
     })
 }
 
 // ---- the gateway
 
-/// Answers as etcd's JSON gateway does to a POST of the `len` bytes at `data` at `path`, which is ended by NUL: any request, transactions too.
-/// `http_status`, unless it is NULL, becomes 200 or that of an error, and `body` the JSON of the answer, ended by NUL.
+/// Handles a POST of the `len` bytes at `data` to the NUL-terminated `path`, as etcd's JSON gateway does. This includes
+/// transactions. A store can thus replace a cluster for an etcd client, with or without an HTTP server. Requests over
+/// 1.5 MiB are rejected, as in etcd. `now` is in milliseconds.
 ///
-/// With an HTTP server around it, or without one, a client of etcd finds a store in place of a cluster. Requests of more than 1.5 MiB are refused, as
-/// there.
+/// Unless `http_status` is NULL, it receives 200 or the HTTP status of the error. `body` receives the NUL-terminated
+/// JSON response, which is valid until the next call of this function on `store`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_serve(
     store: *mut quorate_revision_store,
@@ -379,24 +394,26 @@ pub unsafe extern "C" fn quorate_revision_serve(
     body: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `path` is NULL or a C string, and `data` has `len` readable bytes.
         let (path, request) = unsafe { (read(path)?, slice(data, len)?) };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         let Machine { inner, views, .. } = unsafe { quorate_revision_store::get_mut(store) }?.machine_mut();
         let served = inner.serve(path, request, now);
         if !http_status.is_null() {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `http_status` is NULL or writable.
             unsafe { put(http_status, served.status) }?;
         }
         views.served = c_text(served.body);
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `body` is NULL or writable.
         unsafe { put(body, views.served.as_ptr()) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Takes what a client sends over a stream of watches (/v3/watch): JSON with a create_request, a cancel_request or a progress_request.
-/// QUORATE_ERR_INVALID_MESSAGE.
+/// Handles a client's JSON message on the /v3/watch stream with the ID `stream`: a create_request, cancel_request or
+/// progress_request. Responses come from quorate_revision_store_poll.
+///
+/// Returns QUORATE_ERR_INVALID_MESSAGE if the `len` bytes at `data` are not such a message.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_serve_watch(
     store: *mut quorate_revision_store,
@@ -405,18 +422,20 @@ pub unsafe extern "C" fn quorate_revision_serve_watch(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let body = unsafe { slice(data, len) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         unsafe { try_update(store, |store| store.serve_watch(stream, body)) }
     })
 }
 
 // ---- watches
 
-/// Makes a watch of a key, or of a range of them, on a stream: from now on, quorate_revision_store_poll gives what changes. `start_revision` is the
-/// first revision whose changes are wanted, 0 for those to come. `prev_kv` is whether to tell what keys were before. The first answer says that the
-/// watch was made, and its number; or that it could not be.
+/// {@core revision::Store::watch}
+///
+/// The caller chooses the `stream` ID. The watch covers `key`, or the keys up to but excluding `range_end` if
+/// `range_end_len` is not 0. `start_revision` is the first revision to report, or 0 for future changes only. If
+/// `prev_kv` is nonzero, events include the previous key-value pair.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_watch(
     store: *mut quorate_revision_store,
@@ -429,7 +448,7 @@ pub unsafe extern "C" fn quorate_revision_watch(
     prev_kv: u8,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `key` and `range_end` are readable for their lengths.
         let RangeRequest { key, range_end, .. } = unsafe { range_of((key, key_len), (range_end, range_end_len)) }?;
         let request = WatchCreateRequest {
             key,
@@ -438,48 +457,49 @@ pub unsafe extern "C" fn quorate_revision_watch(
             prev_kv: prev_kv != 0,
             ..WatchCreateRequest::default()
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         unsafe { update(store, |store| store.watch(stream, &request)) }
     })
 }
 
-/// A stream takes nothing for a while. Its watches keep their places, and cost nothing until quorate_revision_resume_stream.
+/// {@core revision::Store::pause_stream}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_pause_stream(
     store: *mut quorate_revision_store,
     stream: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle.
     boundary::status(|| unsafe { update(store, |store| store.pause_stream(stream)) })
 }
 
-/// A stream takes news again: what it missed comes first, or word that it is forgotten.
+/// {@core revision::Store::resume_stream}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_resume_stream(
     store: *mut quorate_revision_store,
     stream: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle.
     boundary::status(|| unsafe { update(store, |store| store.resume_stream(stream)) })
 }
 
-/// A stream has ended, and its watches with it. Nothing more comes for it.
+/// {@core revision::Store::close_stream}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_close_stream(
     store: *mut quorate_revision_store,
     stream: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle.
     boundary::status(|| unsafe { update(store, |store| store.close_stream(stream)) })
 }
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+/// Writes the next output to `output`, which invalidates the views of the previous one. Returns QUORATE_NOTHING, and
+/// leaves `output` unchanged, if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_poll(
     store: *mut quorate_revision_store,
     output: *mut quorate_revision_store_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(store, output, |store, views| {
             store.poll().map(|next| views.polled.keep(next))
@@ -487,28 +507,30 @@ pub unsafe extern "C" fn quorate_revision_store_poll(
     })
 }
 
-// ---- time, and what it is to others
+// ---- time and replication
 
-/// The clock reads `now`: leases end, watches hear how far they are, and what is forgotten is dropped.
+/// {@core revision::Store::tick}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_tick(store: *mut quorate_revision_store, now: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle.
     boundary::status(|| unsafe { update(store, |store| store.tick(now)) })
 }
 
-/// When quorate_revision_store_tick has something to do next, to `at`. QUORATE_NOTHING while there is nothing.
+/// Writes the time in milliseconds at which quorate_revision_store_tick is next due to `at`. Returns QUORATE_NOTHING if
+/// no timer is pending.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_next_tick(
     store: *const quorate_revision_store,
     at: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle, and `at` is NULL or writable.
     boundary::status(|| unsafe { write_answer(store, at, Store::next_tick_ms) })
 }
 
-/// Makes this store the one that looks at the clock for leases (not 0), or has it stop (0): in a group the leader's does. One that stands alone does from
-/// its first lease on, and needs to be told only after quorate_revision_store_restore. `extra_ms` is what leases last longer at first, because nobody
-/// knows when they were kept alive last: an election's time.
+/// {@core revision::Store::set_primary}
+///
+/// `primary` is nonzero for yes, and `now` is in milliseconds. A new standalone store becomes the primary with its
+/// first lease.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_set_primary(
     store: *mut quorate_revision_store,
@@ -516,20 +538,21 @@ pub unsafe extern "C" fn quorate_revision_set_primary(
     extra_ms: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle.
     boundary::status(|| unsafe { update(store, |store| store.set_primary(primary != 0, extra_ms, now)) })
 }
 
-/// The term of the Raft group that the store applies to, which answers carry beside the revision.
+/// {@core revision::Store::set_term}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_set_term(store: *mut quorate_revision_store, term: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle.
     boundary::status(|| unsafe { update(store, |store| store.set_term(term)) })
 }
 
-// ---- questions
+// ---- queries
 
-/// The present revision, to `revision`, and up to which history is forgotten, to `compacted`: -1 if it never was. Either may be NULL.
+/// Writes the store's current revision to `revision`, and the revision of its last compaction to `compacted`, or -1 if
+/// there was none. Either pointer may be NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_of(
     store: *const quorate_revision_store,
@@ -537,17 +560,19 @@ pub unsafe extern "C" fn quorate_revision_of(
     compacted: *mut i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `store` is NULL or a live handle.
         let store = &unsafe { quorate_revision_store::get(store) }?.machine().inner;
-        // SAFETY: the caller's contract, for both.
+        // SAFETY: the header requires that `revision` and `compacted` are NULL or writable.
         unsafe {
-            say_revision(revision, store.revision())?;
-            say_revision(compacted, store.compact_revision())
+            put_optional(revision, store.revision())?;
+            put_optional(compacted, store.compact_revision())
         }
     })
 }
 
-/// Appends the range end for all keys that begin with the `len` bytes at `data` to `buffer`.
+/// Appends to `buffer` the range end that selects all keys starting with the `len` bytes at `data`.
+///
+/// Returns QUORATE_ERR_INVALID_ARGUMENT if `data` points into `buffer`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_prefix_end(
     data: *const u8,
@@ -555,7 +580,7 @@ pub unsafe extern "C" fn quorate_revision_prefix_end(
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `data` has `len` readable bytes, and `buffer` is NULL or a live handle.
         let (prefix, buffer) = unsafe { (slice(data, len)?, quorate_buffer::get_mut(buffer)?) };
         if quorate_bytes::of(prefix).overlaps(quorate_bytes::of(&buffer.bytes)) {
             return Err(QUORATE_ERR_INVALID_ARGUMENT);
@@ -565,16 +590,17 @@ pub unsafe extern "C" fn quorate_revision_prefix_end(
     })
 }
 
-// ---- errors
+// ---- etcd versions and lease checkpoints
 
-/// As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to 7. QUORATE_ERR_INVALID_ARGUMENT for another.
+/// Like quorate_revision_store_new, for a store that follows the behaviour of etcd 3.`minor`. Returns
+/// QUORATE_ERR_INVALID_ARGUMENT unless `minor` is from 4 to 7.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_of_version(
     config: *const quorate_revision_config,
     minor: u32,
     store: *mut *mut quorate_revision_store,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable, and `store` is NULL or writable.
     boundary::status(|| unsafe {
         let profiles = [Profile::V3_4, Profile::V3_5, Profile::V3_6, Profile::V3_7];
         let profile = *profiles
@@ -585,8 +611,11 @@ pub unsafe extern "C" fn quorate_revision_store_of_version(
     })
 }
 
-/// The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left; or QUORATE_NOTHING. Ask after each tick, and
-/// after each keep-alive, which is answered when its checkpoint is applied. Without them each new leader gives a lease its whole time again.
+/// Takes the next lease checkpoint for the primary to propose: writes a lease ID to `lease`, and its remaining TTL in
+/// seconds to `remaining_s`. Returns QUORATE_NOTHING if there is none. `now` is in milliseconds.
+///
+/// Call this after each tick. Also call it after each keep-alive, and apply the checkpoint before you respond. Without
+/// checkpoints, each new leader resets leases to their full TTL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_next_lease_checkpoint(
     store: *mut quorate_revision_store,
@@ -594,7 +623,8 @@ pub unsafe extern "C" fn quorate_revision_next_lease_checkpoint(
     lease: *mut i64,
     remaining_s: *mut i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle, and `lease` and `remaining_s` are NULL or
+    // writable.
     boundary::status(|| unsafe {
         put(remaining_s, 0)?;
         machine::write_view(store, lease, |store, _| {
@@ -604,13 +634,13 @@ pub unsafe extern "C" fn quorate_revision_next_lease_checkpoint(
     })
 }
 
-/// Applies a checkpoint of the group's log.
+/// {@core revision::Store::checkpoint_lease}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_checkpoint_lease(
     store: *mut quorate_revision_store,
     lease: i64,
     remaining_s: i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `store` is NULL or a live handle.
     boundary::status(|| unsafe { machine::update(store, |store| store.checkpoint_lease(lease, remaining_s)) })
 }
