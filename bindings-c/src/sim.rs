@@ -1,4 +1,4 @@
-//! Simulated worlds: text in, text out. Nothing here knows what kind of machines a world holds.
+//! The deterministic simulator, which takes and returns text. The same functions serve every kind of world.
 
 use core::ffi::c_char;
 use std::ffi::CString;
@@ -12,29 +12,30 @@ use crate::handle::{Handle, handle, put};
 use crate::lifecycle::lifecycle;
 use crate::text::{c_text, read, write_error};
 
-/// A microsecond: times of a world are whole numbers of it.
+/// One microsecond, the unit of all times and durations in a world.
 pub const QUORATE_SIM_MICROSECOND: u64 = 1;
-/// A millisecond.
+/// One millisecond, in microseconds.
 pub const QUORATE_SIM_MILLISECOND: u64 = 1000;
-/// A second.
+/// One second, in microseconds.
 pub const QUORATE_SIM_SECOND: u64 = 1000000;
 
-/// A seeded world of many machines: their disks, a network, clients and a virtual clock. Nothing in it is left to chance but what
-/// its seed decides: the same script gives the same run, in every language.
+/// A simulated world: machines with their disks, a network, clients and a virtual clock. All randomness comes from its
+/// seed, so the same script gives the same run in every language.
 ///
 ///     static const char script[] = "raft\nnodes 3\nseed 7\n";
 ///     quorate_sim_world *world;
 ///     const char *leader;
 ///     bool holds;
-///     quorate_sim_world_new((const uint8_t *)script, sizeof script - 1, &world, NULL, 0);    // 1. make it
+///     quorate_sim_world_new((const uint8_t *)script, sizeof script - 1, &world, NULL, 0);     // 1. create it
 ///     quorate_sim_world_until(world, "leader != none", QUORATE_SIM_SECOND, &holds);           // 2. let time pass
-///     quorate_sim_world_act(world, "partition 1 | 2 3");                                      // 3. do things to it
-///     quorate_sim_world_ask(world, "leader", &leader);                                        // 4. and ask
-///     quorate_sim_world_seek(world, 0);                                                       // or go back
+///     quorate_sim_world_act(world, "partition 1 | 2 3");                                      // 3. inject a fault
+///     quorate_sim_world_ask(world, "leader", &leader);                                        // 4. query it
+///     quorate_sim_world_seek(world, 0);                                                       // 5. rewind it
 ///     quorate_sim_world_free(world);
 ///
-/// Scripts, actions, questions and predicates are text, as tests/corpus/raft/README.md has them. Texts that a world hands out are
-/// ended by NUL, and valid until the same function is called again on that world, or until it is freed.
+/// tests/corpus/raft/README.md describes the syntax of scripts, actions, questions and predicates. Times and durations
+/// are in microseconds. A string that a function returns is NUL-terminated, and is valid until the same function is
+/// called again on that world or the world is freed.
 pub struct quorate_sim_world {
     inner: World,
     answer: CString,
@@ -48,54 +49,47 @@ pub struct quorate_sim_world {
     hashes: Vec<quorate_sim_hash>,
     last_error: Option<Error>,
     findings: CString,
-    to_guest: Vec<u8>,
+    guest_bytes: Vec<u8>,
 }
 handle!(quorate_sim_world, b"Qworld\x00\x01");
 lifecycle!(quorate_sim_world: free);
 
-/// The hash of a world's state at one line of its script.
+/// The state hash of a world at a `hash` line of its script.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sim_hash {
-    /// The line, from 1 on.
+    /// The line number, starting at 1.
     pub line: u64,
-    /// The hash that was found. Scripts write it as 16 hexadecimal digits.
+    /// The actual state hash. Scripts write it as 16 hexadecimal digits.
     pub hash: u64,
 }
 
-/// How a script went, as far as it was carried out.
+/// {@core quorate_simulator::Report}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sim_report {
-    /// What was not as expected, as a JSON array of {"line":LINE,"text":TEXT}; line 0 is about the whole. Ended by NUL.
+    /// The steps and expectations that failed, as a NUL-terminated JSON array of {"line":LINE,"text":TEXT}. Line 0
+    /// means a failure of the run as a whole.
     pub failures: *const c_char,
-    /// How many that are.
+    /// The number of elements in the JSON array `failures`.
     pub failure_count: usize,
-    /// How many expectations were looked at.
     pub expectations: u64,
-    /// The hashes that the script asks for, in its order.
     pub hashes: *const quorate_sim_hash,
-    /// How many hashes.
+    /// The number of elements in `hashes`.
     pub hash_count: usize,
-    /// The hash of the state at the end.
     pub hash: u64,
-    /// When that is, in microseconds.
     pub at: u64,
-    /// After how many events.
     pub events: u64,
-    /// Whether all was as expected.
+    /// Whether the script ran without failures.
     pub ok: bool,
 }
 
-/// A moment of a world. Several may share a time.
+/// {@core quorate_simulator::Moment}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sim_moment {
-    /// When, in microseconds.
     pub at: u64,
-    /// How many events had been processed.
     pub events: u64,
-    /// How many actions had been done.
     pub actions: u64,
 }
 
@@ -114,11 +108,11 @@ impl quorate_sim_world {
             hashes: Vec::new(),
             last_error: None,
             findings: CString::default(),
-            to_guest: Vec::new(),
+            guest_bytes: Vec::new(),
         }
     }
 
-    fn refused(&mut self, error: Error) -> quorate_status {
+    fn record_error(&mut self, error: Error) -> quorate_status {
         quorate_status::of_code(self.last_error.insert(error).code())
     }
 
@@ -145,38 +139,38 @@ impl quorate_sim_world {
     }
 }
 
-/// Plain data in one line of JSON. What serde derives for it does not fail.
+/// Serializes `value` as one line of JSON. Derived `Serialize` implementations do not fail.
 fn json(value: &(impl serde::Serialize + ?Sized)) -> CString {
     c_text(serde_json::to_string(value).unwrap_or_default())
 }
 
-/// Has a world write a text, keeps it, and points the caller to it.
+/// Calls `write`, which stores a string in the world, and writes that string's address to `out`.
 ///
 /// # Safety
-/// As [`Handle::get_mut`]; `out` is NULL or writable.
-unsafe fn show(
+/// `world` is NULL or a live handle, and `out` is NULL or writable.
+unsafe fn write_string(
     world: *mut quorate_sim_world,
     out: *mut *const c_char,
     write: impl FnOnce(&mut quorate_sim_world) -> &CString,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `world` is NULL or a live handle.
     let world = unsafe { quorate_sim_world::get_mut(world) }?;
     if out.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `out` is NULL or writable.
     unsafe { put(out, write(world).as_ptr()) }?;
     Ok(QUORATE_OK)
 }
 
-// ---- a world's life
+// ---- lifecycle
 
-/// Makes a world from the `len` bytes of a script, whose machines have just started; quorate_sim_world_run carries the script out.
-/// Free it with quorate_sim_world_free.
+/// Creates a world from the `len` bytes of `script`, with its machines just started. Call quorate_sim_world_run to
+/// execute the script's steps. Free the world with quorate_sim_world_free.
 ///
-/// QUORATE_ERR_INVALID_SCRIPT, QUORATE_ERR_INVALID_CONFIG or QUORATE_ERR_BROKEN_RULES_ABSENT, for a script about rules that this
-/// build keeps; the reason, with the line, is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
-/// QUORATE_ERR_INVALID_ARGUMENT if the bytes are not UTF-8.
+/// Returns QUORATE_ERR_INVALID_SCRIPT, QUORATE_ERR_INVALID_CONFIG, or QUORATE_ERR_BROKEN_RULES_ABSENT if the script
+/// breaks a rule and this build cannot. Unless `error` is NULL, the reason and its line number are then written to its
+/// `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT if the script is not UTF-8.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_new(
     script: *const u8,
@@ -186,120 +180,125 @@ pub unsafe extern "C" fn quorate_sim_world_new(
     cap: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `script` has `len` readable bytes.
         let script = core::str::from_utf8(unsafe { slice(script, len) }?).map_err(|_| QUORATE_ERR_INVALID_ARGUMENT)?;
         if world.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
         let inner = World::from_script(script)
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `error` is NULL or has `cap` writable bytes.
             .map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `world` is NULL or writable.
         unsafe { put(world, quorate_sim_world::of(inner).open()) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Another world that is the same up to here and knows of no future. Free it with quorate_sim_world_free. NULL on misuse.
+/// {@core quorate_simulator::World::branch} Free it with quorate_sim_world_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_branch(world: *const quorate_sim_world) -> *mut quorate_sim_world {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle.
     boundary::guard(|| match unsafe { quorate_sim_world::get(world) } {
         Ok(world) => quorate_sim_world::of(world.inner.branch()).open(),
         Err(_) => core::ptr::null_mut(),
     })
 }
 
-// ---- going on
+// ---- running
 
-/// Carries out the script to its end. `report`, unless it is NULL, becomes how it went; its views are valid until the next run or
-/// report of the world. What is not as expected is no error of this call.
+/// Runs the world's script to its end, and writes the result to `report` unless that is NULL. A failed expectation
+/// appears in the report, and is not an error of this call. The report's views are valid until the world's next run or
+/// report.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_run(
     world: *mut quorate_sim_world,
     report: *mut quorate_sim_report,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         let world = unsafe { quorate_sim_world::get_mut(world) }?;
         let found = world.inner.run();
         if !report.is_null() {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `report` is NULL or writable.
             unsafe { put(report, world.keep(&found)) }?;
         }
         Ok(QUORATE_OK)
     })
 }
 
-/// Carries out the next line of the script. `line`, unless it is NULL, becomes its number. QUORATE_NOTHING at the end. What is not as expected
-/// stands in the report, and the script goes on.
+/// Runs the next line of the world's script, and writes its number to `line` unless that is NULL. A failure is added to
+/// the report and does not stop the script. Returns QUORATE_NOTHING at the end of the script.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_run_line(world: *mut quorate_sim_world, line: *mut usize) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         let world = unsafe { quorate_sim_world::get_mut(world) }?;
         let Some(found) = world.inner.run_line() else {
             return Ok(QUORATE_NOTHING);
         };
         if !line.is_null() {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `line` is NULL or writable.
             unsafe { put(line, found) }?;
         }
         Ok(QUORATE_OK)
     })
 }
 
-/// How the script went, as far as it was carried out. Views as of quorate_sim_world_run.
+/// Writes the result of the script's lines that have run so far to `report`. Its views are valid until the world's next
+/// run or report.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_report(
     world: *mut quorate_sim_world,
     report: *mut quorate_sim_report,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         let world = unsafe { quorate_sim_world::get_mut(world) }?;
         if report.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
         let found = world.inner.report();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `report` is NULL or writable.
         unsafe { put(report, world.keep(&found)) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Lets the next thing happen: an event, or an action that was done at this point before. QUORATE_NOTHING if there is none.
+/// Processes the next event or, after a seek backwards, replays the next action. Returns QUORATE_NOTHING if there is
+/// none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_step(world: *mut quorate_sim_world) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         let stepped = unsafe { quorate_sim_world::get_mut(world) }?.inner.step();
         Ok(if stepped { QUORATE_OK } else { QUORATE_NOTHING })
     })
 }
 
-/// Goes on until the time `at`: everything that is due by then happens.
+/// {@core quorate_simulator::World::run_until}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_run_until(world: *mut quorate_sim_world, at: u64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         unsafe { quorate_sim_world::get_mut(world) }?.inner.run_until(at);
         Ok(QUORATE_OK)
     })
 }
 
-/// Goes on for so many microseconds.
+/// {@core quorate_simulator::World::run_for}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_run_for(world: *mut quorate_sim_world, duration: u64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         unsafe { quorate_sim_world::get_mut(world) }?.inner.run_for(duration);
         Ok(QUORATE_OK)
     })
 }
 
-/// Goes on until a predicate holds, such as "commit 1 == 3", for `within` microseconds at the most. `holds` becomes whether it
-/// does. QUORATE_ERR_INVALID_SCRIPT or QUORATE_ERR_INVALID_QUESTION for one that cannot be read.
+/// Runs until `predicate` holds, for at most `within` microseconds, and writes whether it holds to `holds`. The
+/// predicate is written as in a script, such as "commit 1 == 3".
+///
+/// Returns QUORATE_ERR_INVALID_QUESTION if the predicate cannot be parsed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_until(
     world: *mut quorate_sim_world,
@@ -308,68 +307,73 @@ pub unsafe extern "C" fn quorate_sim_world_until(
     holds: *mut bool,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `predicate` is NULL or a C string.
         let (world, predicate) = unsafe { (quorate_sim_world::get_mut(world)?, read(predicate)?) };
         if holds.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
         match world.inner.until(predicate, within) {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `holds` is NULL or writable.
             Ok(found) => unsafe { put(holds, found) }?,
-            Err(error) => return Err(world.refused(error)),
+            Err(error) => return Err(world.record_error(error)),
         }
         Ok(QUORATE_OK)
     })
 }
 
-/// Does something to the world, now, such as "crash 3". If it went back in time, the future that it came from is gone; a branch
-/// keeps it.
+/// Applies an action, such as "crash 3", at the current moment. After a seek backwards, this discards the old future;
+/// call quorate_sim_world_branch to try the action on a copy instead.
 ///
-/// The status says what the action needs and does not find, such as QUORATE_ERR_UNKNOWN_NODE; QUORATE_ERR_REFUSED is what a
-/// machine said of it.
+/// Returns QUORATE_ERR_INVALID_SCRIPT if the action cannot be parsed, QUORATE_ERR_REFUSED if a machine rejects it, and
+/// an error such as QUORATE_ERR_UNKNOWN_NODE if a machine, client or message is missing or in the wrong state.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_act(world: *mut quorate_sim_world, action: *const c_char) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `action` is NULL or a C string.
         let (world, action) = unsafe { (quorate_sim_world::get_mut(world)?, read(action)?) };
         match world.inner.act(action) {
             Ok(()) => Ok(QUORATE_OK),
-            Err(error) => Err(world.refused(error)),
+            Err(error) => Err(world.record_error(error)),
         }
     })
 }
 
 // ---- guests
 
-/// The connection stands.
+/// The `kind` of a quorate_sim_guest_output that reports that the connection is established.
 pub const QUORATE_SIM_CONNECTED: u32 = 1;
-/// Bytes came over it.
+/// The `kind` of a quorate_sim_guest_output that carries bytes which arrived on the connection.
 pub const QUORATE_SIM_DATA: u32 = 2;
-/// The machine has closed or refused it.
+/// The `kind` of a quorate_sim_guest_output that reports that the machine has closed or refused the connection.
 pub const QUORATE_SIM_CLOSED: u32 = 3;
 
-/// What comes to a guest.
+/// {@core quorate_simulator::GuestOutput}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sim_guest_output {
-    /// The connection.
+    /// The connection's number, from quorate_sim_world_connect.
     pub link: u64,
-    /// The bytes, valid until the next quorate_sim_world_poll_guests.
+    /// For QUORATE_SIM_DATA, the bytes that arrived. They are valid until the next quorate_sim_world_poll_guests.
     pub data: *const u8,
-    /// How many.
+    /// The number of bytes at `data`. It is 0 for other kinds.
     pub len: usize,
-    /// QUORATE_SIM_CONNECTED, QUORATE_SIM_DATA or QUORATE_SIM_CLOSED.
+    /// The kind of output: QUORATE_SIM_CONNECTED, QUORATE_SIM_DATA or QUORATE_SIM_CLOSED.
     pub kind: u32,
 }
 
-/// Connects a program of yours to a machine, "1" or "10.0.0.1:6379", and says what the connection is called.
+/// Connects a guest (an external program) to a machine, and writes the connection's number to `link`. `address` is the
+/// machine's number or its simulated address, such as "1" or "10.0.0.1:6379".
+///
+/// Returns QUORATE_ERR_UNKNOWN_NODE if there is no such machine, or QUORATE_ERR_INVALID_SCRIPT if the address is
+/// invalid or this is a Raft world. `link` is then set to 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_connect(
     world: *mut quorate_sim_world,
     address: *const c_char,
     link: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle, `address` is NULL or a C string, and `link` is
+    // NULL or writable.
     boundary::status(|| unsafe {
         let world = quorate_sim_world::get_mut(world)?;
         put(link, 0)?;
@@ -378,13 +382,15 @@ pub unsafe extern "C" fn quorate_sim_world_connect(
             world
                 .inner
                 .connect(read(address)?)
-                .map_err(|error| world.refused(error))?,
+                .map_err(|error| world.record_error(error))?,
         )?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Writes to a connection: RESP, or HTTP to etcd.
+/// {@core quorate_simulator::World::write} Servers and sentinels expect RESP, and etcd members expect HTTP.
+///
+/// Returns QUORATE_ERR_INVALID_SCRIPT if the connection was never opened.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_write(
     world: *mut quorate_sim_world,
@@ -392,56 +398,63 @@ pub unsafe extern "C" fn quorate_sim_world_write(
     data: *const u8,
     data_len: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle, and `data` has `data_len` readable bytes.
     boundary::status(|| unsafe {
         let world = quorate_sim_world::get_mut(world)?;
         world
             .inner
             .write(link, slice(data, data_len)?)
-            .map_err(|error| world.refused(error))?;
+            .map_err(|error| world.record_error(error))?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Closes a connection.
+/// {@core quorate_simulator::World::disconnect} Returns QUORATE_ERR_INVALID_SCRIPT if it was never opened.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_disconnect(world: *mut quorate_sim_world, link: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle.
     boundary::status(|| unsafe {
         let world = quorate_sim_world::get_mut(world)?;
-        world.inner.disconnect(link).map_err(|error| world.refused(error))?;
+        world
+            .inner
+            .disconnect(link)
+            .map_err(|error| world.record_error(error))?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Lets `least` microseconds pass, and up to `most` more while guests wait for the world. QUORATE_NEED_MORE if they still wait.
+/// Runs for `least` microseconds, and then for up to `most` more while guests are waiting. Returns QUORATE_NEED_MORE if
+/// they still are.
+///
+/// A guest is waiting while it expects a reply that depends on no other guest, and for half a second after it was
+/// refused.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_serve_guests(
     world: *mut quorate_sim_world,
     least: u64,
     most: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle.
     boundary::status(|| unsafe {
         let waits = quorate_sim_world::get_mut(world)?.inner.serve_guests(least, most);
         Ok(if waits { QUORATE_NEED_MORE } else { QUORATE_OK })
     })
 }
 
-/// The next thing that has come to a guest, or QUORATE_NEED_MORE.
+/// Writes the next output for the guests to `output`. Returns QUORATE_NEED_MORE if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_poll_guests(
     world: *mut quorate_sim_world,
     output: *mut quorate_sim_guest_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         let world = quorate_sim_world::get_mut(world)?;
         if output.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
         let (kind, link);
-        (kind, link, world.to_guest) = match world.inner.poll_guests() {
+        (kind, link, world.guest_bytes) = match world.inner.poll_guests() {
             None => return Ok(QUORATE_NEED_MORE),
             Some(GuestOutput::Connected(link)) => (QUORATE_SIM_CONNECTED, link, Vec::new()),
             Some(GuestOutput::Data(link, bytes)) => (QUORATE_SIM_DATA, link, bytes),
@@ -451,8 +464,8 @@ pub unsafe extern "C" fn quorate_sim_world_poll_guests(
             output,
             quorate_sim_guest_output {
                 link,
-                data: world.to_guest.as_ptr(),
-                len: world.to_guest.len(),
+                data: world.guest_bytes.as_ptr(),
+                len: world.guest_bytes.len(),
                 kind,
             },
         )?;
@@ -460,15 +473,17 @@ pub unsafe extern "C" fn quorate_sim_world_poll_guests(
     })
 }
 
-/// The commands of guests that went wrong, as JSON: arrays of sentences named "lost", "repeated" and "redirected".
+/// {@core quorate_simulator::World::findings}
+///
+/// `findings` is set to a JSON object with three arrays of sentences: "lost", "repeated" and "redirected".
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_findings(
     world: *mut quorate_sim_world,
     findings: *mut *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle, and `findings` is NULL or writable.
     boundary::status(|| unsafe {
-        show(world, findings, |world| {
+        write_string(world, findings, |world| {
             world.findings = json(&world.inner.findings());
             &world.findings
         })
@@ -477,55 +492,56 @@ pub unsafe extern "C" fn quorate_sim_world_findings(
 
 // ---- time travel
 
-/// Goes to a time, back or on: everything that was due by then has happened, and every action until then was done.
+/// {@core quorate_simulator::World::seek}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_seek(world: *mut quorate_sim_world, at: u64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         unsafe { quorate_sim_world::get_mut(world) }?.inner.seek(at);
         Ok(QUORATE_OK)
     })
 }
 
-/// Goes to where so many events were processed, back or on, and every action until then was done.
+/// {@core quorate_simulator::World::seek_event}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_seek_event(world: *mut quorate_sim_world, events: u64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         unsafe { quorate_sim_world::get_mut(world) }?.inner.seek_event(events);
         Ok(QUORATE_OK)
     })
 }
 
-/// This moment.
+/// Writes the current moment to `moment`, for a later quorate_sim_world_seek_moment.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_moment(
     world: *const quorate_sim_world,
     moment: *mut quorate_sim_moment,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         let Moment { at, events, actions } = unsafe { quorate_sim_world::get(world) }?.inner.moment();
         let now = quorate_sim_moment {
             at,
             events,
             actions: actions as u64,
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `moment` is NULL or writable.
         unsafe { put(moment, now) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Goes to a moment that was, as quorate_sim_world_moment named it. QUORATE_ERR_NO_SUCH_MOMENT for one of another branch, in
-/// which more was done than was ever done here.
+/// Seeks to a moment from quorate_sim_world_moment.
+///
+/// Returns QUORATE_ERR_NO_SUCH_MOMENT if it is from another branch and has more actions than were ever applied here.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_seek_moment(
     world: *mut quorate_sim_world,
     moment: quorate_sim_moment,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         let world = unsafe { quorate_sim_world::get_mut(world) }?;
         let moment = Moment {
             at: moment.at,
@@ -534,36 +550,38 @@ pub unsafe extern "C" fn quorate_sim_world_seek_moment(
         };
         match world.inner.seek_moment(moment) {
             Ok(()) => Ok(QUORATE_OK),
-            Err(error) => Err(world.refused(error)),
+            Err(error) => Err(world.record_error(error)),
         }
     })
 }
 
-// ---- questions
+// ---- queries
 
-/// The time, in microseconds since the world began. 0 on misuse.
+/// {@core quorate_simulator::World::now}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_now(world: *const quorate_sim_world) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_sim_world::get(world) }.map_or(0, |world| world.inner.now()))
 }
 
-/// How many events were processed. 0 on misuse.
+/// {@core quorate_simulator::World::event_count}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_event_count(world: *const quorate_sim_world) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_sim_world::get(world) }.map_or(0, |world| world.inner.event_count()))
 }
 
-/// A hash of the state: time, machines, disks, messages in flight, clients. The same in every language. 0 on misuse.
+/// {@core quorate_simulator::World::state_hash} It covers the time, the machines, their disks, the messages in flight
+/// and the clients.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_state_hash(world: *const quorate_sim_world) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `world` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_sim_world::get(world) }.map_or(0, |world| world.inner.state_hash()))
 }
 
-/// Answers what scripts ask, such as "leader" or "commit 1". QUORATE_ERR_INVALID_QUESTION for one that is not known, or is about
-/// what is not there.
+/// {@core quorate_simulator::World::ask}
+///
+/// Returns QUORATE_ERR_INVALID_QUESTION if the question is unknown or refers to something that does not exist.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_ask(
     world: *mut quorate_sim_world,
@@ -571,15 +589,15 @@ pub unsafe extern "C" fn quorate_sim_world_ask(
     answer: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `question` is NULL or a C string.
         let (owner, question) = unsafe { (quorate_sim_world::get_mut(world)?, read(question)?) };
         let found = match owner.inner.ask(question) {
             Ok(found) => c_text(found),
-            Err(error) => return Err(owner.refused(error)),
+            Err(error) => return Err(owner.record_error(error)),
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `answer` is NULL or writable.
         unsafe {
-            show(world, answer, |world| {
+            write_string(world, answer, |world| {
                 world.answer = found;
                 &world.answer
             })
@@ -587,17 +605,17 @@ pub unsafe extern "C" fn quorate_sim_world_ask(
     })
 }
 
-/// All that a drawing of this moment needs, as a JSON object: the machines with their logs and timers, the messages in flight,
-/// the links that are cut, the clients, what does not hold.
+/// Sets `view` to a JSON object of the current state, for drawing. It has the machines with their logs and timers, the
+/// messages in flight, the cut links, the clients and the violated invariants.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_view(
     world: *mut quorate_sim_world,
     view: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `view` is NULL or writable.
         unsafe {
-            show(world, view, |world| {
+            write_string(world, view, |world| {
                 world.view = json(&world.inner.view());
                 &world.view
             })
@@ -605,7 +623,7 @@ pub unsafe extern "C" fn quorate_sim_world_view(
     })
 }
 
-/// What happened, from the event record `start` on, counted from 0, as a JSON array.
+/// Sets `events` to a JSON array of the events recorded so far, without the first `start` of them.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_events(
     world: *mut quorate_sim_world,
@@ -613,9 +631,9 @@ pub unsafe extern "C" fn quorate_sim_world_events(
     events: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `events` is NULL or writable.
         unsafe {
-            show(world, events, |world| {
+            write_string(world, events, |world| {
                 world.events = json(world.inner.events().get(start..).unwrap_or_default());
                 &world.events
             })
@@ -623,8 +641,8 @@ pub unsafe extern "C" fn quorate_sim_world_events(
     })
 }
 
-/// What happened between two times, as a space-time diagram in text: time runs down, each machine is a lane, an arrow is a
-/// message that arrives.
+/// Sets `diagram` to a text space-time diagram of the events between the times `from` and `to`. Time runs down, each
+/// machine is a lane, and each arrow is a delivered message.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_diagram(
     world: *mut quorate_sim_world,
@@ -633,9 +651,9 @@ pub unsafe extern "C" fn quorate_sim_world_diagram(
     diagram: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `diagram` is NULL or writable.
         unsafe {
-            show(world, diagram, |world| {
+            write_string(world, diagram, |world| {
                 world.diagram = c_text(world.inner.diagram(from, to));
                 &world.diagram
             })
@@ -643,16 +661,16 @@ pub unsafe extern "C" fn quorate_sim_world_diagram(
     })
 }
 
-/// The invariants that do not hold, with their witnesses, as a JSON array.
+/// Sets `violations` to a JSON array with the first violation of each invariant, including its witnesses.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_violations(
     world: *mut quorate_sim_world,
     violations: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `violations` is NULL or writable.
         unsafe {
-            show(world, violations, |world| {
+            write_string(world, violations, |world| {
                 world.violations = json(world.inner.violations());
                 &world.violations
             })
@@ -660,16 +678,16 @@ pub unsafe extern "C" fn quorate_sim_world_violations(
     })
 }
 
-/// What clients asked and were answered, as a JSON array.
+/// Sets `history` to a JSON array of the clients' operations and their outcomes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_history(
     world: *mut quorate_sim_world,
     history: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `history` is NULL or writable.
         unsafe {
-            show(world, history, |world| {
+            write_string(world, history, |world| {
                 world.history = json(world.inner.history());
                 &world.history
             })
@@ -677,16 +695,17 @@ pub unsafe extern "C" fn quorate_sim_world_history(
     })
 }
 
-/// A script that makes the same run: the settings, and every action at its moment.
+/// Sets `script` to a script that reproduces this run: the settings, and every action at its moment. A world that has
+/// not advanced since it was created gives its original script.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_to_script(
     world: *mut quorate_sim_world,
     script: *mut *const c_char,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle, and `script` is NULL or writable.
         unsafe {
-            show(world, script, |world| {
+            write_string(world, script, |world| {
                 world.script = c_text(world.inner.to_script());
                 &world.script
             })
@@ -694,8 +713,10 @@ pub unsafe extern "C" fn quorate_sim_world_to_script(
     })
 }
 
-/// Writes why the latest call was refused: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the
-/// NUL, as snprintf does. 0, and nothing written, when none was, or on misuse.
+/// Writes the message of the last call that the world rejected to `buf`: at most `cap` bytes, NUL-terminated.
+///
+/// Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+/// no error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_error(
     world: *const quorate_sim_world,
@@ -703,10 +724,10 @@ pub unsafe extern "C" fn quorate_sim_world_error(
     cap: usize,
 ) -> usize {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `world` is NULL or a live handle.
         let world = unsafe { quorate_sim_world::get(world) };
         match world.ok().and_then(|world| world.last_error.as_ref()) {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `buf` is NULL or has `cap` writable bytes.
             Some(error) => unsafe { text(error, buf, cap) },
             None => 0,
         }

@@ -1,4 +1,4 @@
-//! A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
+//! A Redis and Valkey client that does no IO, for a standalone server, Sentinel or a cluster.
 
 pub mod output;
 
@@ -18,17 +18,17 @@ use crate::text::{read, read_optional};
 
 coded!(Error, UrlError);
 
-/// A client of Redis or Valkey without its sockets: greeting, pipelines, deadlines, failovers, and what a lost connection means.
+/// A Redis and Valkey client that does no IO. It handles handshakes, pipelining, timeouts, failovers and reconnects.
 ///
-/// Give it commands, do what its outputs say, and tell it what its connections do. Call quorate_client_tick at quorate_client_next_tick. Times
-/// are milliseconds of any clock that does not go back.
+/// Submit commands, carry out the outputs, and report the events of its connections. Call quorate_client_tick at the
+/// time from quorate_client_next_tick. Every `now` is in milliseconds, on any monotonic clock.
 ///
 ///     quorate_client_new("redis://10.0.0.1", &client, NULL, 0);
-///     quorate_client_submit(client, args, count, now, &request);             // 1. a command
-///     while (quorate_client_poll(client, &output) == QUORATE_OK) {           // 2. do what it says
+///     quorate_client_submit(client, args, count, now, &request);             // 1. submit a command
+///     while (quorate_client_poll(client, &output) == QUORATE_OK) {           // 2. carry out the outputs
 ///         switch (output.kind) {
-///         case QUORATE_CLIENT_CONNECT:                                       // 3. and tell it what came of it
-///             open_to(output.as.connect.link, &output.as.connect.address);   //    quorate_client_connected, quorate_client_closed
+///         case QUORATE_CLIENT_CONNECT:                                       // 3. report the results with
+///             open_to(output.as.connect.link, &output.as.connect.address);   //    quorate_client_connected or _closed
 ///             break;
 ///         case QUORATE_CLIENT_SEND:
 ///             write_to(output.as.send.link, &output.as.send.wire);           //    quorate_client_received
@@ -41,20 +41,27 @@ coded!(Error, UrlError);
 ///         }
 ///     }
 ///
-/// examples/poll.c does so with poll(2), and examples/uv.c with libuv. A refused input changes nothing. Inputs are copied.
+/// examples/poll.c drives a client with poll(2), and examples/uv.c with libuv. Inputs are copied, and a rejected input
+/// changes nothing. Freeing the client does not close its sockets: the caller does that.
 pub struct quorate_client(Machine<Client, Polled>);
 machine!(quorate_client(Client, Polled), b"Qclient\x01");
 lifecycle!(quorate_client: free, error_code, error);
 
-// ---- a client's life
+// ---- lifecycle
 
-/// Makes a client, which connects when there is something to do. Free it with quorate_client_free.
+/// Creates a client, which connects when the first command is submitted. Free it with quorate_client_free.
 ///
-/// `url` is redis://user:password@host:port/database, redis-sentinel://host,host?master=NAME or redis-cluster://host,host; with rediss it is
-/// TLS. Options stand behind the `?`, with `&` between them: db, client_name, timeout_ms, connect_timeout_ms, cache_mb, reads (primary,
-/// replica, any or zone:NAME), sentinel_username, sentinel_password, and the others in the manual.
+/// `url` has one of these forms. For TLS, write `rediss` in place of `redis`.
 ///
-/// QUORATE_ERR_INVALID_URL; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+///     redis://user:password@host:port/database
+///     redis-sentinel://host,host?master=NAME
+///     redis-cluster://host,host
+///
+/// Options follow the `?`, separated by `&`. They include db, client_name, timeout_ms, connect_timeout_ms, cache_mb,
+/// reads (primary, replica, any or zone:NAME), sentinel_username and sentinel_password. The manual lists all of them.
+///
+/// Returns QUORATE_ERR_INVALID_URL if the URL is malformed or has an invalid option. Unless `error` is NULL, the reason
+/// is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_new(
     url: *const c_char,
@@ -62,7 +69,8 @@ pub unsafe extern "C" fn quorate_client_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `url` is NULL or a C string, `client` is NULL or writable, and `error` is NULL
+    // or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(client, (error, cap), || {
             // The process's id is mixed in because a forked child inherits the hasher's keys.
@@ -72,13 +80,14 @@ pub unsafe extern "C" fn quorate_client_new(
     })
 }
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+/// Writes the client's next output to `output`. Call this after every input, until it returns QUORATE_NOTHING, which
+/// leaves `output` unchanged.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_poll(
     client: *mut quorate_client,
     output: *mut quorate_client_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(client, output, |client, polled| {
             client.poll().map(|next| polled.keep(&next))
@@ -88,11 +97,12 @@ pub unsafe extern "C" fn quorate_client_poll(
 
 // ---- commands
 
-/// Takes a command of `count` arguments at `args`, the first of which is its name. `request`, unless it is NULL, becomes the number that its
-/// QUORATE_CLIENT_DONE or QUORATE_CLIENT_FAILED will have.
+/// Submits a command, given as `count` arguments that start with its name. Unless `request` is NULL, it receives the
+/// request ID that the QUORATE_CLIENT_DONE or QUORATE_CLIENT_FAILED output will carry.
 ///
-/// QUORATE_ERR_INVALID_ARGUMENT without a name. QUORATE_ERR_CHANGES_CONNECTION for one that changes the connection that it goes over, which
-/// others share. QUORATE_ERR_FULL if very much waits already. In a cluster also as quorate_cluster_router_submit.
+/// Returns QUORATE_ERR_INVALID_ARGUMENT if `count` is 0, QUORATE_ERR_CHANGES_CONNECTION if the command would change the
+/// state of a shared connection, or QUORATE_ERR_FULL if too many bytes of commands are pending. In a cluster, it also
+/// returns the errors of quorate_cluster_router_submit.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_submit(
     client: *mut quorate_client,
@@ -101,15 +111,18 @@ pub unsafe extern "C" fn quorate_client_submit(
     now: u64,
     request: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, `args` has `count` readable views, and
+    // `request` is NULL or writable.
     boundary::status(|| unsafe {
         let args = checked(args, count)?;
         submit(client, request, |client| client.submit(args, now))
     })
 }
 
-/// Takes `count` commands that are wanted together, all or none. `first`, unless it is NULL, becomes the number of the first; each of the others has
-/// the next. Errors as of quorate_client_submit.
+/// Submits a pipeline of `count` commands. Either all are accepted or none. Unless `first` is NULL, it receives the
+/// request ID of the first command; the others have consecutive IDs.
+///
+/// Returns the same errors as quorate_client_submit.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_submit_all(
     client: *mut quorate_client,
@@ -118,7 +131,8 @@ pub unsafe extern "C" fn quorate_client_submit_all(
     now: u64,
     first: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, `commands` has `count` readable commands, and
+    // `first` is NULL or writable.
     boundary::status(|| unsafe {
         let commands = words(commands, count)?;
         submit(client, first, |client| {
@@ -127,7 +141,10 @@ pub unsafe extern "C" fn quorate_client_submit_all(
     })
 }
 
-/// Takes the `count` commands of a transaction, without MULTI and EXEC. The reply is that of EXEC. Errors as of quorate_client_submit.
+/// Submits a transaction of `count` commands, given without MULTI and EXEC. Its reply is that of EXEC. Unless `request`
+/// is NULL, it receives the request ID.
+///
+/// Returns the same errors as quorate_client_submit.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_submit_transaction(
     client: *mut quorate_client,
@@ -136,15 +153,19 @@ pub unsafe extern "C" fn quorate_client_submit_transaction(
     now: u64,
     request: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, `commands` has `count` readable commands, and
+    // `request` is NULL or writable.
     boundary::status(|| unsafe {
         let commands = words(commands, count)?;
         submit(client, request, |client| client.submit_transaction(&commands, now))
     })
 }
 
-/// Subscribes to a channel, if `kind` is 1 to those that the name matches, or if it is 2 to one that a cluster keeps apart by its slot. Its QUORATE_CLIENT_DONE says that it has begun; what is
-/// published comes as QUORATE_CLIENT_MESSAGE. It goes on over the next connection when one is lost.
+/// Subscribes to a channel or a pattern. `kind` is 0 for a channel (SUBSCRIBE), 1 for a pattern (PSUBSCRIBE) or 2 for a
+/// shard channel (SSUBSCRIBE); other values give QUORATE_ERR_INVALID_ARGUMENT.
+///
+/// Unless `request` is NULL, it receives the ID of the request whose QUORATE_CLIENT_DONE confirms the subscription.
+/// Messages arrive as QUORATE_CLIENT_MESSAGE. The client resubscribes after a reconnect.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_subscribe(
     client: *mut quorate_client,
@@ -153,7 +174,8 @@ pub unsafe extern "C" fn quorate_client_subscribe(
     now: u64,
     request: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, `name` is a readable view, and `request` is
+    // NULL or writable.
     boundary::status(|| unsafe {
         let (name, channels) = (slice(name.data, name.len)?, channels(kind)?);
         submit(client, request, |client| {
@@ -162,15 +184,16 @@ pub unsafe extern "C" fn quorate_client_subscribe(
     })
 }
 
-/// Returns QUORATE_OK, or why a subscription cannot resume; quorate_client_error then has the text. Ask after each
-/// QUORATE_CLIENT_INTERRUPTED. The client keeps trying. `name` and `kind` are as for quorate_client_subscribe.
+/// Returns the error that prevents a subscription from resuming, or QUORATE_OK. quorate_client_error then has its
+/// message. Call this after each QUORATE_CLIENT_INTERRUPTED; the client keeps retrying in any case. `name` and `kind`
+/// are as for quorate_client_subscribe.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_subscription_status(
     client: *mut quorate_client,
     name: quorate_bytes,
     kind: u8,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `name` is a readable view.
     boundary::status(|| unsafe {
         let (name, channels) = (slice(name.data, name.len)?, channels(kind)?);
         try_update(client, |client| {
@@ -179,7 +202,8 @@ pub unsafe extern "C" fn quorate_client_subscription_status(
     })
 }
 
-/// Ends a subscription. Its QUORATE_CLIENT_DONE says that it has ended.
+/// Unsubscribes from a channel or a pattern. `name` and `kind` are as for quorate_client_subscribe. Unless `request` is
+/// NULL, it receives the ID of the request whose QUORATE_CLIENT_DONE confirms this.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_unsubscribe(
     client: *mut quorate_client,
@@ -188,7 +212,8 @@ pub unsafe extern "C" fn quorate_client_unsubscribe(
     now: u64,
     request: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, `name` is a readable view, and `request` is
+    // NULL or writable.
     boundary::status(|| unsafe {
         let (name, channels) = (slice(name.data, name.len)?, channels(kind)?);
         submit(client, request, |client| {
@@ -206,15 +231,18 @@ fn channels(kind: u8) -> Result<Channels, quorate_status> {
     }
 }
 
-/// Nobody waits for a request any more: it has no output. What was not sent yet never is. QUORATE_ERR_UNKNOWN_REQUEST for one that is over.
+/// {@core client::Client::cancel}
+///
+/// Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_cancel(client: *mut quorate_client, request: u64, now: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(client, |client| client.cancel(request, now)) })
 }
 
-/// Who logs in, and with what, has changed: all connections that stand are told so, and those to come. `username` may be NULL. Tokens that run
-/// out are renewed by this in time.
+/// {@core client::Client::login}
+///
+/// `username` may be NULL. Call this to renew a token before it expires.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_login(
     client: *mut quorate_client,
@@ -222,7 +250,8 @@ pub unsafe extern "C" fn quorate_client_login(
     password: *const c_char,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `username` and `password` are NULL or C
+    // strings.
     boundary::status(|| unsafe {
         let (username, password) = (read_optional(username)?, read(password)?);
         update(client, |client| client.login(username, password, now))
@@ -231,18 +260,20 @@ pub unsafe extern "C" fn quorate_client_login(
 
 // ---- sessions
 
-/// Begins a session: what is submitted in it goes over a connection that nobody shares. If that is lost, so is what was watched: the session takes
-/// nothing more, and the caller begins another.
+/// Starts a session, whose commands use a dedicated connection, and writes its ID to `session`. If that connection is
+/// lost, so are the watched keys: the session accepts no more commands, and the caller must start a new one. In a
+/// cluster, a session is bound to the node that serves its first key.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_session(client: *mut quorate_client, session: *mut u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `session` is NULL or writable.
     boundary::status(|| unsafe { write_view(client, session, |client, _| Some(client.session())) })
 }
 
-/// Takes a command of a session. WATCH, UNWATCH, MULTI, EXEC and DISCARD are taken, too, and so is MONITOR, behind whose QUORATE_CLIENT_DONE
-/// come QUORATE_CLIENT_MONITORED until the session ends.
+/// Submits a command in a session, like quorate_client_submit. WATCH, UNWATCH, MULTI, EXEC and DISCARD are allowed
+/// here. So is MONITOR, whose QUORATE_CLIENT_DONE is followed by QUORATE_CLIENT_MONITORED outputs until the session
+/// ends.
 ///
-/// QUORATE_ERR_UNKNOWN_SESSION, QUORATE_ERR_SESSION_LOST; else as of quorate_client_submit.
+/// Returns QUORATE_ERR_UNKNOWN_SESSION, QUORATE_ERR_SESSION_LOST, or an error of quorate_client_submit.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_submit_in(
     client: *mut quorate_client,
@@ -252,34 +283,41 @@ pub unsafe extern "C" fn quorate_client_submit_in(
     now: u64,
     request: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, `args` has `count` readable views, and
+    // `request` is NULL or writable.
     boundary::status(|| unsafe {
         let args = checked(args, count)?;
         submit(client, request, |client| client.submit_in(session, args, now))
     })
 }
 
-/// Ends a session. What was watched is forgotten, and what has no reply yet gets none. QUORATE_ERR_UNKNOWN_SESSION.
+/// {@core client::Client::end_session}
+///
+/// Returns QUORATE_ERR_UNKNOWN_SESSION if the session is unknown or has already ended.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_end_session(
     client: *mut quorate_client,
     session: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(client, |client| client.end_session(session, now)) })
 }
 
 // ---- connections and the clock
 
-/// A connection stands. QUORATE_ERR_UNKNOWN_LINK if the client has closed it meanwhile.
+/// {@core client::Client::connected}
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown, or the client has closed it in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_connected(client: *mut quorate_client, link: u64, now: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(client, |client| client.connected(link, now)) })
 }
 
-/// `len` bytes came over a connection. QUORATE_ERR_UNKNOWN_LINK.
+/// {@core client::Client::received}
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown or closed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_received(
     client: *mut quorate_client,
@@ -288,21 +326,24 @@ pub unsafe extern "C" fn quorate_client_received(
     len: usize,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `data` has `len` readable bytes.
     boundary::status(|| unsafe {
         let data = slice(data, len)?;
         try_update(client, |client| client.received(link, data, now))
     })
 }
 
-/// A connection could not be made, or is gone. QUORATE_ERR_UNKNOWN_LINK.
+/// {@core client::Client::closed}
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown or already closed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_closed(client: *mut quorate_client, link: u64, now: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(client, |client| client.closed(link, now)) })
 }
 
-/// As quorate_client_closed. The messages of failed commands repeat `cause`, such as the text of strerror or of TLS. It is copied, and may be NULL.
+/// Reports a failed or closed connection like quorate_client_closed, with the reason. `cause` is a message such as that
+/// of strerror or a TLS library, and appears in the errors of failed commands. It is copied, and may be NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_closed_with_cause(
     client: *mut quorate_client,
@@ -310,7 +351,7 @@ pub unsafe extern "C" fn quorate_client_closed_with_cause(
     cause: *const c_char,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `cause` is NULL or a C string.
     boundary::status(|| unsafe {
         // The system's messages are in the locale's encoding.
         let cause = if cause.is_null() { c"" } else { CStr::from_ptr(cause) };
@@ -320,25 +361,27 @@ pub unsafe extern "C" fn quorate_client_closed_with_cause(
     })
 }
 
-/// The clock reads `now`.
+/// Runs the timers that are due at `now`. Call this at the time from quorate_client_next_tick. Replies that were
+/// already received do not time out.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_tick(client: *mut quorate_client, now: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::status(|| unsafe { update(client, |client| client.tick(now)) })
 }
 
-// ---- questions
+// ---- queries
 
-/// When quorate_client_tick has something to do next. QUORATE_NOTHING, and `at` is left alone, while nothing waits.
+/// Sets `at` to the time in milliseconds at which quorate_client_tick is next due. Any input may change it. Returns
+/// QUORATE_NOTHING and leaves `at` unchanged if no timer is set.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_next_tick(client: *const quorate_client, at: *mut u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle, and `at` is NULL or writable.
     boundary::status(|| unsafe { write_answer(client, at, Client::next_tick_ms) })
 }
 
-/// How many bytes of commands wait for their replies. 0 on misuse.
+/// {@core client::Client::waiting}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_waiting(client: *const quorate_client) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `client` is NULL or a live handle.
     boundary::guard(|| unsafe { query(client, Client::waiting) })
 }

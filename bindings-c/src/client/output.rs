@@ -1,4 +1,4 @@
-//! What a client says: a tagged struct, whose views stand in its handle.
+//! The client's outputs: a tagged union whose views point into the handle.
 
 use core::ffi::c_char;
 use core::ptr::null;
@@ -11,142 +11,136 @@ use crate::error::*;
 use crate::resp::reply::{Kept, quorate_resp_reply};
 use crate::text::Texts;
 
-/// What an output of a client is, and which member of `as` it is in.
+/// {@members client::Output} The kind of a quorate_client_output, which selects the member of its union `as`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_client_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output that this version of the header does not know. Ignore it.
     QUORATE_CLIENT_UNLISTED = 0,
-    /// `as.connect`: open a connection, then call quorate_client_connected or quorate_client_closed.
+    /// `as.connect`: {@core}
     QUORATE_CLIENT_CONNECT = 1,
-    /// `as.send`: write these bytes to a connection, all of them, in order.
+    /// `as.send`: {@core}
     QUORATE_CLIENT_SEND = 2,
-    /// `as.close`: close this connection. Nothing needs to be said of it again.
+    /// `as.close`: {@core}
     QUORATE_CLIENT_CLOSE = 3,
-    /// `as.done`: a request has its reply.
+    /// `as.done`: {@core}
     QUORATE_CLIENT_DONE = 4,
-    /// `as.failed`: a request ended without a reply.
+    /// `as.failed`: {@core}
     QUORATE_CLIENT_FAILED = 5,
-    /// `as.message`: something was published.
+    /// `as.message`: {@core}
     QUORATE_CLIENT_MESSAGE = 6,
-    /// The connection of the subscriptions was lost. They go on over the next; what is published until then is missed.
+    /// Subscriptions may have missed messages: their connection was lost, or quorate_client_subscription_status has a
+    /// new error for one. The client resubscribes automatically. No member of `as` is set.
     QUORATE_CLIENT_INTERRUPTED = 7,
-    /// `as.invalidated`: a key changed whose replies were kept; `data` is NULL if any may have. Only with `cache_mb` in the URL.
+    /// `as.invalidated`: A key in the client-side cache was invalidated. Drop any values derived from it. Emitted only
+    /// if the URL sets `cache_mb`.
     QUORATE_CLIENT_INVALIDATED = 8,
-    /// `as.monitored`: what a server was asked by anybody, in a session that said MONITOR.
+    /// `as.monitored`: {@core}
     QUORATE_CLIENT_MONITORED = 9,
-    /// `as.ended`: the connection of this session was lost, and with it what was watched: it takes nothing more.
+    /// `as.ended`: {@core}
     QUORATE_CLIENT_ENDED = 10,
 }
 
 use quorate_client_output_kind::*;
 
-/// A connection to be opened.
+/// {@members client::Output::Connect} The data of QUORATE_CLIENT_CONNECT: a connection to open.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_client_connect {
-    /// What it is called from now on.
     pub link: u64,
-    /// Where to.
     pub address: quorate_cluster_address,
-    /// Whether it is encrypted. The certificate is to be that of the host.
+    /// Whether to use TLS. The server's certificate must be valid for the host of `address`.
     pub tls: bool,
 }
 
-/// Bytes for a connection.
+/// {@members client::Output::Send} The data of QUORATE_CLIENT_SEND: bytes to write to a connection.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_client_send {
-    /// Which connection.
     pub link: u64,
-    /// What to write.
+    /// {@core bytes}
     pub wire: quorate_bytes,
 }
 
-/// A request that has its reply.
+/// {@members client::Output::Done} The data of QUORATE_CLIENT_DONE: the reply to a request.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_client_done {
-    /// Which.
     pub request: u64,
-    /// The reply, or an error of the server's. quorate_resp_reply_keep keeps it for longer.
+    /// The server's reply, which may be an error reply. Copy it with quorate_resp_reply_keep to use it after the next
+    /// input or poll.
     pub reply: quorate_resp_reply,
 }
 
-/// A request that ended without a reply.
+/// {@members client::Output::Failed} The data of QUORATE_CLIENT_FAILED: a request that failed without a reply.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_client_failure {
-    /// Which.
     pub request: u64,
-    /// Why, in words. Ended by NUL.
+    /// The error message, NUL-terminated.
     pub message: *const c_char,
-    /// Why: QUORATE_ERR_UNREACHABLE, QUORATE_ERR_REFUSED, QUORATE_ERR_TIMED_OUT, QUORATE_ERR_UNKNOWN_OUTCOME, QUORATE_ERR_SESSION_LOST,
-    /// QUORATE_ERR_PROTOCOL_ERROR; with sentinels as of quorate_sentinel_discovery_poll, in a cluster as of quorate_cluster_router_poll.
+    /// The error: QUORATE_ERR_UNREACHABLE, QUORATE_ERR_REFUSED, QUORATE_ERR_TIMED_OUT, QUORATE_ERR_UNKNOWN_OUTCOME,
+    /// QUORATE_ERR_SESSION_LOST or QUORATE_ERR_PROTOCOL_ERROR. With Sentinel it may also be a failure from
+    /// quorate_sentinel_discovery_poll, and in a cluster one from quorate_cluster_router_poll.
     pub status: quorate_status,
-    /// Whether the command may have been carried out all the same. If not, it can be given again without harm.
+    /// Whether the command may have run. If not, it is safe to submit again.
     pub may_be_done: bool,
 }
 
-/// Something that was published.
+/// {@members client::Output::Message} The data of QUORATE_CLIENT_MESSAGE: a pub/sub message.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_client_message {
-    /// The channel.
     pub channel: quorate_bytes,
-    /// The pattern that matched it; `data` is NULL if it was subscribed to by its name.
+    /// {@core} Otherwise its `data` is NULL.
     pub pattern: quorate_bytes,
-    /// What was published.
     pub payload: quorate_bytes,
-    /// Whether a cluster keeps the channel apart by its slot.
     pub is_sharded: bool,
 }
 
-/// What a server was asked.
+/// {@members client::Output::Monitored} The data of QUORATE_CLIENT_MONITORED: a line of MONITOR output.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_client_monitored {
-    /// Which session wants to know.
     pub session: u64,
-    /// The time, the database, who asked, and what.
     pub line: quorate_bytes,
 }
 
-/// What an output of a client holds. Its kind says which member.
+/// The data of a quorate_client_output. The output's `kind` selects the member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub union quorate_client_output_as {
-    /// QUORATE_CLIENT_CONNECT
+    /// For QUORATE_CLIENT_CONNECT: the connection to open.
     pub connect: quorate_client_connect,
-    /// QUORATE_CLIENT_SEND
+    /// For QUORATE_CLIENT_SEND: the bytes to write.
     pub send: quorate_client_send,
-    /// QUORATE_CLIENT_CLOSE: which connection
+    /// For QUORATE_CLIENT_CLOSE: the ID of the connection to close.
     pub close: u64,
-    /// QUORATE_CLIENT_DONE
+    /// For QUORATE_CLIENT_DONE: the request and its reply.
     pub done: quorate_client_done,
-    /// QUORATE_CLIENT_FAILED
+    /// For QUORATE_CLIENT_FAILED: the request and its error.
     pub failed: quorate_client_failure,
-    /// QUORATE_CLIENT_MESSAGE
+    /// For QUORATE_CLIENT_MESSAGE: the pub/sub message.
     pub message: quorate_client_message,
-    /// QUORATE_CLIENT_INVALIDATED
+    /// For QUORATE_CLIENT_INVALIDATED: the invalidated key. Its `data` is NULL if any key may have changed.
     pub invalidated: quorate_bytes,
-    /// QUORATE_CLIENT_ENDED: which session
+    /// For QUORATE_CLIENT_ENDED: the session ID.
     pub ended: u64,
-    /// QUORATE_CLIENT_MONITORED
+    /// For QUORATE_CLIENT_MONITORED: the session and the line of MONITOR output.
     pub monitored: quorate_client_monitored,
 }
 
-/// What to do, or to know. Its views are valid until the client is told something or polled again, or until it is freed.
+/// {@core client::Output} Its views are valid until the client's next input or poll, or until the client is freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_client_output {
-    /// What it is.
+    /// The kind of output, which selects the member of `as`.
     pub kind: quorate_client_output_kind,
-    /// What it holds, by its kind.
+    /// The output's data.
     pub r#as: quorate_client_output_as,
 }
 
-/// The output that was polled last.
+/// The storage behind the views of the last polled output.
 #[derive(Default)]
 pub(crate) struct Polled {
     texts: Texts,
@@ -156,12 +150,12 @@ pub(crate) struct Polled {
 const NONE: quorate_bytes = quorate_bytes { data: null(), len: 0 };
 
 impl Polled {
-    /// Keeps what does not stand in the client's own memory, in place of the output before.
+    /// Converts `output`, and stores the data that is not in the client's own memory, replacing that of the last one.
     pub(super) fn keep(&mut self, output: &Output<'_>) -> quorate_client_output {
         use quorate_client_output_as as As;
 
         let some = |bytes: &Option<&[u8]>| bytes.map_or(NONE, quorate_bytes::of);
-        let (kind, of_kind) = match output {
+        let (kind, data) = match output {
             Output::Connect { link, address, tls } => {
                 self.texts.clear();
                 let connect = quorate_client_connect {
@@ -183,7 +177,7 @@ impl Polled {
                     let done = quorate_client_done { request, reply };
                     (QUORATE_CLIENT_DONE, As { done })
                 }
-                // Only a caller who has freed the decoder that the replies lie in comes here.
+                // This happens only if the caller wrongly freed the decoder that holds the replies.
                 Err(_) => (QUORATE_CLIENT_UNLISTED, As { close: 0 }),
             },
             Output::Failed { request, error } => {
@@ -222,9 +216,9 @@ impl Polled {
                 (QUORATE_CLIENT_MONITORED, As { monitored })
             }
             Output::Ended { session } => (QUORATE_CLIENT_ENDED, As { ended: *session }),
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with the matching core.
             _ => (QUORATE_CLIENT_UNLISTED, As { close: 0 }),
         };
-        quorate_client_output { kind, r#as: of_kind }
+        quorate_client_output { kind, r#as: data }
     }
 }

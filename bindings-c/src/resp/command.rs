@@ -1,4 +1,4 @@
-//! Commands, as clients send them.
+//! Encoding commands, for clients.
 
 use quorate::resp::{Prefix, encode_command, encode_pipeline};
 
@@ -8,48 +8,48 @@ use crate::error::*;
 use crate::handle::{Handle, handle};
 use crate::lifecycle::lifecycle;
 
-/// One command of a pipeline: its name and arguments, in that order.
+/// One command of a pipeline or a transaction.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_resp_command {
-    /// `count` arguments; the first is the command's name.
+    /// The arguments, starting with the command name.
     pub args: *const quorate_bytes,
-    /// How many.
+    /// The number of elements in `args`.
     pub count: usize,
 }
 
-/// The first words of a command that is sent often, encoded once.
+/// The leading arguments of a frequently sent command, encoded once.
 pub struct quorate_resp_prefix {
     inner: Prefix,
 }
 handle!(quorate_resp_prefix, b"Qprefix\x01");
 lifecycle!(quorate_resp_prefix: free);
 
-/// How many arguments are kept on the stack: more than nearly every command has.
-const FEW: usize = 16;
+/// The number of arguments that fit on the stack, which is enough for almost every command.
+const STACK_ARGS: usize = 16;
 
-/// Lends the arguments to `run` in the form that the core takes, without an allocation for few of them.
+/// Calls `run` with the arguments as slices. It allocates only if there are more than [`STACK_ARGS`].
 fn with_args<R>(args: &[Checked], run: impl FnOnce(&[&[u8]]) -> R) -> R {
-    if args.len() <= FEW {
-        let mut few: [&[u8]; FEW] = [&[]; FEW];
-        for (to, from) in few.iter_mut().zip(args) {
+    if args.len() <= STACK_ARGS {
+        let mut on_stack: [&[u8]; STACK_ARGS] = [&[]; STACK_ARGS];
+        for (to, from) in on_stack.iter_mut().zip(args) {
             *to = from.as_ref();
         }
-        run(&few[..args.len()])
+        run(&on_stack[..args.len()])
     } else {
         run(&args.iter().map(AsRef::as_ref).collect::<Vec<_>>())
     }
 }
 
-/// Lends the commands of a transaction in the form that the core takes.
+/// Borrows an array of commands in the form that the core takes.
 ///
 /// # Safety
-/// As [`slice`], for the array, and as [`checked`], for each command.
+/// `commands` is NULL or points to `count` readable commands, whose `args` meet the conditions of [`checked`].
 pub(crate) unsafe fn words<'a>(
     commands: *const quorate_resp_command,
     count: usize,
 ) -> Result<Vec<Vec<&'a [u8]>>, quorate_status> {
-    // SAFETY: the caller's contract, for both.
+    // SAFETY: the caller guarantees that `commands`, their `args` and the bytes of those are NULL or readable.
     unsafe {
         each(commands, count, |command| {
             let words = checked(command.args, command.count)?;
@@ -58,17 +58,17 @@ pub(crate) unsafe fn words<'a>(
     }
 }
 
-/// A command has at least its name: nobody answers one without, and every later answer would seem to be that of the command before.
-fn named(args: &[Checked]) -> Result<&[Checked], quorate_status> {
+/// Rejects an empty command. A server would not reply to it, so later replies would be matched to the wrong commands.
+fn non_empty(args: &[Checked]) -> Result<&[Checked], quorate_status> {
     match args {
         [] => Err(QUORATE_ERR_INVALID_ARGUMENT),
         args => Ok(args),
     }
 }
 
-/// Appends one command to `buffer`: `count` arguments at `args`, the first of which is the command's name.
+/// Appends one encoded command to `buffer`, given as `count` arguments that start with its name.
 ///
-/// QUORATE_ERR_INVALID_ARGUMENT if there is none.
+/// Returns QUORATE_ERR_INVALID_ARGUMENT if `count` is 0, or if an argument points into `buffer`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encode_command(
     args: *const quorate_bytes,
@@ -76,9 +76,9 @@ pub unsafe extern "C" fn quorate_resp_encode_command(
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let args = named(unsafe { checked(args, count) }?)?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `args` has `count` readable views.
+        let args = non_empty(unsafe { checked(args, count) }?)?;
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         let buffer = unsafe { quorate_buffer::get_mut(buffer) }?;
         buffer.check(args)?;
         with_args(args, |args| encode_command(args, &mut buffer.bytes));
@@ -86,7 +86,9 @@ pub unsafe extern "C" fn quorate_resp_encode_command(
     })
 }
 
-/// Appends `count` commands to `buffer`, or none of them on an error.
+/// Appends `count` encoded commands to `buffer`. On an error, nothing is appended.
+///
+/// Returns QUORATE_ERR_INVALID_ARGUMENT if a command is empty, or if an argument points into `buffer`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encode_pipeline(
     commands: *const quorate_resp_command,
@@ -94,15 +96,15 @@ pub unsafe extern "C" fn quorate_resp_encode_pipeline(
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `commands` has `count` readable commands.
         let commands = unsafe { slice(commands, count) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         let buffer = unsafe { quorate_buffer::get_mut(buffer) }?;
         let mut args: Vec<&[u8]> = Vec::new();
         let mut ends = Vec::with_capacity(commands.len());
         for command in commands {
-            // SAFETY: the caller's contract.
-            let words = named(unsafe { checked(command.args, command.count) }?)?;
+            // SAFETY: the header requires that `command.args` has `command.count` readable views.
+            let words = non_empty(unsafe { checked(command.args, command.count) }?)?;
             buffer.check(words)?;
             args.extend(words.iter().map(AsRef::as_ref));
             ends.push(args.len());
@@ -114,8 +116,10 @@ pub unsafe extern "C" fn quorate_resp_encode_pipeline(
     })
 }
 
-/// Encodes the first `count` words at `fixed` of a command that will be given `more` further arguments each time. The words are
-/// copied. Free it with quorate_resp_prefix_free. NULL if `fixed` is not usable, and if both numbers are 0.
+/// Creates a prefix for commands that start with the `count` arguments at `fixed`, followed by `more` others. The
+/// arguments are copied. Free the prefix with quorate_resp_prefix_free.
+///
+/// Returns NULL if `fixed` is invalid, or if `count` and `more` are both 0.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_prefix_new(
     fixed: *const quorate_bytes,
@@ -123,7 +127,7 @@ pub unsafe extern "C" fn quorate_resp_prefix_new(
     more: usize,
 ) -> *mut quorate_resp_prefix {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `fixed` has `count` readable views.
         let Ok(fixed) = (unsafe { checked(fixed, count) }) else {
             return core::ptr::null_mut();
         };
@@ -137,9 +141,9 @@ pub unsafe extern "C" fn quorate_resp_prefix_new(
     })
 }
 
-/// Appends the command to `buffer`: the prefix's words, then the `count` arguments at `rest`.
+/// Appends one encoded command to `buffer`: the prefix, followed by the `count` arguments at `rest`.
 ///
-/// QUORATE_ERR_WRONG_ARGUMENT_COUNT if `count` is not what the prefix was made for.
+/// Returns QUORATE_ERR_WRONG_ARGUMENT_COUNT if `count` differs from the `more` that the prefix was created with.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_prefix_encode(
     prefix: *const quorate_resp_prefix,
@@ -148,11 +152,11 @@ pub unsafe extern "C" fn quorate_resp_prefix_encode(
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `prefix` is NULL or a live handle.
         let prefix = unsafe { quorate_resp_prefix::get(prefix) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `rest` has `count` readable views.
         let rest = unsafe { checked(rest, count) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buffer` is NULL or a live handle.
         let buffer = unsafe { quorate_buffer::get_mut(buffer) }?;
         buffer.check(rest)?;
         match with_args(rest, |rest| prefix.inner.encode(rest, &mut buffer.bytes)) {

@@ -1,4 +1,4 @@
-//! The decoder: bytes in, values out.
+//! Decoding replies, for clients.
 
 use core::ffi::c_char;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -14,27 +14,27 @@ use crate::error::*;
 use crate::handle::{Handle, handle, put};
 use crate::lifecycle::lifecycle;
 
-/// Decodes replies and pushes, of RESP2 and RESP3 alike, from bytes as they come.
+/// An incremental decoder for RESP2 and RESP3 replies and pushes.
 ///
-/// Feed it what was read, then poll until it says QUORATE_NEED_MORE. Any split of the input gives the same values, errors and
-/// offsets. After an error it stays in error, and says the same one, until quorate_resp_decoder_reset.
+/// Feed it the bytes that were read, then poll until it returns QUORATE_NEED_MORE. Values, errors and offsets do not
+/// depend on how the input is split. After an error, every poll returns that error until quorate_resp_decoder_reset.
 pub struct quorate_resp_decoder {
-    /// Of the latest poll, and of no other of any decoder: values and cursors carry it.
+    /// Identifies the last poll, across all decoders. Values and cursors carry it, so that stale ones are detected.
     generation: u64,
     inner: Decoder,
-    /// What reserve handed out, until the next change.
+    /// The buffer that `reserve` returned, until the next change.
     tail: quorate_bytes,
 }
 handle!(quorate_resp_decoder, b"Qdecode\x01");
 lifecycle!(quorate_resp_decoder: free);
 
-/// How many decoders were made.
+/// The number of decoders created so far.
 static DECODERS: AtomicU64 = AtomicU64::new(0);
 
 impl quorate_resp_decoder {
     pub(super) fn new(limits: Limits) -> Self {
         Self {
-            // Generations of different decoders lie far apart, and far from what uninitialised memory tends to hold.
+            // Generations of different decoders are far apart, and unlike typical uninitialised memory.
             generation: scatter(DECODERS.fetch_add(1, Ordering::Relaxed)),
             inner: Decoder::new(limits),
             tail: quorate_bytes::of(&[]),
@@ -46,13 +46,13 @@ impl quorate_resp_decoder {
         self.generation
     }
 
-    /// What the latest poll gave out.
+    /// Returns the batch of the last poll.
     #[inline]
     pub(super) fn last(&self) -> Batch<'_> {
         self.inner.last()
     }
 
-    /// Values and cursors that were handed out are stale from now on.
+    /// Returns the decoder for modification, which makes all its values and cursors stale.
     #[inline]
     fn change(&mut self) -> &mut Decoder {
         self.generation = self.generation.wrapping_add(1);
@@ -60,22 +60,22 @@ impl quorate_resp_decoder {
         &mut self.inner
     }
 
-    /// Gives out one whole reply, in place of all before.
+    /// Resets the decoder, and makes one complete reply the result of its last poll.
     pub(super) fn hold(&mut self, reply: &[u8]) {
         let decoder = self.change();
         decoder.reset();
         decoder.feed(reply);
-        // It is whole and well formed, for an encoder wrote it.
+        // The reply is complete and well-formed: an encoder wrote it, or a decoder has already read it.
         let _ = decoder.poll();
     }
 
-    /// Whether the bytes lie in what was handed out, and so in memory that moves when they are taken in.
+    /// Returns whether `bytes` overlap the last batch or the reserved buffer, which feeding may reallocate.
     fn owns(&self, bytes: quorate_bytes) -> bool {
         bytes.overlaps(quorate_bytes::of(self.last().bytes())) || bytes.overlaps(self.tail)
     }
 }
 
-/// Spreads consecutive numbers over all of 64 bits (the finaliser of SplitMix64).
+/// Spreads consecutive numbers over the 64-bit range (the finaliser of SplitMix64).
 fn scatter(serial: u64) -> u64 {
     let mut bits = serial.wrapping_add(1).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     bits = (bits ^ bits >> 30).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -87,20 +87,20 @@ fn status_of(error: &Error) -> quorate_status {
     quorate_status::of_code(error.code())
 }
 
-/// Makes a decoder with these limits, or with the defaults if `limits` is NULL. The limits are copied. Free it with
-/// quorate_resp_decoder_free. NULL only on QUORATE_ERR_PANIC.
+/// Creates a decoder with a copy of `limits`, or with the default limits if that is NULL. Free it with
+/// quorate_resp_decoder_free. Returns NULL only after an internal panic.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_new(limits: *const quorate_resp_limits) -> *mut quorate_resp_decoder {
     boundary::guard(|| {
-        // SAFETY: NULL or readable, as the header says it.
+        // SAFETY: the header requires that `limits` is NULL or readable.
         let limits = unsafe { limits.as_ref() };
         quorate_resp_decoder::new(limits.map_or_else(Limits::default, |limits| limits.to_core())).open()
     })
 }
 
-/// Takes in `len` bytes, which are copied. Values handed out so far become stale.
+/// Appends a copy of the `len` bytes at `data` to the input. Earlier values become stale.
 ///
-/// In error, the bytes are ignored and the error's status is returned.
+/// If the decoder has stopped with an error, ignores the bytes and returns that error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_feed(
     decoder: *mut quorate_resp_decoder,
@@ -108,12 +108,12 @@ pub unsafe extern "C" fn quorate_resp_decoder_feed(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get_mut(decoder) }?;
         if decoder.owns(quorate_bytes { data, len }) {
             return Err(QUORATE_ERR_INVALID_ARGUMENT);
         }
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let bytes = unsafe { slice(data, len) }?;
         if let Some(error) = decoder.inner.error() {
             return Err(status_of(error));
@@ -123,11 +123,12 @@ pub unsafe extern "C" fn quorate_resp_decoder_feed(
     })
 }
 
-/// Hands out room for at least `len` bytes, to be read into and then committed: it saves the copy that feed makes. `data` points
-/// to `cap` writable bytes, valid until the next call that changes the decoder. Values handed out so far become stale.
+/// Reserves at least `len` bytes to read into, which avoids the copy that feeding makes. `data` and `cap` receive the
+/// buffer's address and size. Fill it, then call quorate_resp_decoder_commit. The buffer is valid until the next call
+/// that changes the decoder. Earlier values become stale.
 ///
-/// Ask for what one read may give, such as 16 KiB: what is asked for is reserved. quorate_resp_decoder_needed is a number that
-/// the peer may have chosen, so it is no size to reserve unbounded.
+/// All `len` bytes are allocated, so request the size of one read, such as 16 KiB. Do not pass the result of
+/// quorate_resp_decoder_needed without an upper bound, because the peer controls it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_reserve(
     decoder: *mut quorate_resp_decoder,
@@ -136,7 +137,7 @@ pub unsafe extern "C" fn quorate_resp_decoder_reserve(
     cap: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get_mut(decoder) }?;
         if data.is_null() || cap.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -145,7 +146,7 @@ pub unsafe extern "C" fn quorate_resp_decoder_reserve(
             return Err(QUORATE_ERR_INVALID_ARGUMENT);
         }
         let tail = decoder.change().reserve(len);
-        // SAFETY: the caller's contract, for both.
+        // SAFETY: the header requires that `data` and `cap` are NULL or writable.
         unsafe {
             put(data, tail.as_mut_ptr())?;
             put(cap, tail.len())?;
@@ -155,13 +156,13 @@ pub unsafe extern "C" fn quorate_resp_decoder_reserve(
     })
 }
 
-/// The first `len` bytes of what reserve handed out are input now. Values handed out so far become stale.
+/// Appends the first `len` bytes of the reserved buffer to the input. Earlier values become stale.
 ///
-/// QUORATE_ERR_COMMIT_TOO_LONG if reserve handed out fewer.
+/// Returns QUORATE_ERR_COMMIT_TOO_LONG if `len` exceeds the size from quorate_resp_decoder_reserve.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_commit(decoder: *mut quorate_resp_decoder, len: usize) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get_mut(decoder) }?;
         match decoder.change().commit(len) {
             Ok(()) => Ok(QUORATE_OK),
@@ -170,17 +171,17 @@ pub unsafe extern "C" fn quorate_resp_decoder_commit(decoder: *mut quorate_resp_
     })
 }
 
-/// Gives the next reply or push; its kind tells which. QUORATE_NEED_MORE, and `value` is left alone, when none is complete yet.
-/// Values handed out before become stale.
+/// Writes the next reply or push to `value`. Its `kind` tells them apart. Earlier values become stale.
 ///
-/// An error status if the input is not RESP or exceeds a limit, from then on until reset; replies before the error come first.
+/// Returns QUORATE_NEED_MORE and leaves `value` unchanged if none is complete yet. Returns an error if the input is not
+/// valid RESP or exceeds a limit, and repeats it until a reset. Replies that precede the error are returned first.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_poll(
     decoder: *mut quorate_resp_decoder,
     value: *mut quorate_resp_value,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get_mut(decoder) }?;
         if value.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -190,16 +191,17 @@ pub unsafe extern "C" fn quorate_resp_decoder_poll(
             Ok(None) => return Ok(QUORATE_NEED_MORE),
             Err(error) => return Err(status_of(&error)),
         }
-        // SAFETY: not NULL, and writable by the caller's contract.
+        // SAFETY: `value` is non-null (checked above), and the header requires that it is writable.
         write_value(decoder, 0, unsafe { &mut *value.cast() })?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Gives the complete replies and pushes at once, in order: at most `cap` of them to `values`, their number to `count`. All of
-/// them are valid together. There may be more: once these are done with, call again, until QUORATE_NEED_MORE.
+/// Writes up to `cap` complete replies and pushes to `values`, in order, and their number to `count`. They are all
+/// valid at the same time, and earlier values become stale. Process them and call this again, until it returns
+/// QUORATE_NEED_MORE, which sets `count` to 0.
 ///
-/// QUORATE_NEED_MORE, with `count` 0, when none is complete yet. An error status only when no reply precedes the error.
+/// Returns QUORATE_ERR_INVALID_ARGUMENT if `cap` is 0. Returns a decoding error only if no reply precedes it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_poll_all(
     decoder: *mut quorate_resp_decoder,
@@ -208,7 +210,7 @@ pub unsafe extern "C" fn quorate_resp_decoder_poll_all(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get_mut(decoder) }?;
         if values.is_null() || count.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -222,85 +224,84 @@ pub unsafe extern "C" fn quorate_resp_decoder_poll_all(
         };
         let mut next = 0;
         for at in 0..replies.min(cap) {
-            // SAFETY: the caller's contract: there is room for `cap` values.
+            // SAFETY: `values` is non-null, the header requires that it has `cap` writable values, and `at < cap`.
             next = write_value(decoder, next, unsafe { &mut *values.add(at).cast() })?;
         }
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `count` is NULL or writable.
         unsafe { put(count, replies) }?;
         Ok(if replies == 0 { QUORATE_NEED_MORE } else { QUORATE_OK })
     })
 }
 
-/// Makes the decoder as new: no bytes, no error, offset 0; the limits stay. Values handed out so far become stale.
+/// {@core resp::Decoder::reset} This clears an error, and earlier values become stale.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_reset(decoder: *mut quorate_resp_decoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         unsafe { quorate_resp_decoder::get_mut(decoder) }?.change().reset();
         Ok(QUORATE_OK)
     })
 }
 
-/// The least number of further bytes that could finish the next token: 1 or more, 0 in error or on misuse. A hint for how much
-/// to read; a peer may have chosen it.
+/// {@core resp::Decoder::needed} The peer controls this number, so treat it as a hint.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_needed(decoder: *const quorate_resp_decoder) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_resp_decoder::get(decoder) }.map_or(0, |decoder| decoder.inner.needed()))
 }
 
-/// How many bytes were fed and are not yet given out as replies. 0 on misuse.
+/// {@core resp::Decoder::buffered}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_buffered(decoder: *const quorate_resp_decoder) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_resp_decoder::get(decoder) }.map_or(0, |decoder| decoder.inner.buffered()))
 }
 
-/// Hands out these bytes: what a protocol begins with that follows this one on a connection. They are valid until the next call that changes the
-/// decoder.
+/// Sets `out` to the bytes that were fed and not yet returned as replies. Use it to switch the connection to another
+/// protocol. The view is valid until the next call that changes the decoder.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_unread(
     decoder: *const quorate_resp_decoder,
     out: *mut quorate_bytes,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let unread = quorate_bytes::of(unsafe { quorate_resp_decoder::get(decoder) }?.inner.unread());
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `out` is NULL or writable.
         unsafe { put(out, unread) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// The absolute offset of the first byte not yet given out as a reply, counted from the first byte fed. 0 on misuse.
+/// {@core resp::Decoder::offset} Offsets count from the first byte fed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_offset(decoder: *const quorate_resp_decoder) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_resp_decoder::get(decoder) }.map_or(0, |decoder| decoder.inner.offset()))
 }
 
-/// A number that is equal for decoders in equal states, in every language and on every platform. 0 on misuse.
+/// Returns a hash of the decoder's state, which is the same on every platform and in every language.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_state_hash(decoder: *const quorate_resp_decoder) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_resp_decoder::get(decoder) }.map_or(0, |decoder| decoder.inner.state_hash()))
 }
 
-/// The error that the decoder is in, or QUORATE_OK. quorate_status_str gives its code.
+/// Returns the error that stopped the decoder, or QUORATE_OK if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_error_code(decoder: *const quorate_resp_decoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
         Ok(decoder.inner.error().map_or(QUORATE_OK, status_of))
     })
 }
 
-/// The absolute offset of the byte that is wrong, counted from the first byte fed. 0 when there is no error.
+/// Returns the stream offset of the invalid byte that stopped the decoder, or 0 if there is no error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_error_offset(decoder: *const quorate_resp_decoder) -> u64 {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) };
         decoder
             .ok()
@@ -309,62 +310,72 @@ pub unsafe extern "C" fn quorate_resp_decoder_error_offset(decoder: *const quora
     })
 }
 
-/// Writes the error as a sentence, such as `at byte 12: expected a digit, found "a"`: at most `cap` bytes, ended by NUL. Returns
-/// the length of the whole sentence without the NUL, as snprintf does: `buf` may be NULL with `cap` 0 to ask. 0, and nothing
-/// written, when there is no error, or on misuse.
+/// Writes the message of the decoder's error to `buf`: at most `cap` bytes, NUL-terminated. An example is
+/// `at byte 12: expected a digit, found "a"`.
+///
+/// Returns the length of the whole message without the NUL, as snprintf does; pass NULL and a `cap` of 0 to get the
+/// size. Returns 0 and writes nothing if there is no error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_error(
     decoder: *const quorate_resp_decoder,
     buf: *mut c_char,
     cap: usize,
 ) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle, and `buf` is NULL or has `cap` writable
+    // bytes.
     boundary::guard(|| unsafe { error_text(decoder, buf, cap, |error| error.to_string()) })
 }
 
-/// Writes what would have been right at the error's offset, such as `a digit`. Otherwise as quorate_resp_decoder_error.
+/// Writes a description of the input that was expected at the error's offset, such as `a digit`. `buf`, `cap` and the
+/// result are as for quorate_resp_decoder_error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_error_expected(
     decoder: *const quorate_resp_decoder,
     buf: *mut c_char,
     cap: usize,
 ) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle, and `buf` is NULL or has `cap` writable
+    // bytes.
     boundary::guard(|| unsafe { error_text(decoder, buf, cap, Error::expected) })
 }
 
-/// Writes what stands at the error's offset instead, quoted and escaped. Otherwise as quorate_resp_decoder_error.
+/// Writes the input that was found at the error's offset, quoted and escaped. `buf`, `cap` and the result are as for
+/// quorate_resp_decoder_error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_error_found(
     decoder: *const quorate_resp_decoder,
     buf: *mut c_char,
     cap: usize,
 ) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `decoder` is NULL or a live handle, and `buf` is NULL or has `cap` writable
+    // bytes.
     boundary::guard(|| unsafe { error_text(decoder, buf, cap, Error::found) })
 }
 
+/// Writes `describe` of the decoder's error as snprintf would, and returns its full length, or 0 if there is no error.
+///
 /// # Safety
-/// As [`Handle::get`] and [`text`].
+/// `decoder` is NULL or a live handle, and `buf` is NULL or has `cap` writable bytes.
 unsafe fn error_text(
     decoder: *const quorate_resp_decoder,
     buf: *mut c_char,
     cap: usize,
-    say: impl FnOnce(&Error) -> String,
+    describe: impl FnOnce(&Error) -> String,
 ) -> usize {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `decoder` is NULL or a live handle.
     match unsafe { quorate_resp_decoder::get(decoder) }
         .ok()
         .and_then(|decoder| decoder.inner.error())
     {
-        // SAFETY: the caller's contract.
-        Some(error) => unsafe { text(&say(error), buf, cap) },
+        // SAFETY: the caller guarantees that `buf` is NULL or has `cap` writable bytes.
+        Some(error) => unsafe { text(&describe(error), buf, cap) },
         None => 0,
     }
 }
 
-/// Writes the finished tokens of the reply that is not complete yet: at most `cap` of them to `out`. `count` becomes the number
-/// of all, whether they were written or not; `out` may be NULL with `cap` 0 to ask. Cost: linear in the tokens.
+/// Writes up to `cap` tokens of the incomplete reply to `out`, as far as the last poll read it. `count` receives the
+/// total number of tokens, even if that exceeds `cap`; pass NULL and a `cap` of 0 to get it. Takes time linear in the
+/// number of tokens.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_tokens(
     decoder: *const quorate_resp_decoder,
@@ -373,9 +384,9 @@ pub unsafe extern "C" fn quorate_resp_decoder_tokens(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `out` is NULL or has `cap` writable tokens, and `count` is NULL or writable.
         unsafe { write_tokens(decoder.inner.tokens(), out, cap, count) }
     })
 }
@@ -385,7 +396,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn generations_of_decoders_lie_apart() {
+    fn generations_of_decoders_are_far_apart() {
         let mut all: Vec<u64> = (0..10_000).map(scatter).collect();
         all.sort_unstable();
         assert!(all.windows(2).all(|pair| pair[1] - pair[0] > 1_000_000));

@@ -1,4 +1,4 @@
-//! The encoder: replies and pushes, for servers, proxies and visualizers.
+//! Encoding replies and pushes, for servers, proxies and visualizers.
 
 use core::ffi::c_char;
 
@@ -12,26 +12,30 @@ use crate::error::*;
 use crate::handle::{Handle, handle, put};
 use crate::lifecycle::lifecycle;
 
-/// Writes replies and pushes in RESP2 or RESP3. What it gives out is always well formed.
+/// An encoder for RESP2 or RESP3 replies and pushes. Its output is always well-formed.
 ///
-/// In RESP2 it writes what redis-server writes there: a map as an array of twice the pairs, a set or push as an array, a double,
-/// big number or verbatim string as a bulk string, a boolean as 1 or 0, a null as `$-1`; attributes are dropped.
+/// In RESP2, values are downgraded as by redis-server: maps to arrays of keys and values; sets and pushes to arrays;
+/// doubles, big numbers and verbatim strings to bulk strings; booleans to 1 and 0; nulls to `$-1`. Attributes are
+/// omitted.
 ///
-/// A call that is refused writes nothing and leaves the encoder as it was. Any call may be refused with
-/// QUORATE_ERR_CHUNK_EXPECTED (inside a streamed string) or QUORATE_ERR_NULL; other reasons are said with each.
+/// A call that fails writes nothing and leaves the encoder unchanged. Writing a value inside a streamed string returns
+/// QUORATE_ERR_CHUNK_EXPECTED, and a header for more than INT64_MAX values returns QUORATE_ERR_TOO_MANY_ELEMENTS. Each
+/// function lists its other errors.
 pub struct quorate_resp_encoder {
     inner: Encoder,
 }
 handle!(quorate_resp_encoder, b"Qencode\x01");
 lifecycle!(quorate_resp_encoder: free);
 
+/// Calls `write` on the encoder, and converts its result to a status.
+///
 /// # Safety
-/// As [`Handle::get_mut`].
+/// `encoder` is NULL or a live handle.
 unsafe fn call(
     encoder: *mut quorate_resp_encoder,
     write: impl FnOnce(&mut Encoder) -> Result<(), EncodeError>,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `encoder` is NULL or a live handle.
     let encoder = unsafe { quorate_resp_encoder::get_mut(encoder) }?;
     match write(&mut encoder.inner) {
         Ok(()) => Ok(QUORATE_OK),
@@ -39,21 +43,21 @@ unsafe fn call(
     }
 }
 
-/// Borrows bytes to be written, unless they lie in the encoder itself, which may move while they are written.
+/// Borrows bytes to encode. Rejects bytes that point into the encoder itself, because writing may reallocate it.
 ///
 /// # Safety
-/// As [`Handle::get`] and [`slice`].
+/// `encoder` is NULL or a live handle, and `data` has `len` readable bytes that are not modified during `'a`.
 unsafe fn input<'a>(
     encoder: *const quorate_resp_encoder,
     data: *const u8,
     len: usize,
 ) -> Result<&'a [u8], quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `encoder` is NULL or a live handle.
     let own = quorate_bytes::of(unsafe { quorate_resp_encoder::get(encoder) }?.inner.as_bytes());
     if own.overlaps(quorate_bytes { data, len }) {
         return Err(QUORATE_ERR_INVALID_ARGUMENT);
     }
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `data` has `len` readable bytes.
     unsafe { slice(data, len) }
 }
 
@@ -64,7 +68,8 @@ fn protocol_of(number: i32) -> Result<Protocol, quorate_status> {
         .ok_or(QUORATE_ERR_INVALID_ARGUMENT)
 }
 
-/// Makes an encoder for protocol 2 or 3; NULL for other numbers. Free it with quorate_resp_encoder_free.
+/// Creates an encoder for RESP version `protocol`. Free it with quorate_resp_encoder_free. Returns NULL unless
+/// `protocol` is 2 or 3.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_resp_encoder_new(protocol: i32) -> *mut quorate_resp_encoder {
     boundary::guard(|| match protocol_of(protocol) {
@@ -76,19 +81,19 @@ pub extern "C" fn quorate_resp_encoder_new(protocol: i32) -> *mut quorate_resp_e
     })
 }
 
-/// The protocol that is written, 2 or 3. 0 on misuse.
+/// Returns the RESP version that the encoder writes, 2 or 3.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_protocol(encoder: *const quorate_resp_encoder) -> u32 {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         let encoder = unsafe { quorate_resp_encoder::get(encoder) };
         encoder.map_or(0, |encoder| u32::from(encoder.inner.protocol().number()))
     })
 }
 
-/// Writes protocol 2 or 3 from now on, as a server does after HELLO.
+/// {@core resp::Encoder::set_protocol}
 ///
-/// QUORATE_ERR_INVALID_ARGUMENT for other numbers, QUORATE_ERR_INCOMPLETE inside a value.
+/// Returns QUORATE_ERR_INVALID_ARGUMENT unless `protocol` is 2 or 3, or QUORATE_ERR_INCOMPLETE inside a value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_set_protocol(
     encoder: *mut quorate_resp_encoder,
@@ -96,45 +101,46 @@ pub unsafe extern "C" fn quorate_resp_encoder_set_protocol(
 ) -> quorate_status {
     boundary::status(|| {
         let protocol = protocol_of(protocol)?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.set_protocol(protocol)) }
     })
 }
 
-/// Whether no value is begun and unfinished. False on misuse.
+/// {@core resp::Encoder::is_complete}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_is_complete(encoder: *const quorate_resp_encoder) -> bool {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `encoder` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_resp_encoder::get(encoder) }.is_ok_and(|encoder| encoder.inner.is_complete()))
 }
 
-/// The complete values that were not yet taken; of an unfinished one nothing. The view is valid until the next call that changes
-/// the encoder.
+/// Sets `out` to the bytes of the complete values that were not yet taken. The view excludes an incomplete value, and
+/// is valid until the next call that changes the encoder.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_bytes(
     encoder: *const quorate_resp_encoder,
     out: *mut quorate_bytes,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         let encoder = unsafe { quorate_resp_encoder::get(encoder) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `out` is NULL or writable.
         unsafe { put(out, quorate_bytes::of(encoder.inner.as_bytes())) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Moves the complete values to the end of `buffer`, or drops them if `buffer` is NULL; an unfinished value stays and goes on.
+/// Moves the bytes of the complete values to the end of `buffer`, or discards them if `buffer` is NULL. An incomplete
+/// value stays, and can still be finished.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_take(
     encoder: *mut quorate_resp_encoder,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         let encoder = unsafe { quorate_resp_encoder::get_mut(encoder) }?;
         if !buffer.is_null() {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `buffer` is NULL or a live handle.
             let buffer = unsafe { quorate_buffer::get_mut(buffer) }?;
             buffer.bytes.extend_from_slice(encoder.inner.as_bytes());
         }
@@ -143,17 +149,17 @@ pub unsafe extern "C" fn quorate_resp_encoder_take(
     })
 }
 
-/// Drops everything that was written, complete or not.
+/// {@core resp::Encoder::clear}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_clear(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { quorate_resp_encoder::get_mut(encoder) }?.inner.clear();
         Ok(QUORATE_OK)
     })
 }
 
-/// Writes `+...`. QUORATE_ERR_LINE_BREAK if the bytes hold CR or LF.
+/// {@core resp::Encoder::simple_string} Returns QUORATE_ERR_LINE_BREAK if it has a CR or LF.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_simple_string(
     encoder: *mut quorate_resp_encoder,
@@ -161,14 +167,14 @@ pub unsafe extern "C" fn quorate_resp_encoder_simple_string(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let bytes = unsafe { input(encoder, data, len) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.simple_string(bytes)) }
     })
 }
 
-/// Writes `-...`; by convention the first word is the code. QUORATE_ERR_LINE_BREAK if the bytes hold CR or LF.
+/// {@core resp::Encoder::simple_error} Returns QUORATE_ERR_LINE_BREAK if it has a CR or LF.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_simple_error(
     encoder: *mut quorate_resp_encoder,
@@ -176,26 +182,26 @@ pub unsafe extern "C" fn quorate_resp_encoder_simple_error(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let bytes = unsafe { input(encoder, data, len) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.simple_error(bytes)) }
     })
 }
 
-/// Writes `:...`.
+/// {@core resp::Encoder::integer}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_integer(
     encoder: *mut quorate_resp_encoder,
     value: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.integer(value)) }
     })
 }
 
-/// Writes `$...`, any bytes.
+/// {@core resp::Encoder::bulk_string}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_bulk_string(
     encoder: *mut quorate_resp_encoder,
@@ -203,53 +209,53 @@ pub unsafe extern "C" fn quorate_resp_encoder_bulk_string(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let bytes = unsafe { input(encoder, data, len) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.bulk_string(bytes)) }
     })
 }
 
-/// Writes `_`; in RESP2 `$-1`.
+/// {@core resp::Encoder::null}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_null(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.null()) }
     })
 }
 
-/// Writes the null of an array, `*-1`; in RESP3, which has one null, `_`.
+/// {@core resp::Encoder::null_array}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_null_array(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.null_array()) }
     })
 }
 
-/// Writes `#t` or `#f`; in RESP2 `:1` or `:0`.
+/// {@core resp::Encoder::boolean}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_boolean(
     encoder: *mut quorate_resp_encoder,
     value: bool,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.boolean(value)) }
     })
 }
 
-/// Writes `,...`, the shortest text that reads as the same double; in RESP2 as a bulk string.
+/// {@core resp::Encoder::double}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_double(encoder: *mut quorate_resp_encoder, value: f64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.double(value)) }
     })
 }
 
-/// Writes `(...`: decimal digits, with a sign or without. QUORATE_ERR_INVALID_BIG_NUMBER for other bytes.
+/// {@core resp::Encoder::big_number} Returns QUORATE_ERR_INVALID_BIG_NUMBER for any other bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_big_number(
     encoder: *mut quorate_resp_encoder,
@@ -257,14 +263,14 @@ pub unsafe extern "C" fn quorate_resp_encoder_big_number(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let bytes = unsafe { input(encoder, data, len) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.big_number(bytes)) }
     })
 }
 
-/// Writes `!...`, any bytes; in RESP2 a simple error, with spaces for line breaks.
+/// {@core resp::Encoder::bulk_error}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_bulk_error(
     encoder: *mut quorate_resp_encoder,
@@ -272,14 +278,14 @@ pub unsafe extern "C" fn quorate_resp_encoder_bulk_error(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let bytes = unsafe { input(encoder, data, len) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.bulk_error(bytes)) }
     })
 }
 
-/// Writes `=...`. `format` points to three bytes, such as "txt".
+/// {@core resp::Encoder::verbatim} `format` points to the tag's three bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_verbatim(
     encoder: *mut quorate_resp_encoder,
@@ -288,75 +294,77 @@ pub unsafe extern "C" fn quorate_resp_encoder_verbatim(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let bytes = unsafe { input(encoder, data, len) }?;
-        // SAFETY: the caller's contract: three bytes.
+        // SAFETY: the header requires that `format` is NULL or has three readable bytes.
         let format = unsafe { slice(format.cast::<u8>(), 3) }?;
         let format = [format[0], format[1], format[2]];
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.verbatim(format, bytes)) }
     })
 }
 
-/// Begins an array: the next `count` values are its elements.
+/// {@core resp::Encoder::array}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_array(encoder: *mut quorate_resp_encoder, count: u64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.array(count)) }
     })
 }
 
-/// Begins a map: the next `pairs` times two values are its keys and values in turn.
+/// {@core resp::Encoder::map}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_map(encoder: *mut quorate_resp_encoder, pairs: u64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.map(pairs)) }
     })
 }
 
-/// Begins a set: the next `count` values are its elements. They are not compared.
+/// {@core resp::Encoder::set} They are not checked for duplicates.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_set(encoder: *mut quorate_resp_encoder, count: u64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.set(count)) }
     })
 }
 
-/// Begins a push: the next `count` values are its elements. QUORATE_ERR_NESTED_PUSH inside another value.
+/// {@core resp::Encoder::push} Returns QUORATE_ERR_NESTED_PUSH inside another value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_push(encoder: *mut quorate_resp_encoder, count: u64) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.push(count)) }
     })
 }
 
-/// Begins the attributes of the value that follows them: the next `pairs` times two values are keys and values in turn.
+/// {@core resp::Encoder::attributes}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_attributes(
     encoder: *mut quorate_resp_encoder,
     pairs: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.attributes(pairs)) }
     })
 }
 
-/// Begins a string whose length is not known yet: chunks follow, then end_string. QUORATE_ERR_NOT_IN_RESP2 in RESP2.
+/// {@core resp::Encoder::stream_string} Returns QUORATE_ERR_NOT_IN_RESP2 in RESP2.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_stream_string(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.stream_string()) }
     })
 }
 
-/// Writes a part of a streamed string. QUORATE_ERR_EMPTY_CHUNK for an empty one, which on the wire would be the end;
-/// QUORATE_ERR_CHUNK_EXPECTED outside of a streamed string.
+/// {@core resp::Encoder::chunk}
+///
+/// Returns QUORATE_ERR_EMPTY_CHUNK if `len` is 0, which on the wire would end the string, or QUORATE_ERR_CHUNK_EXPECTED
+/// outside a streamed string.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_chunk(
     encoder: *mut quorate_resp_encoder,
@@ -364,62 +372,64 @@ pub unsafe extern "C" fn quorate_resp_encoder_chunk(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle, and `data` has `len` readable bytes.
         let bytes = unsafe { input(encoder, data, len) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.chunk(bytes)) }
     })
 }
 
-/// Ends a streamed string.
+/// {@core resp::Encoder::end_string} Returns QUORATE_ERR_UNEXPECTED_END if none is open.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_end_string(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.end_string()) }
     })
 }
 
-/// Begins an array whose length is not known yet: values follow, then end. QUORATE_ERR_NOT_IN_RESP2 in RESP2.
+/// {@core resp::Encoder::stream_array} Returns QUORATE_ERR_NOT_IN_RESP2 in RESP2.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_stream_array(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.stream_array()) }
     })
 }
 
-/// Begins a set whose length is not known yet: values follow, then end. QUORATE_ERR_NOT_IN_RESP2 in RESP2.
+/// {@core resp::Encoder::stream_set} Returns QUORATE_ERR_NOT_IN_RESP2 in RESP2.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_stream_set(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.stream_set()) }
     })
 }
 
-/// Begins a map whose length is not known yet: keys and values follow in turn, then end. QUORATE_ERR_NOT_IN_RESP2 in RESP2.
+/// {@core resp::Encoder::stream_map} Returns QUORATE_ERR_NOT_IN_RESP2 in RESP2.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_stream_map(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.stream_map()) }
     })
 }
 
-/// Ends a streamed array, set or map. QUORATE_ERR_ODD_MAP after a key without its value, QUORATE_ERR_UNEXPECTED_END where no
-/// stream is open.
+/// {@core resp::Encoder::end}
+///
+/// Returns QUORATE_ERR_UNEXPECTED_END if none is open, QUORATE_ERR_ODD_MAP after a key without a value, or
+/// QUORATE_ERR_DANGLING_ATTRIBUTE after attributes without a value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_end(encoder: *mut quorate_resp_encoder) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.end()) }
     })
 }
 
-/// Writes a decoded value with its attributes, as a proxy does; in RESP2 as the other functions write its parts.
+/// {@core resp::Encoder::view} Its elements and attributes are included, and are downgraded in RESP2 like any others.
 ///
-/// QUORATE_ERR_STALE for a value that is not of the decoder's latest poll.
+/// Returns QUORATE_ERR_STALE if the value is stale, or any error from writing one of its parts.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_encoder_value(
     encoder: *mut quorate_resp_encoder,
@@ -427,11 +437,11 @@ pub unsafe extern "C" fn quorate_resp_encoder_value(
     value: *const quorate_resp_value,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `value` is NULL or readable.
         let view = unsafe { view_of(decoder, value) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `encoder` is NULL or a live handle.
         unsafe { call(encoder, |encoder| encoder.view(&view)) }
     })
 }

@@ -1,4 +1,4 @@
-//! What a peer may make a decoder hold.
+//! Limits on the input that a decoder accepts.
 
 use quorate::resp::{Limits, RequestLimits};
 
@@ -6,46 +6,41 @@ use crate::boundary;
 use crate::error::{QUORATE_OK, quorate_status};
 use crate::handle::put;
 
-/// Switches a bound off.
+/// The value that disables a limit in quorate_resp_limits or quorate_resp_request_limits.
 pub const QUORATE_RESP_NO_LIMIT: u64 = u64::MAX;
 
-/// The value of quorate_resp_limits.max_line that means "not set". It is a marker, not a length. Headers and numbers may then have 64 KiB. Simple
-/// strings and errors may be as long as max_bulk, because servers write whole values in them (MONITOR, the status reply of a script).
+/// The value of quorate_resp_limits.max_line that means "not set". It is a marker, not a length.
+///
+/// Headers and numbers are then limited to 64 KiB. Simple strings and errors may be as long as max_bulk, because
+/// servers write whole values in them (MONITOR, the status reply of a script).
 pub const QUORATE_RESP_DEFAULT_LINE: u64 = u64::MAX - 1;
 
 // cbindgen cannot read a constant of another crate.
 const _: () = assert!(QUORATE_RESP_DEFAULT_LINE == Limits::DEFAULT_LINE);
 
-/// Bounds on one reply, to be filled by quorate_resp_limits_init before single ones are changed. QUORATE_RESP_NO_LIMIT switches
-/// one off. Nothing is ever reserved by an announced number, so memory follows the bytes that really came.
+/// {@members resp::Limits} The limits on one reply. Call quorate_resp_limits_init first, then change single fields.
+/// QUORATE_RESP_NO_LIMIT disables a limit. No memory is allocated for a declared length, so memory use follows the
+/// bytes actually received.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_resp_limits {
-    /// The most aggregates (attributes included) that may be open at once. Default 1,024.
     pub max_depth: u64,
-    /// The longest bulk string, bulk error, verbatim string or streamed string, in bytes. Default 512 MiB.
     pub max_bulk: u64,
-    /// The longest line, in bytes between the type byte and the CR LF. Default QUORATE_RESP_DEFAULT_LINE. Any other value bounds every line.
     pub max_line: u64,
-    /// The most values in one reply at all depths; a map of n pairs counts 2n. Default 2^27.
     pub max_elements: u64,
-    /// The most bytes in one reply, its attributes included. Default 1 GiB.
     pub max_reply: u64,
 }
 
-/// Bounds on one request, to be filled by quorate_resp_request_limits_init before single ones are changed.
-/// QUORATE_RESP_NO_LIMIT switches one off.
+/// {@members resp::RequestLimits} The limits on one request. Call quorate_resp_request_limits_init first, then change
+/// single fields. QUORATE_RESP_NO_LIMIT disables a limit.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_resp_request_limits {
-    /// The most arguments of one request. Default 2^31 - 1.
     pub max_args: u64,
-    /// The longest argument, in bytes. Default 512 MiB.
     pub max_bulk: u64,
-    /// The longest line: an inline request, a count or a length. Default 64 KiB.
     pub max_line: u64,
-    /// Whether the client is authenticated: 0 is no, anything else is yes. Until it is, a server takes at most 10 arguments of
-    /// at most 16,384 bytes. Default 1. See quorate_resp_request_decoder_set_authenticated.
+    /// {@core} 0 is false, and any other value is true. quorate_resp_request_decoder_set_authenticated changes it
+    /// later.
     pub authenticated: u8,
 }
 
@@ -60,7 +55,7 @@ fn to_core(limit: u64) -> Option<u64> {
 impl quorate_resp_limits {
     pub(crate) fn to_core(self) -> Limits {
         Limits {
-            // A depth beyond 32 bits cannot be reached: each level takes bytes.
+            // A depth beyond 32 bits is unreachable, because each level takes bytes of input.
             max_depth: to_core(self.max_depth).map(|depth| u32::try_from(depth).unwrap_or(u32::MAX)),
             max_bulk: to_core(self.max_bulk),
             max_line: to_core(self.max_line),
@@ -81,7 +76,7 @@ impl quorate_resp_request_limits {
     }
 }
 
-/// Fills in the defaults.
+/// Writes the default limits on replies to `limits`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_limits_init(limits: *mut quorate_resp_limits) -> quorate_status {
     boundary::status(|| {
@@ -93,13 +88,13 @@ pub unsafe extern "C" fn quorate_resp_limits_init(limits: *mut quorate_resp_limi
             max_elements: from_core(defaults.max_elements),
             max_reply: from_core(defaults.max_reply),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `limits` is NULL or writable.
         unsafe { put(limits, defaults) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Fills in the defaults.
+/// Writes the default limits on requests to `limits`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_limits_init(limits: *mut quorate_resp_request_limits) -> quorate_status {
     boundary::status(|| {
@@ -110,7 +105,7 @@ pub unsafe extern "C" fn quorate_resp_request_limits_init(limits: *mut quorate_r
             max_line: from_core(defaults.max_line),
             authenticated: u8::from(defaults.authenticated),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `limits` is NULL or writable.
         unsafe { put(limits, defaults) }?;
         Ok(QUORATE_OK)
     })

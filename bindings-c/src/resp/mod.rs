@@ -1,4 +1,4 @@
-//! The wire of Redis: replies read and written, commands, requests. File names and nouns are the core's.
+//! RESP, the Redis protocol: decoding and encoding of replies, commands and requests. The files mirror the core's.
 
 pub mod command;
 pub mod decoder;

@@ -1,4 +1,4 @@
-//! Whole replies that go into machines, and come out of them.
+//! Complete replies that outlive a decoder's poll.
 
 use quorate::resp::{Decoder, Encoder, Limits, Protocol, Value, View};
 
@@ -8,19 +8,22 @@ use crate::boundary;
 use crate::error::*;
 use crate::handle::{Handle, put};
 
-/// A reply that a machine hands out, or that quorate_resp_reply_keep made. What is in it is read like what any decoder gave out, with
-/// `decoder` in the calls. Only what was kept is the caller's to free.
+/// A complete reply, from a handle's output or from quorate_resp_reply_keep. Read it like any decoded value, passing
+/// its `decoder` to the functions. Free it only if it came from quorate_resp_reply_keep.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_resp_reply {
-    /// What it is, with its bytes.
+    /// The reply's top-level value.
     pub value: quorate_resp_value,
-    /// Whose it is: for quorate_resp_children, quorate_resp_value_text and the like.
+    /// The decoder that holds the reply, to pass to quorate_resp_children, quorate_resp_value_text and similar
+    /// functions.
     pub decoder: *const quorate_resp_decoder,
 }
 
-/// Keeps a value that `decoder` gave out: `reply` is a copy of it with all that is in it, and stays as it is, whatever becomes of the decoder.
-/// It is read like any other value, with `reply->decoder` in the calls, and freed by quorate_resp_reply_free.
+/// Writes a deep copy of `value` to `reply`, which stays valid when `decoder` changes or is freed. Read the copy like
+/// any other value, passing `reply->decoder` to the functions. Free it with quorate_resp_reply_free.
+///
+/// Returns QUORATE_ERR_STALE if the value is stale.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_reply_keep(
     decoder: *const quorate_resp_decoder,
@@ -28,15 +31,15 @@ pub unsafe extern "C" fn quorate_resp_reply_keep(
     reply: *mut quorate_resp_reply,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle, and `value` is NULL or readable.
         let bytes = unsafe { view_of(quorate_resp_decoder::get(decoder)?, value)? }.raw();
         let mut kept = quorate_resp_decoder::new(Limits::off());
         kept.hold(bytes);
         let value = first_value(&kept)?;
         let decoder = kept.open();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `reply` is NULL or writable.
         if let Err(status) = unsafe { put(reply, quorate_resp_reply { value, decoder }) } {
-            // SAFETY: made just now, and nobody else's.
+            // SAFETY: `decoder` was opened above, and no other pointer to it exists.
             unsafe { quorate_resp_decoder::close(decoder) };
             return Err(status);
         }
@@ -44,26 +47,26 @@ pub unsafe extern "C" fn quorate_resp_reply_keep(
     })
 }
 
-/// Frees what quorate_resp_reply_keep made, and forgets it, so that doing so twice is harmless. NULL is ignored. A reply that a machine handed
-/// out is the machine's: it is not to be freed.
+/// Frees a reply from quorate_resp_reply_keep. Its `decoder` is set to NULL, so freeing the same struct twice is
+/// harmless. NULL is ignored. Do not free a reply from a handle's output: that handle owns it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_reply_free(reply: *mut quorate_resp_reply) {
     boundary::guard(|| {
-        // SAFETY: NULL or readable and writable, as the header says it.
+        // SAFETY: the header requires that `reply` is NULL or readable and writable.
         if let Some(reply) = unsafe { reply.as_mut() } {
             let decoder = core::mem::replace(&mut reply.decoder, core::ptr::null());
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `decoder` is NULL or the handle from `quorate_resp_reply_keep`.
             unsafe { quorate_resp_decoder::close(decoder.cast_mut()) };
         }
     });
 }
 
-/// Reads exactly one reply.
+/// Decodes `bytes`, which must be exactly one reply.
 pub(crate) fn one_reply(bytes: &[u8]) -> Result<Value, quorate_status> {
     of_one_reply(bytes, |reply| reply.to_value())
 }
 
-/// Reads from exactly one reply, where it lies.
+/// Decodes `bytes`, which must be exactly one reply, and calls `read` with a view of it.
 pub(crate) fn of_one_reply<T>(bytes: &[u8], read: impl FnOnce(View<'_>) -> T) -> Result<T, quorate_status> {
     let mut decoder = Decoder::default();
     decoder.feed(bytes);
@@ -78,37 +81,37 @@ pub(crate) fn of_one_reply<T>(bytes: &[u8], read: impl FnOnce(View<'_>) -> T) ->
     Ok(found)
 }
 
-/// A value that a decoder gave out.
+/// Returns an owned copy of a decoded value.
 ///
 /// # Safety
-/// As [`Handle::get`] and [`view_of`].
+/// `decoder` is NULL or a live handle, and `value` is NULL or readable.
 pub(crate) unsafe fn one_value(
     decoder: *const quorate_resp_decoder,
     value: *const quorate_resp_value,
 ) -> Result<Value, quorate_status> {
-    // SAFETY: the caller's contract, for both.
+    // SAFETY: the caller guarantees that `decoder` is NULL or a live handle, and `value` is NULL or readable.
     unsafe { Ok(view_of(quorate_resp_decoder::get(decoder)?, value)?.to_value()) }
 }
 
-/// Where the reply lies that was handed out last.
+/// An owned decoder that holds the last reply that a handle returned.
 pub(crate) struct Kept(*mut quorate_resp_decoder);
 
 impl Default for Kept {
     fn default() -> Self {
-        // What is kept here was taken in already, by a decoder with limits.
+        // These replies have already passed a decoder with limits.
         Self(quorate_resp_decoder::new(Limits::off()).open())
     }
 }
 
 impl Drop for Kept {
     fn drop(&mut self) {
-        // SAFETY: made by `open`, and nobody else's to close.
+        // SAFETY: the pointer came from `open`, and `self` is its only owner.
         unsafe { quorate_resp_decoder::close(self.0) };
     }
 }
 
 impl Kept {
-    /// Keeps a reply, in place of the one before. A push among values is refused, for no wire can carry it.
+    /// Stores `value`, replacing the previous reply. Fails for a push inside another value, which cannot be encoded.
     pub(crate) fn keep(&mut self, value: &Value) -> Result<quorate_resp_reply, quorate_status> {
         let mut encoder = Encoder::new(Protocol::Resp3);
         let written = encoder.value(value);
@@ -116,9 +119,10 @@ impl Kept {
         self.keep_raw(encoder.as_bytes())
     }
 
-    /// The same for a reply as it came.
+    /// Stores an encoded reply, replacing the previous one.
     pub(crate) fn keep_raw(&mut self, reply: &[u8]) -> Result<quorate_resp_reply, quorate_status> {
-        // SAFETY: made by `open`. A caller who has freed it in spite of all gets an error.
+        // SAFETY: the pointer came from `open`. If the caller wrongly freed it, the magic number check reports an
+        // error.
         let decoder = unsafe { quorate_resp_decoder::get_mut(self.0) }?;
         decoder.hold(reply);
         let value = first_value(decoder)?;

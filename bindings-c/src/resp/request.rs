@@ -1,4 +1,4 @@
-//! Requests, as servers read them.
+//! Decoding requests, for servers.
 
 use core::ffi::c_char;
 
@@ -11,56 +11,58 @@ use crate::error::*;
 use crate::handle::{Handle, handle, put};
 use crate::lifecycle::lifecycle;
 
-/// Decodes the requests of a client as redis-server does: arrays of bulk strings, and inline commands with their quoting.
+/// An incremental decoder for client requests. Like redis-server, it accepts arrays of bulk strings and inline commands
+/// with quoting, and skips empty requests.
 ///
-/// Feed it what was read, then poll until it says QUORATE_NEED_MORE. Empty requests are skipped. After an error it stays in
-/// error, and says the same one, until quorate_resp_request_decoder_reset.
+/// Feed it the bytes that were read, then poll until it returns QUORATE_NEED_MORE. After an error, every poll returns
+/// that error until quorate_resp_request_decoder_reset.
 pub struct quorate_resp_request_decoder {
     inner: RequestDecoder,
-    /// The arguments of the latest request, as they were handed out.
+    /// The arguments of the last polled request, which C has a pointer to.
     args: Vec<quorate_bytes>,
-    /// What reserve handed out, until the next change.
+    /// The buffer that `reserve` returned, until the next change.
     tail: quorate_bytes,
 }
 handle!(quorate_resp_request_decoder, b"Qreques\x01");
 lifecycle!(quorate_resp_request_decoder: free);
 
-/// One request. It and what it points to are valid until the next call that changes its decoder. Nothing of it is freed.
+/// A decoded request. Its arguments are valid until the next call that changes its decoder, and are never freed by the
+/// caller.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_resp_request {
-    /// `count` arguments; the first is the command's name. Not ended by NUL; they may hold any bytes.
+    /// The arguments, starting with the command name. They may contain any bytes, and are not NUL-terminated.
     pub args: *const quorate_bytes,
-    /// How many: 1 or more.
+    /// The number of elements in `args`, at least 1.
     pub count: usize,
-    /// The absolute offset of its first byte, counted from the first byte fed.
+    /// The stream offset of the request's first byte, counted from the first byte fed to the decoder.
     pub offset: u64,
-    /// Whether it came as an inline command.
+    /// Whether this was an inline request: a line of space-separated words.
     pub is_inline: bool,
 }
 
 impl quorate_resp_request_decoder {
-    /// What was handed out is gone from now on.
+    /// Returns the decoder for modification, which invalidates the last request and the reserved buffer.
     fn change(&mut self) -> &mut RequestDecoder {
         self.args.clear();
         self.tail = quorate_bytes::of(&[]);
         &mut self.inner
     }
 
-    /// Whether the bytes lie in what was handed out, and so in memory that moves when they are taken in.
+    /// Returns whether `bytes` overlap the last request or the reserved buffer, which feeding may reallocate.
     fn owns(&self, bytes: quorate_bytes) -> bool {
         bytes.overlaps(self.tail) || self.args.iter().any(|&arg| bytes.overlaps(arg))
     }
 }
 
-/// Makes a request decoder with these limits, or with the defaults if `limits` is NULL. The limits are copied. Free it with
+/// Creates a request decoder with a copy of `limits`, or with the default limits if that is NULL. Free it with
 /// quorate_resp_request_decoder_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_new(
     limits: *const quorate_resp_request_limits,
 ) -> *mut quorate_resp_request_decoder {
     boundary::guard(|| {
-        // SAFETY: NULL or readable, as the header says it.
+        // SAFETY: the header requires that `limits` is NULL or readable.
         let limits = unsafe { limits.as_ref() };
         quorate_resp_request_decoder {
             inner: RequestDecoder::new(limits.map_or_else(RequestLimits::default, |limits| limits.to_core())),
@@ -71,14 +73,15 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_new(
     })
 }
 
-/// Whether the client is authenticated from now on: until it is, a server takes at most 10 arguments of at most 16,384 bytes.
+/// {@core resp::RequestDecoder::set_authenticated} An unauthenticated client may send at most 10 arguments of at most
+/// 16,384 bytes each. This call invalidates the last polled request.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_set_authenticated(
     decoder: *mut quorate_resp_request_decoder,
     authenticated: bool,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         unsafe { quorate_resp_request_decoder::get_mut(decoder) }?
             .change()
             .set_authenticated(authenticated);
@@ -86,9 +89,9 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_set_authenticated(
     })
 }
 
-/// Takes in `len` bytes, which are copied.
+/// Appends a copy of the `len` bytes at `data` to the input.
 ///
-/// In error, the bytes are ignored and the error's status is returned.
+/// If the decoder has stopped with an error, ignores the bytes and returns that error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_feed(
     decoder: *mut quorate_resp_request_decoder,
@@ -96,12 +99,12 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_feed(
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get_mut(decoder) }?;
         if decoder.owns(quorate_bytes { data, len }) {
             return Err(QUORATE_ERR_INVALID_ARGUMENT);
         }
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let bytes = unsafe { slice(data, len) }?;
         if let Some(error) = decoder.inner.error() {
             return Err(quorate_status::of_code(error.code()));
@@ -111,8 +114,9 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_feed(
     })
 }
 
-/// Hands out room for at least `len` bytes, to be read into and then committed: it saves the copy that feed makes. `data` points
-/// to `cap` writable bytes, valid until the next call that changes the decoder.
+/// Reserves at least `len` bytes to read into, which avoids the copy that feeding makes. `data` and `cap` receive the
+/// buffer's address and size. Fill it, then call quorate_resp_request_decoder_commit. The buffer is valid until the
+/// next call that changes the decoder.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_reserve(
     decoder: *mut quorate_resp_request_decoder,
@@ -121,7 +125,7 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_reserve(
     cap: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get_mut(decoder) }?;
         if data.is_null() || cap.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -130,7 +134,7 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_reserve(
             return Err(QUORATE_ERR_INVALID_ARGUMENT);
         }
         let tail = decoder.change().reserve(len);
-        // SAFETY: the caller's contract, for both.
+        // SAFETY: the header requires that `data` and `cap` are NULL or writable.
         unsafe {
             put(data, tail.as_mut_ptr())?;
             put(cap, tail.len())?;
@@ -140,16 +144,16 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_reserve(
     })
 }
 
-/// The first `len` bytes of what reserve handed out are input now.
+/// Appends the first `len` bytes of the reserved buffer to the input.
 ///
-/// QUORATE_ERR_COMMIT_TOO_LONG if reserve handed out fewer.
+/// Returns QUORATE_ERR_COMMIT_TOO_LONG if `len` exceeds the size from quorate_resp_request_decoder_reserve.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_commit(
     decoder: *mut quorate_resp_request_decoder,
     len: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get_mut(decoder) }?;
         match decoder.change().commit(len) {
             Ok(()) => Ok(QUORATE_OK),
@@ -158,16 +162,17 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_commit(
     })
 }
 
-/// Gives the next request. QUORATE_NEED_MORE, and `request` is left alone, when none is complete yet.
+/// Writes the next request to `request`.
 ///
-/// An error status if the input is no request or exceeds a limit, from then on until reset.
+/// Returns QUORATE_NEED_MORE and leaves `request` unchanged if none is complete yet. Returns an error if the input is
+/// not a valid request or exceeds a limit, and repeats it until a reset.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_poll(
     decoder: *mut quorate_resp_request_decoder,
     request: *mut quorate_resp_request,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get_mut(decoder) }?;
         if request.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -187,19 +192,19 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_poll(
             offset,
             is_inline,
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `request` is NULL or writable.
         unsafe { put(request, next) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Makes the decoder as new: no bytes, no error, offset 0; the limits stay.
+/// {@core resp::RequestDecoder::reset} This clears an error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_reset(
     decoder: *mut quorate_resp_request_decoder,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         unsafe { quorate_resp_request_decoder::get_mut(decoder) }?
             .change()
             .reset();
@@ -207,54 +212,53 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_reset(
     })
 }
 
-/// The least number of further bytes that could finish what is read next: 1 or more, 0 in error or on misuse. A hint for how
-/// much to read; a client may have chosen it.
+/// {@core resp::RequestDecoder::needed} The client controls this number, so treat it as a hint.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_needed(decoder: *const quorate_resp_request_decoder) -> usize {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get(decoder) };
         decoder.map_or(0, |decoder| decoder.inner.needed())
     })
 }
 
-/// How many bytes were fed and are not yet given out as requests. 0 on misuse.
+/// {@core resp::RequestDecoder::buffered}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_buffered(decoder: *const quorate_resp_request_decoder) -> usize {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get(decoder) };
         decoder.map_or(0, |decoder| decoder.inner.buffered())
     })
 }
 
-/// The absolute offset of the first byte not yet given out as a request, counted from the first byte fed. 0 on misuse.
+/// {@core resp::RequestDecoder::offset} Offsets count from the first byte fed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_offset(decoder: *const quorate_resp_request_decoder) -> u64 {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get(decoder) };
         decoder.map_or(0, |decoder| decoder.inner.offset())
     })
 }
 
-/// A number that is equal for decoders in equal states, in every language and on every platform. 0 on misuse.
+/// Returns a hash of the decoder's state, which is the same on every platform and in every language.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_state_hash(decoder: *const quorate_resp_request_decoder) -> u64 {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get(decoder) };
         decoder.map_or(0, |decoder| decoder.inner.state_hash())
     })
 }
 
-/// The error that the decoder is in, or QUORATE_OK. quorate_status_str gives its code.
+/// Returns the error that stopped the decoder, or QUORATE_OK if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_error_code(
     decoder: *const quorate_resp_request_decoder,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get(decoder) }?;
         Ok(decoder
             .inner
@@ -263,13 +267,13 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_error_code(
     })
 }
 
-/// The absolute offset of what is wrong, counted from the first byte fed. 0 when there is no error.
+/// Returns the stream offset of the invalid input that stopped the decoder, or 0 if there is no error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_error_offset(
     decoder: *const quorate_resp_request_decoder,
 ) -> u64 {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get(decoder) };
         decoder
             .ok()
@@ -278,9 +282,11 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_error_offset(
     })
 }
 
-/// Writes the error as redis-server says it, such as `Protocol error: expected '$', got 'x'`: at most `cap` bytes, ended by NUL.
-/// Returns the length of the whole text without the NUL, as snprintf does: `buf` may be NULL with `cap` 0 to ask. 0, and nothing
-/// written, when there is no error, or on misuse.
+/// Writes the message of the decoder's error to `buf`: at most `cap` bytes, NUL-terminated. It is the text of
+/// redis-server, such as `Protocol error: expected '$', got 'x'`.
+///
+/// Returns the length of the whole message without the NUL, as snprintf does; pass NULL and a `cap` of 0 to get the
+/// size. Returns 0 and writes nothing if there is no error.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_error(
     decoder: *const quorate_resp_request_decoder,
@@ -288,21 +294,24 @@ pub unsafe extern "C" fn quorate_resp_request_decoder_error(
     cap: usize,
 ) -> usize {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_request_decoder::get(decoder) };
         match decoder.ok().and_then(|decoder| decoder.inner.error()) {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `buf` is NULL or has `cap` writable bytes.
             Some(error) => unsafe { text(error, buf, cap) },
             None => 0,
         }
     })
 }
 
-/// Splits a line into words by the quoting rules of inline commands: "..." with \n \r \t \b \a \xHH escapes, '...' with \'.
+/// Splits the `len` bytes at `line` into words, by the quoting rules of inline commands. Double quotes allow the
+/// escapes \n, \r, \t, \b, \a and \xHH, and single quotes allow \'.
 ///
-/// The words are written to the `cap` bytes at `buf`, of which `len` are always enough, and views of them to `words`, of which
-/// `len / 2 + 1` are always enough. `count` becomes the number of words, also with QUORATE_ERR_BUFFER_TOO_SMALL, which writes
-/// nothing else. QUORATE_ERR_UNBALANCED_QUOTES if a quote does not end, or text follows it at once.
+/// The unquoted bytes are written to the `cap` bytes at `buf`, a view of each word to the `words_cap` elements at
+/// `words`, and the number of words to `count`. A `cap` of `len` and a `words_cap` of `len / 2 + 1` always suffice.
+///
+/// Returns QUORATE_ERR_BUFFER_TOO_SMALL if either is too small, and then sets only `count`. Returns
+/// QUORATE_ERR_UNBALANCED_QUOTES if a quote is not closed, or a closing quote is directly followed by text.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_split_inline(
     line: *const u8,
@@ -314,16 +323,17 @@ pub unsafe extern "C" fn quorate_resp_split_inline(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `line` has `len` readable bytes.
         let line = unsafe { slice(line, len) }?;
         let split = split_inline(line).map_err(|error| quorate_status::of_code(error.code()))?;
         let total: usize = split.iter().map(Vec::len).sum();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `count` is NULL or writable.
         unsafe { put(count, split.len()) }?;
         if total > cap || split.len() > words_cap {
             return Err(QUORATE_ERR_BUFFER_TOO_SMALL);
         }
-        // SAFETY: the caller's contract, for both.
+        // SAFETY: the header requires `cap` writable bytes at `buf` and `words_cap` writable views at `words`, and the
+        // lengths were checked against these above.
         let (mut bytes, views) = unsafe { (room(buf, total)?, room(words, split.len())?) };
         for (word, view) in split.iter().zip(views) {
             let (now, later) = bytes.split_at_mut(word.len());

@@ -1,4 +1,4 @@
-//! Kinds, and tokens for byte inspectors.
+//! RESP types, and tokens for protocol inspectors.
 
 use core::ffi::c_char;
 
@@ -9,51 +9,35 @@ use crate::bytes::room;
 use crate::error::*;
 use crate::handle::put;
 
-/// What a value or token is. The numbers are stable and the same in every language.
+/// {@members resp::Kind} The RESP type of a value or a token. The numbers are stable and the same in every language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_resp_kind {
-    /// No kind: what a newer core knows and this header does not.
+    /// A type that this version of the header does not know.
     QUORATE_RESP_UNLISTED = 0,
-    /// `+OK`
     QUORATE_RESP_SIMPLE_STRING = 1,
-    /// `-ERR message`
     QUORATE_RESP_SIMPLE_ERROR = 2,
-    /// `:1`
     QUORATE_RESP_INTEGER = 3,
-    /// `$5 hello`
     QUORATE_RESP_BULK_STRING = 4,
-    /// `_`
     QUORATE_RESP_NULL = 5,
-    /// `$-1`, the null of a string in RESP2
     QUORATE_RESP_NULL_BULK = 6,
-    /// `*-1`, the null of an array in RESP2
     QUORATE_RESP_NULL_ARRAY = 7,
-    /// `#t`
     QUORATE_RESP_BOOLEAN = 8,
-    /// `,1.5`
     QUORATE_RESP_DOUBLE = 9,
-    /// `(12345678901234567890`
     QUORATE_RESP_BIG_NUMBER = 10,
-    /// `!9 ERR a..b`
     QUORATE_RESP_BULK_ERROR = 11,
-    /// `=7 txt:abc`
     QUORATE_RESP_VERBATIM = 12,
-    /// `*1` and its elements
     QUORATE_RESP_ARRAY = 13,
-    /// `%1` and its keys and values
     QUORATE_RESP_MAP = 14,
-    /// `~1` and its elements
     QUORATE_RESP_SET = 15,
-    /// `>1` and its elements, at top level only
+    /// {@core} It appears only at the top level.
     QUORATE_RESP_PUSH = 16,
-    /// `|1` and its keys and values. Only of tokens.
+    /// {@core} Only tokens have this kind.
     QUORATE_RESP_ATTRIBUTE = 17,
-    /// `$?` and its chunks
     QUORATE_RESP_STREAMED_STRING = 18,
-    /// `;3 abc`, a part of a streamed string. The last one, of length 0, is only a token.
+    /// {@core} That last chunk appears only as a token.
     QUORATE_RESP_CHUNK = 19,
-    /// `.`, the end of a streamed aggregate. Only of tokens.
+    /// {@core} Only tokens have this kind.
     QUORATE_RESP_END = 20,
 }
 
@@ -136,7 +120,8 @@ impl quorate_resp_kind {
     ];
 }
 
-/// The stable name of a kind in snake case, such as "bulk_string"; "unlisted" for other numbers. Never NULL, valid for ever.
+/// Returns the stable name of a quorate_resp_kind in snake case, such as "bulk_string". An unknown number gives
+/// "unlisted". The string is static and never NULL.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_resp_kind_str(kind: i32) -> *const c_char {
     boundary::guard(|| {
@@ -149,32 +134,25 @@ pub extern "C" fn quorate_resp_kind_str(kind: i32) -> *const c_char {
     })
 }
 
-/// One token of the wire, with all that a byte inspector shows of it: a header, a leaf, a chunk or an end.
+/// {@core resp::Token} It is an aggregate's header, a scalar value, a chunk or an end marker.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_resp_token {
-    /// What it is.
     pub kind: quorate_resp_kind,
-    /// Whether it is an aggregate whose length was not announced.
     pub streamed: bool,
-    /// How many aggregates and attributes it stands in.
     pub depth: u32,
-    /// Bytes from the type byte to the payload.
     pub header: u32,
-    /// The absolute offset of its type byte, counted from the first byte that the decoder was ever fed.
+    /// {@core} Offsets count from the first byte fed to the decoder.
     pub offset: u64,
-    /// Bytes of the payload, without its CR LF. 0 for what has values or chunks below it.
     pub length: u64,
-    /// How many values (twice the pairs of maps and attributes) or chunks are below it; in an unfinished stream, so far.
     pub elements: u64,
-    /// All its own bytes on the wire, without what is below it.
     pub size: u64,
 }
 
-/// Writes at most `cap` tokens to `out` and the number of all to `count`.
+/// Writes at most `cap` tokens to `out`, and the total number to `count`.
 ///
 /// # Safety
-/// `out` points to room for `cap` tokens, or is NULL with `cap` 0; `count` is NULL or writable.
+/// `out` is NULL or has `cap` writable tokens, and `count` is NULL or writable.
 pub(super) unsafe fn write_tokens(
     tokens: impl Iterator<Item = Token>,
     out: *mut quorate_resp_token,
@@ -184,12 +162,12 @@ pub(super) unsafe fn write_tokens(
     if count.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    // SAFETY: the caller's contract.
-    let mut places = unsafe { room(out, cap) }?.iter_mut();
-    let mut all = 0;
+    // SAFETY: the caller guarantees that `out` is NULL or has `cap` writable tokens.
+    let mut slots = unsafe { room(out, cap) }?.iter_mut();
+    let mut total = 0;
     for token in tokens {
-        if let Some(place) = places.next() {
-            place.write(quorate_resp_token {
+        if let Some(slot) = slots.next() {
+            slot.write(quorate_resp_token {
                 kind: quorate_resp_kind::of(token.kind),
                 streamed: token.streamed,
                 depth: token.depth,
@@ -200,10 +178,10 @@ pub(super) unsafe fn write_tokens(
                 size: token.size,
             });
         }
-        all += 1;
+        total += 1;
     }
-    // SAFETY: the caller's contract.
-    unsafe { put(count, all) }?;
+    // SAFETY: the caller guarantees that `count` is NULL or writable.
+    unsafe { put(count, total) }?;
     Ok(QUORATE_OK)
 }
 
@@ -212,7 +190,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_the_cores() {
+    fn names_match_the_core() {
         for kind in [Kind::SimpleString, Kind::NullBulk, Kind::StreamedString, Kind::End] {
             let ours = quorate_resp_kind::of(kind);
             assert_eq!(ours as i32, i32::from(kind.number()));

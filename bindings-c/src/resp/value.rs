@@ -1,4 +1,4 @@
-//! Values: a tagged struct each, read by a cursor over the tape that the decoder owns.
+//! Reading decoded values. Each is a tagged struct, and a cursor iterates over the decoder's tape.
 
 use core::ffi::c_char;
 use core::mem::MaybeUninit;
@@ -12,62 +12,64 @@ use crate::bytes::{quorate_bytes, room, text};
 use crate::error::*;
 use crate::handle::{Handle, put};
 
-/// A value: a reply, a push, or what is in one.
+/// A decoded RESP value: a reply, a push, or an element of one.
 ///
-/// Which fields hold something follows from `kind`; the others are 0, NULL or false. The struct may be copied freely. It and
-/// what its `data` points to are valid until the next call that changes its decoder (feed, reserve, commit, poll, poll_all,
-/// reset, free); used after that in a call, it is QUORATE_ERR_STALE. Nothing of it is freed.
+/// `kind` determines which fields are set; the others are 0, NULL or false. The struct may be copied, and is never
+/// freed. It and the bytes at `data` are valid until the next call that changes its decoder (feed, reserve, commit,
+/// poll, poll_all, reset or free). After that the value is stale, and functions reject it with QUORATE_ERR_STALE.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_resp_value {
-    /// What it is. Never QUORATE_RESP_ATTRIBUTE or QUORATE_RESP_END: attributes are read by quorate_resp_attributes.
+    /// The value's RESP type. It is never QUORATE_RESP_END or QUORATE_RESP_ATTRIBUTE; read attributes with
+    /// quorate_resp_attributes.
     pub kind: quorate_resp_kind,
-    /// A verbatim string's format, such as "txt", ended by NUL.
+    /// The format tag of a verbatim string, such as "txt", NUL-terminated.
     pub format: [c_char; 4],
-    /// The bytes of a simple string, simple error, bulk string, big number, bulk error, verbatim string or chunk; not ended by
-    /// NUL. Bytes as the server sent them: they may hold NUL and need not be UTF-8. NULL in other kinds.
+    /// The bytes of a simple string, simple error, bulk string, big number, bulk error, verbatim string or chunk; NULL
+    /// for other kinds. They are not NUL-terminated, may contain NUL, and need not be UTF-8.
     pub data: *const u8,
-    /// How many bytes `data` points to.
+    /// The number of bytes at `data`.
     pub len: usize,
     /// The value of an integer.
     pub integer: i64,
     /// The value of a double.
     pub number: f64,
-    /// How many values quorate_resp_children gives: of an array, set or push its elements, of a map twice its pairs, of a
-    /// streamed string its chunks.
+    /// The number of values that quorate_resp_children iterates over: the elements of an array, set or push, twice the
+    /// pairs of a map, or the chunks of a streamed string.
     pub elements: usize,
-    /// How many pairs of attributes decorate the value: quorate_resp_attributes gives twice as many values.
+    /// The number of the value's attributes, as key-value pairs. quorate_resp_attributes iterates over twice as many
+    /// values.
     pub attributes: usize,
     /// The value of a boolean.
     pub boolean: bool,
-    /// Whether it is an aggregate whose length was not announced.
+    /// Whether this is a streamed aggregate or string, without a declared length.
     pub streamed: bool,
-    /// Whether attributes decorate the value, be it an empty set of them.
+    /// Whether the value has an attribute header, even one without pairs.
     pub has_attributes: bool,
-    /// Private: where the value is on the tape, its attributes included.
+    /// Private: the decoder's index of the value's first attribute, or of the value if it has none.
     pub first: u32,
-    /// Private: where the value is on the tape.
+    /// Private: the decoder's index of the value.
     pub index: u32,
-    /// Private: the decoder and the poll that it came from.
+    /// Private: identifies the decoder and the poll that returned the value.
     pub generation: u64,
 }
 
-/// A place among values of one decoder, for quorate_resp_next. May be copied, to go over the same values twice. All of it is
-/// private.
+/// An iterator over the children or attributes of a value, for quorate_resp_next. Copy it to iterate over the same
+/// values twice. All its fields are private.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_resp_cursor {
-    /// Private: where the next value is on the tape, its attributes included.
+    /// Private: the decoder's index of the next value, or of that value's first attribute.
     pub next: u32,
-    /// Private: where the present run of values ends.
+    /// Private: the index after the current run of values.
     pub run_end: u32,
-    /// Private: where the last run of values ends; stacked attributes have several.
+    /// Private: the index after the last run of values. Consecutive attribute headers have one run each.
     pub end: u32,
-    /// Private: the decoder and the poll that it came from.
+    /// Private: identifies the decoder and the poll that the cursor belongs to.
     pub generation: u64,
 }
 
-/// The index one past what starts at `index`, and everything below it.
+/// Returns the tape index after the token at `index` and all its descendants.
 fn after(tape: &[RawToken], index: usize) -> Result<usize, quorate_status> {
     let token = tape.get(index).ok_or(QUORATE_ERR_STALE)?;
     let next = if token.kind().has_children() {
@@ -75,20 +77,20 @@ fn after(tape: &[RawToken], index: usize) -> Result<usize, quorate_status> {
     } else {
         index + 1
     };
-    // Only a forged index meets a token of which this is not so.
+    // This fails only for a forged index.
     if next > index { Ok(next) } else { Err(QUORATE_ERR_STALE) }
 }
 
-/// The first value that a decoder gave out.
+/// Returns the first value of the decoder's last poll.
 pub(super) fn first_value(decoder: &quorate_resp_decoder) -> Result<quorate_resp_value, quorate_status> {
     let mut value = MaybeUninit::uninit();
     write_value(decoder, 0, &mut value)?;
-    // SAFETY: it was written, or else that failed.
+    // SAFETY: `write_value` succeeded, so it initialised `value`.
     Ok(unsafe { value.assume_init() })
 }
 
-/// Writes the value whose first attribute, or else whose own token, is at `first`, and returns the index one past it. It is made in its
-/// place: moving it would take longer than reading it did.
+/// Writes the value that starts at tape index `first`, attributes included, and returns the index after it. The struct
+/// is built in place, because moving it would cost more than decoding it.
 #[inline(always)]
 #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 pub(super) fn write_value(
@@ -143,7 +145,7 @@ pub(super) fn write_value(
                 .ok_or(QUORATE_ERR_STALE)?;
             (value.data, value.len) = (data.as_ptr(), data.len());
             if token.kind() == Kind::Verbatim {
-                // The tape points behind "fmt:".
+                // The token's position is after "fmt:".
                 let format = bytes.get(position - 4..position - 1).ok_or(QUORATE_ERR_STALE)?;
                 for (to, &from) in value.format.iter_mut().zip(format) {
                     *to = from as c_char;
@@ -155,19 +157,19 @@ pub(super) fn write_value(
     Ok(next)
 }
 
-/// What C may have changed in a value is not looked at: only where it says to be, and that is checked.
+/// Returns a value's `first` and `index`, after checking them. Other fields are ignored, as C may have changed them.
 ///
 /// # Safety
 /// `value` is NULL or points to a readable `quorate_resp_value`.
-unsafe fn place(
+unsafe fn checked_indexes(
     decoder: &quorate_resp_decoder,
     value: *const quorate_resp_value,
 ) -> Result<(usize, usize), quorate_status> {
     if value.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    // SAFETY: readable by the caller's contract. Read field by field, for `kind` and the booleans may hold what no Rust value
-    // of their types may.
+    // SAFETY: the caller guarantees that `value` is readable. Only integer fields are read, because `kind` and the
+    // booleans may hold bits that are invalid in Rust.
     let (first, index, generation) = unsafe {
         (
             (&raw const (*value).first).read(),
@@ -182,20 +184,20 @@ unsafe fn place(
     Ok((first, index))
 }
 
-/// The core's view of a value.
+/// Returns the core's view of a value.
 ///
 /// # Safety
-/// As [`place`].
+/// `value` is NULL or points to a readable `quorate_resp_value`.
 pub(crate) unsafe fn view_of<'a>(
     decoder: &'a quorate_resp_decoder,
     value: *const quorate_resp_value,
 ) -> Result<View<'a>, quorate_status> {
-    // SAFETY: the caller's contract.
-    let (first, _) = unsafe { place(decoder, value) }?;
+    // SAFETY: the caller guarantees that `value` is NULL or readable.
+    let (first, _) = unsafe { checked_indexes(decoder, value) }?;
     decoder.last().view(first).ok_or(QUORATE_ERR_STALE)
 }
 
-/// The kind in a value of C, as the number that it may be.
+/// Returns a value's `kind` as an integer, because C may have stored any number in it. Returns 0 for NULL.
 ///
 /// # Safety
 /// `value` is NULL or points to a readable `quorate_resp_value`.
@@ -203,15 +205,15 @@ unsafe fn kind_number(value: *const quorate_resp_value) -> i32 {
     if value.is_null() {
         return 0;
     }
-    // SAFETY: readable by the caller's contract; a C enum has the size of an int.
+    // SAFETY: the caller guarantees that `value` is readable, and a C enum has the size of an int.
     unsafe { (&raw const (*value).kind).cast::<i32>().read() }
 }
 
-/// Whether the value is a null of either protocol. False for NULL.
+/// Returns whether `value` is a RESP3 null, a null bulk string or a null array. Returns false if the pointer is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_is_null(value: *const quorate_resp_value) -> bool {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `value` is NULL or readable.
         let kind = unsafe { kind_number(value) };
         [Kind::Null, Kind::NullBulk, Kind::NullArray]
             .iter()
@@ -219,11 +221,11 @@ pub unsafe extern "C" fn quorate_resp_is_null(value: *const quorate_resp_value) 
     })
 }
 
-/// Whether the value is an error that the server answered, simple or bulk. False for NULL.
+/// Returns whether `value` is a simple error or a bulk error. Returns false if the pointer is NULL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_is_error(value: *const quorate_resp_value) -> bool {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `value` is NULL or readable.
         let kind = unsafe { kind_number(value) };
         [Kind::SimpleError, Kind::BulkError]
             .iter()
@@ -231,30 +233,29 @@ pub unsafe extern "C" fn quorate_resp_is_error(value: *const quorate_resp_value)
     })
 }
 
-/// Whether the value is a push that answers a command: SUBSCRIBE, UNSUBSCRIBE, or one of their like for patterns and shards. Such a command
-/// has no other answer but an error. False for all else, and on misuse: NULL, or a value that is not of the latest poll.
+/// {@core resp::View::is_confirmation}
 ///
-/// There is one for each channel that the command names. To a command that ends subscriptions and names none, there is one for each that
-/// there was, and one if there was none. In RESP2 the same comes as an array.
+/// Returns false if `value` is NULL or stale.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_is_confirmation(
     decoder: *const quorate_resp_decoder,
     value: *const quorate_resp_value,
 ) -> bool {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let Ok(decoder) = (unsafe { quorate_resp_decoder::get(decoder) }) else {
             return false;
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `value` is NULL or readable.
         unsafe { view_of(decoder, value) }.is_ok_and(|push| push.is_confirmation())
     })
 }
 
-/// Sets `cursor` before the values in `value`: the elements of an array, set or push; the keys and values of a map in turn; the
-/// chunks of a streamed string. Cost: constant.
+/// Initializes `cursor` to iterate over the children of `value` with quorate_resp_next. These are the elements of an
+/// array, set or push, the alternating keys and values of a map, or the chunks of a streamed string. Takes constant
+/// time.
 ///
-/// QUORATE_ERR_WRONG_KIND for other kinds, QUORATE_ERR_STALE for a value that is not of the latest poll.
+/// Returns QUORATE_ERR_WRONG_KIND for other kinds, or QUORATE_ERR_STALE if the value is stale.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_children(
     decoder: *const quorate_resp_decoder,
@@ -262,10 +263,10 @@ pub unsafe extern "C" fn quorate_resp_children(
     cursor: *mut quorate_resp_cursor,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
-        // SAFETY: the caller's contract.
-        let (_, index) = unsafe { place(decoder, value) }?;
+        // SAFETY: the header requires that `value` is NULL or readable.
+        let (_, index) = unsafe { checked_indexes(decoder, value) }?;
         let batch = decoder.last();
         let token = batch.tape().get(index).ok_or(QUORATE_ERR_STALE)?;
         if !token.kind().has_children() {
@@ -278,16 +279,16 @@ pub unsafe extern "C" fn quorate_resp_children(
             end,
             generation: decoder.generation(),
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `cursor` is NULL or writable.
         unsafe { put(cursor, cursor_value) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Sets `cursor` before the attributes that decorate `value`, keys and values in turn; it is at its end at once if there are
-/// none. Cost: constant.
+/// Initializes `cursor` to iterate over the attributes of `value`, as alternating keys and values. If there are none,
+/// the first quorate_resp_next returns QUORATE_END. Takes constant time.
 ///
-/// QUORATE_ERR_STALE for a value that is not of the latest poll.
+/// Returns QUORATE_ERR_STALE if the value is stale.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_attributes(
     decoder: *const quorate_resp_decoder,
@@ -295,26 +296,27 @@ pub unsafe extern "C" fn quorate_resp_attributes(
     cursor: *mut quorate_resp_cursor,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
-        // SAFETY: the caller's contract.
-        let (first, index) = unsafe { place(decoder, value) }?;
+        // SAFETY: the header requires that `value` is NULL or readable.
+        let (first, index) = unsafe { checked_indexes(decoder, value) }?;
         let cursor_value = quorate_resp_cursor {
             next: first as u32,
             run_end: first as u32,
             end: index as u32,
             generation: decoder.generation(),
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `cursor` is NULL or writable.
         unsafe { put(cursor, cursor_value) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Gives the value at `cursor` and moves it on. QUORATE_END, and `value` is left alone, behind the last. Cost: constant, but for
-/// the attributes of the value, which are passed over.
+/// Writes the next value of `cursor` to `value`, and advances the cursor. Takes constant time, apart from skipping the
+/// value's attributes.
 ///
-/// QUORATE_ERR_STALE for a cursor that is not of the latest poll.
+/// After the last value, returns QUORATE_END and leaves `value` unchanged. Returns QUORATE_ERR_STALE if the decoder has
+/// changed since the cursor was initialized.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_next(
     decoder: *const quorate_resp_decoder,
@@ -322,12 +324,13 @@ pub unsafe extern "C" fn quorate_resp_next(
     value: *mut quorate_resp_value,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
         if cursor.is_null() || value.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
-        // SAFETY: readable and writable by the caller's contract; integers hold whatever they hold.
+        // SAFETY: `cursor` is non-null and writable, as the header requires. It has only integers, so any bits are
+        // valid.
         let cursor = unsafe { &mut *cursor };
         if cursor.generation != decoder.generation() {
             return Err(QUORATE_ERR_STALE);
@@ -338,7 +341,7 @@ pub unsafe extern "C" fn quorate_resp_next(
             if cursor.next >= cursor.end {
                 return Ok(QUORATE_END);
             }
-            // Between two runs stands the header of the next attribute.
+            // The header of the next attribute lies between two runs.
             let header = cursor.next as usize;
             if tape.get(header).is_none_or(|token| token.kind() != Kind::Attribute) {
                 return Err(QUORATE_ERR_STALE);
@@ -347,21 +350,22 @@ pub unsafe extern "C" fn quorate_resp_next(
             cursor.next += 1;
         }
         let token = tape.get(cursor.next as usize).ok_or(QUORATE_ERR_STALE)?;
-        // The mark that ends a stream is no value.
+        // A stream's end marker is not a value.
         if token.kind() == Kind::End || token.kind() == Kind::Chunk && token.length() == 0 {
             cursor.next = cursor.run_end;
             return Ok(QUORATE_END);
         }
-        // SAFETY: not NULL, and writable by the caller's contract.
+        // SAFETY: `value` is non-null (checked above), and the header requires that it is writable.
         cursor.next = write_value(decoder, cursor.next as usize, unsafe { &mut *value.cast() })? as u32;
         Ok(QUORATE_OK)
     })
 }
 
-/// Copies the bytes of a string of any kind, errors and big numbers included; of a streamed string all chunks, joined. `len`
-/// becomes their number, also with QUORATE_ERR_BUFFER_TOO_SMALL, which copies nothing: `buf` may be NULL with `cap` 0 to ask.
+/// Copies the bytes of a string, error or big number to the `cap` bytes at `buf`, and writes their number to `len`. The
+/// chunks of a streamed string are joined. No NUL is appended.
 ///
-/// QUORATE_ERR_WRONG_KIND for other kinds, QUORATE_ERR_STALE for a value that is not of the latest poll.
+/// If the bytes do not fit, sets `len`, copies nothing and returns QUORATE_ERR_BUFFER_TOO_SMALL; pass NULL and a `cap`
+/// of 0 to get the size. Returns QUORATE_ERR_WRONG_KIND for other kinds, or QUORATE_ERR_STALE if the value is stale.
 #[unsafe(no_mangle)]
 #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 pub unsafe extern "C" fn quorate_resp_value_copy(
@@ -372,10 +376,10 @@ pub unsafe extern "C" fn quorate_resp_value_copy(
     len: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
-        // SAFETY: the caller's contract.
-        let (_, index) = unsafe { place(decoder, value) }?;
+        // SAFETY: the header requires that `value` is NULL or readable.
+        let (_, index) = unsafe { checked_indexes(decoder, value) }?;
         let batch = decoder.last();
         let tape = batch.tape();
         let parts = match tape.get(index).ok_or(QUORATE_ERR_STALE)?.kind() {
@@ -390,12 +394,12 @@ pub unsafe extern "C" fn quorate_resp_value_copy(
             _ => return Err(QUORATE_ERR_WRONG_KIND),
         };
         let total: usize = parts.iter().map(RawToken::length).sum();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `len` is NULL or writable.
         unsafe { put(len, total) }?;
         if total > cap {
             return Err(QUORATE_ERR_BUFFER_TOO_SMALL);
         }
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `buf` is NULL or has `cap` writable bytes, and `total` is at most `cap`.
         let mut out: &mut [MaybeUninit<u8>] = unsafe { room(buf, total) }?;
         for part in parts {
             let data = batch.bytes().get(part.position()..part.position() + part.length());
@@ -409,9 +413,11 @@ pub unsafe extern "C" fn quorate_resp_value_copy(
     })
 }
 
-/// Writes the value as text for people and tests, the same in every language, such as `{"a": [1, null]}`: at most `cap` bytes,
-/// ended by NUL. Returns the length of the whole text without the NUL, as snprintf does: `buf` may be NULL with `cap` 0 to ask.
-/// 0, and nothing written, on misuse: NULL, or a value that is not of the latest poll.
+/// Formats `value` as readable text, such as `{"a": [1, null]}`, which is the same in every language. Writes at most
+/// `cap` bytes to `buf`, NUL-terminated.
+///
+/// Returns the length of the whole text without the NUL, as snprintf does; pass NULL and a `cap` of 0 to get the size.
+/// Returns 0 and writes nothing if the value is NULL or stale.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_value_text(
     decoder: *const quorate_resp_decoder,
@@ -420,23 +426,24 @@ pub unsafe extern "C" fn quorate_resp_value_text(
     cap: usize,
 ) -> usize {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let Ok(decoder) = (unsafe { quorate_resp_decoder::get(decoder) }) else {
             return 0;
         };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `value` is NULL or readable.
         match unsafe { view_of(decoder, value) } {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `buf` is NULL or has `cap` writable bytes.
             Ok(view) => unsafe { text(&view, buf, cap) },
             Err(_) => 0,
         }
     })
 }
 
-/// The bytes of the value on the wire, its attributes included, and the absolute offset of the first of them, counted from the
-/// first byte that the decoder was ever fed. Either out-parameter may be NULL. The view is valid as long as the value.
+/// Writes a view of the value's encoded bytes, including its attributes, to `bytes`. `offset` receives their position
+/// in the stream, counted from the first byte fed to the decoder. Either pointer may be NULL. The view is valid as long
+/// as the value.
 ///
-/// QUORATE_ERR_STALE for a value that is not of the latest poll.
+/// Returns QUORATE_ERR_STALE if the value is stale.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_value_wire(
     decoder: *const quorate_resp_decoder,
@@ -445,27 +452,27 @@ pub unsafe extern "C" fn quorate_resp_value_wire(
     offset: *mut u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `value` is NULL or readable.
         let view = unsafe { view_of(decoder, value) }?;
         if !bytes.is_null() {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `bytes` is NULL or writable.
             unsafe { put(bytes, quorate_bytes::of(view.raw())) }?;
         }
         if !offset.is_null() {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `offset` is NULL or writable.
             unsafe { put(offset, view.offset()) }?;
         }
         Ok(QUORATE_OK)
     })
 }
 
-/// Writes the tokens of the value, its attributes included, in the order of the wire: at most `cap` of them to `out`. `count`
-/// becomes the number of all, whether they were written or not; `out` may be NULL with `cap` 0 to ask. Cost: linear in the
-/// tokens.
+/// Writes up to `cap` of the value's tokens to `out`, in wire order and including its attributes. `count` receives the
+/// total number of tokens, even if that exceeds `cap`; pass NULL and a `cap` of 0 to get it. Takes time linear in the
+/// number of tokens.
 ///
-/// QUORATE_ERR_STALE for a value that is not of the latest poll.
+/// Returns QUORATE_ERR_STALE if the value is stale.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_value_tokens(
     decoder: *const quorate_resp_decoder,
@@ -475,11 +482,11 @@ pub unsafe extern "C" fn quorate_resp_value_tokens(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle.
         let decoder = unsafe { quorate_resp_decoder::get(decoder) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `value` is NULL or readable.
         let view = unsafe { view_of(decoder, value) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `out` is NULL or has `cap` writable tokens, and `count` is NULL or writable.
         unsafe { write_tokens(view.tokens(), out, cap, count) }
     })
 }
