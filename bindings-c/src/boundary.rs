@@ -1,12 +1,12 @@
-//! The border that no panic crosses.
+//! The panic boundary, which keeps panics from unwinding into C.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use crate::error::quorate_status;
 
-/// What a function returns when its body panicked.
+/// A return type of exported functions.
 pub(crate) trait OnPanic {
-    /// The answer that means failure.
+    /// Returns the value that reports a panic to the caller.
     fn on_panic() -> Self;
 }
 
@@ -39,16 +39,16 @@ macro_rules! on_panic_default {
 }
 on_panic_default!((), bool, usize, u32, u64, i64);
 
-/// Runs the body of an exported function; a panic in it becomes the answer that means failure.
+/// Runs the body of an exported function, and converts a panic into the return type's failure value.
 ///
-/// Handles are plain values of safe Rust, so what a panic leaves behind is at worst a wrong state, never broken memory; the
-/// header says that such a handle may only be freed.
+/// Handles are safe Rust values, so a panic can leave an inconsistent state but cannot corrupt memory. The header
+/// allows such a handle only to be freed.
 #[inline]
 pub(crate) fn guard<T: OnPanic>(body: impl FnOnce() -> T) -> T {
     catch_unwind(AssertUnwindSafe(body)).unwrap_or_else(|_| T::on_panic())
 }
 
-/// [`guard`] for bodies that leave early with `?`.
+/// Like [`guard`], for a body that returns errors with `?`.
 #[inline]
 pub(crate) fn status(body: impl FnOnce() -> Result<quorate_status, quorate_status>) -> quorate_status {
     guard(|| body().unwrap_or_else(|error| error))
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_panic_becomes_an_answer() {
+    fn a_panic_becomes_a_failure_value() {
         assert_eq!(
             guard::<quorate_status>(|| panic!("on purpose")),
             quorate_status::QUORATE_ERR_PANIC

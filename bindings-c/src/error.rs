@@ -1,450 +1,460 @@
-//! The status of every call: its numbers and their stable names.
+//! Status codes and their stable names.
 
 use core::ffi::{CStr, c_char};
 
 use crate::boundary;
 
-/// How a call went: 0 is success, above 0 means "nothing yet", below 0 is an error.
+/// The result of a call: 0 is success, a positive status means "no result yet", and a negative one is an error.
 ///
-/// The numbers are stable: one is never used again for something else. Errors of decoding are numbered from -101 down, of
-/// encoding from -201, of requests from -301, of clusters from -401, of Raft from -501, of simulated worlds from -601, of
-/// sentinels and discovery from -701, of replication from -801, of revisions from -901, of clients from -1001; those from -1 down can come
-/// from any function.
+/// The numbers are stable and never reused. They are grouped by the module that introduced them; a few errors are also
+/// returned by other modules.
+///
+///     from -1     any function        from -601   the simulator
+///     from -101   RESP decoding       from -701   Sentinel and discovery
+///     from -201   RESP encoding       from -801   replication
+///     from -301   request decoding    from -901   etcd revisions
+///     from -401   Redis Cluster       from -1001  the Redis client
+///     from -501   Raft
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_status {
-    /// Success.
+    /// The call succeeded.
     QUORATE_OK = 0,
-    /// Nothing yet: more bytes are needed first.
+    /// No result is available yet: more input is needed. This is not an error.
     QUORATE_NEED_MORE = 1,
-    /// A cursor is at its end.
+    /// The cursor has no more values. This is not an error.
     QUORATE_END = 2,
-    /// There is nothing: nothing to do, or nothing of what was asked for.
+    /// There is no output to poll, or the requested item does not exist. This is not an error.
     QUORATE_NOTHING = 3,
-    /// A pointer that is needed is NULL.
+    /// A required pointer argument is NULL.
     QUORATE_ERR_NULL = -1,
-    /// A defect inside the library. The handle may only be freed now.
+    /// The library hit an internal bug. The handle may now only be freed.
     QUORATE_ERR_PANIC = -2,
-    /// The handle was freed, or is of another type.
+    /// The handle was already freed, or is of another type.
     QUORATE_ERR_CLOSED = -3,
-    /// The value or cursor is not of the decoder's latest poll: its views are gone.
+    /// The RESP value or cursor is no longer valid: its decoder has changed since, or it belongs to another decoder.
     QUORATE_ERR_STALE = -4,
-    /// The value is not of a kind that has this.
+    /// The operation does not apply to this kind of RESP value or etcd client.
     QUORATE_ERR_WRONG_KIND = -5,
-    /// The caller's memory does not hold the answer. The out-parameter tells how much would.
+    /// The caller's buffer is too small for the result. The required size is written to the out-parameter.
     QUORATE_ERR_BUFFER_TOO_SMALL = -6,
-    /// An argument is outside its range.
+    /// An argument is invalid: for example, it is out of range, or a string is not UTF-8.
     QUORATE_ERR_INVALID_ARGUMENT = -7,
-    /// More bytes were committed than reserve had handed out. Nothing was committed.
+    /// More bytes were committed to a decoder than were reserved. Nothing was committed.
     QUORATE_ERR_COMMIT_TOO_LONG = -8,
-    /// An error that this header does not know, of a newer core.
+    /// An error that has no status in this version of the header.
     QUORATE_ERR_UNLISTED = -9,
-    /// The byte starts no type of RESP.
+    /// A RESP value starts with an unknown type byte.
     QUORATE_ERR_UNKNOWN_TYPE = -101,
-    /// A length or count is not a plain decimal number (or -1 or ? where those stand).
+    /// {@core resp::ErrorKind::InvalidLength}
     QUORATE_ERR_INVALID_LENGTH = -102,
-    /// An integer is not one, or does not fit 64 bits.
+    /// {@core resp::ErrorKind::InvalidInteger}
     QUORATE_ERR_INVALID_INTEGER = -103,
-    /// A double is not one.
+    /// {@core resp::ErrorKind::InvalidDouble}
     QUORATE_ERR_INVALID_DOUBLE = -104,
-    /// A boolean is neither t nor f.
+    /// {@core resp::ErrorKind::InvalidBoolean}
     QUORATE_ERR_INVALID_BOOLEAN = -105,
-    /// A null has a payload.
+    /// {@core resp::ErrorKind::InvalidNull}
     QUORATE_ERR_INVALID_NULL = -106,
-    /// A big number is not a decimal integer. Also of encoders.
+    /// {@core resp::ErrorKind::InvalidBigNumber} Encoders also return this.
     QUORATE_ERR_INVALID_BIG_NUMBER = -107,
-    /// A verbatim string does not start with three bytes and a colon.
+    /// {@core resp::ErrorKind::InvalidVerbatim}
     QUORATE_ERR_INVALID_VERBATIM = -108,
-    /// A streamed string goes on with something else than a chunk.
+    /// {@core resp::ErrorKind::InvalidChunk}
     QUORATE_ERR_INVALID_CHUNK = -109,
-    /// A payload is not followed by CR LF. Also of request decoders.
+    /// {@core resp::ErrorKind::MissingTerminator} Request decoders also return this.
     QUORATE_ERR_MISSING_TERMINATOR = -110,
-    /// A CR or LF stands inside a line.
+    /// {@core resp::ErrorKind::LineBreakInLine}
     QUORATE_ERR_LINE_BREAK_IN_LINE = -111,
-    /// The end of a stream outside one. Also of encoders.
+    /// {@core resp::ErrorKind::UnexpectedEnd} Encoders also return this.
     QUORATE_ERR_UNEXPECTED_END = -112,
-    /// A streamed map ends between a key and its value. Also of encoders.
+    /// {@core resp::ErrorKind::OddMap} Encoders also return this.
     QUORATE_ERR_ODD_MAP = -113,
-    /// An attribute decorates nothing. Also of encoders.
+    /// {@core resp::ErrorKind::DanglingAttribute} Encoders also return this.
     QUORATE_ERR_DANGLING_ATTRIBUTE = -114,
-    /// A push inside another one, or between an attribute and its value. Of encoders, one inside any value.
+    /// {@core resp::ErrorKind::NestedPush} Encoders return this for a push inside any value.
     QUORATE_ERR_NESTED_PUSH = -115,
-    /// More aggregates are open at once than max_depth.
+    /// {@core resp::ErrorKind::DepthLimit}
     QUORATE_ERR_DEPTH_LIMIT = -116,
-    /// A string is longer than max_bulk.
+    /// {@core resp::ErrorKind::BulkLimit}
     QUORATE_ERR_BULK_LIMIT = -117,
-    /// A line is longer than max_line.
+    /// {@core resp::ErrorKind::LineLimit}
     QUORATE_ERR_LINE_LIMIT = -118,
-    /// A reply has more values than max_elements.
+    /// {@core resp::ErrorKind::ElementsLimit}
     QUORATE_ERR_ELEMENTS_LIMIT = -119,
-    /// A reply has more bytes than max_reply.
+    /// {@core resp::ErrorKind::ReplyLimit}
     QUORATE_ERR_REPLY_LIMIT = -120,
-    /// A simple string or error may not hold CR or LF.
+    /// {@core resp::EncodeError::LineBreak}
     QUORATE_ERR_LINE_BREAK = -201,
-    /// RESP2 has no form of this.
+    /// {@core resp::EncodeError::NotInResp2}
     QUORATE_ERR_NOT_IN_RESP2 = -202,
-    /// A streamed string is open: only a chunk or its end may follow.
+    /// {@core resp::EncodeError::ChunkExpected}
     QUORATE_ERR_CHUNK_EXPECTED = -203,
-    /// A value is begun and not complete, so this may not be done now.
+    /// {@core resp::EncodeError::Incomplete}
     QUORATE_ERR_INCOMPLETE = -204,
-    /// The count is more than an aggregate may have.
+    /// {@core resp::EncodeError::TooManyElements}
     QUORATE_ERR_TOO_MANY_ELEMENTS = -205,
-    /// A prefix was given more or fewer arguments than it was made for.
+    /// The number of arguments differs from the number that the quorate_resp_prefix was created for.
     QUORATE_ERR_WRONG_ARGUMENT_COUNT = -206,
-    /// A chunk without bytes would end the streamed string.
+    /// {@core resp::EncodeError::EmptyChunk}
     QUORATE_ERR_EMPTY_CHUNK = -207,
-    /// An inline request is longer than max_line.
+    /// {@core resp::RequestErrorKind::TooBigInlineRequest}
     QUORATE_ERR_TOO_BIG_INLINE_REQUEST = -301,
-    /// An inline request has a quote that does not end, or that text follows at once.
+    /// {@core resp::RequestErrorKind::UnbalancedQuotes}
     QUORATE_ERR_UNBALANCED_QUOTES = -302,
-    /// The line of a request's argument count is longer than max_line.
+    /// {@core resp::RequestErrorKind::TooBigCountString}
     QUORATE_ERR_TOO_BIG_COUNT_STRING = -303,
-    /// A request's argument count is not a number, or exceeds max_args.
+    /// {@core resp::RequestErrorKind::InvalidMultibulkLength}
     QUORATE_ERR_INVALID_MULTIBULK_LENGTH = -304,
-    /// A client that is not authenticated sent more than 10 arguments.
+    /// {@core resp::RequestErrorKind::UnauthenticatedMultibulkLength}
     QUORATE_ERR_UNAUTHENTICATED_MULTIBULK_LENGTH = -305,
-    /// The line of an argument's length is longer than max_line.
+    /// {@core resp::RequestErrorKind::TooBigBulkCountString}
     QUORATE_ERR_TOO_BIG_BULK_COUNT_STRING = -306,
-    /// An argument does not start with $.
+    /// An argument of a request does not start with `$`.
     QUORATE_ERR_EXPECTED_BULK = -307,
-    /// An argument's length is not a number, or exceeds max_bulk.
+    /// {@core resp::RequestErrorKind::InvalidBulkLength}
     QUORATE_ERR_INVALID_BULK_LENGTH = -308,
-    /// A client that is not authenticated sent an argument of more than 16,384 bytes.
+    /// {@core resp::RequestErrorKind::UnauthenticatedBulkLength}
     QUORATE_ERR_UNAUTHENTICATED_BULK_LENGTH = -309,
-    /// There is no such slot: they are 0 to 16,383.
+    /// The hash slot is not between 0 and 16383.
     QUORATE_ERR_UNKNOWN_SLOT = -401,
-    /// An answer about the cluster's shape has another shape than it should.
+    /// A reply that describes the cluster's topology has an unexpected type or value.
     QUORATE_ERR_UNEXPECTED_ANSWER = -402,
-    /// Two shards claim one slot.
+    /// {@core cluster::TopologyError::SlotTwice}
     QUORATE_ERR_SLOT_CLAIMED_TWICE = -403,
-    /// More nodes than a map has room for, which is 65,534.
+    /// The cluster has more nodes than a slot map can hold: node indices end at 65,534.
     QUORATE_ERR_TOO_MANY_NODES = -404,
-    /// There is no map to choose from.
+    /// No slot maps were given to choose from.
     QUORATE_ERR_NO_VIEWS = -405,
-    /// Several maps came equally often. Ask again.
+    /// Several slot maps are tied for most frequent, among at least three. Query the nodes again.
     QUORATE_ERR_VIEWS_TIED = -406,
-    /// No map came often enough.
+    /// The most frequent slot map makes up less than a fifth of all the maps given.
     QUORATE_ERR_VIEWS_TOO_RARE = -407,
-    /// The server has no such command, or had none when the table of commands was made.
+    /// {@core cluster::KeysError::UnknownCommand}
     QUORATE_ERR_UNKNOWN_COMMAND = -408,
-    /// A command has too few or too many arguments.
+    /// {@core cluster::KeysError::WrongArity}
     QUORATE_ERR_WRONG_ARITY = -409,
-    /// A command says that it has more keys than arguments.
+    /// {@core cluster::KeysError::InvalidArguments}
     QUORATE_ERR_INVALID_ARGUMENTS = -410,
-    /// The keys belong to several slots, and the command cannot be split.
+    /// {@core cluster::PlanError::CrossSlot}
     QUORATE_ERR_CROSS_SLOT = -411,
-    /// Nobody that can be reached serves a slot. Ask for the map again.
+    /// {@core cluster::PlanError::SlotUnserved}
     QUORATE_ERR_SLOT_UNSERVED = -412,
-    /// No node is known that can be reached.
+    /// {@core cluster::PlanError::NoNodes}
     QUORATE_ERR_NO_NODES = -413,
-    /// There are not as many replies as parts.
+    /// The number of replies differs from the number of parts that the command was split into.
     QUORATE_ERR_WRONG_REPLY_COUNT = -414,
-    /// Some parts of a command failed. What the others did is done.
+    /// Some parts of a split command failed. The others took effect, because a split command is not atomic.
     QUORATE_ERR_PARTS_FAILED = -415,
-    /// There is nowhere to ask for the map.
+    /// {@core cluster::RouteError::NoSeeds}
     QUORATE_ERR_NO_SEEDS = -416,
-    /// A command was sent elsewhere too often.
+    /// The command was redirected more than `max_redirects` times.
     QUORATE_ERR_TOO_MANY_REDIRECTS = -417,
-    /// A command was tried too often.
+    /// {@core cluster::RouteError::TooManyRetries}
     QUORATE_ERR_TOO_MANY_RETRIES = -418,
-    /// The connection was lost behind a write: it may have been done, and may not.
+    /// A write was sent but its outcome is unknown, for example because the connection was lost or timed out. It may or
+    /// may not have run.
     QUORATE_ERR_UNKNOWN_OUTCOME = -419,
-    /// There is no send of that number under way.
+    /// The cluster router has no send with this ID in flight.
     QUORATE_ERR_UNKNOWN_SEND = -420,
-    /// A cluster needs three primaries.
+    /// {@core cluster::planning::PlanningError::TooFewPrimaries}
     QUORATE_ERR_TOO_FEW_PRIMARIES = -421,
-    /// A node is named twice.
+    /// The same node address is listed twice.
     QUORATE_ERR_NODE_TWICE = -422,
-    /// There is no such node, or it is no primary that can be reached.
+    /// {@core cluster::planning::PlanningError::NoSuchPrimary}
     QUORATE_ERR_NO_SUCH_PRIMARY = -423,
-    /// Slots would move to a node that gives them.
+    /// The same node is both the source and the target of a slot move.
     QUORATE_ERR_TO_ITSELF = -424,
-    /// A slot is nobody's. Mend that first.
+    /// A slot has no owner. Fix the cluster first.
     QUORATE_ERR_SLOT_UNASSIGNED = -425,
-    /// There are no slots to be moved.
+    /// {@core cluster::planning::PlanningError::NoSlots}
     QUORATE_ERR_NO_SLOTS = -426,
-    /// A weight is no number from 0 on, or none is more than 0.
+    /// {@core cluster::planning::PlanningError::InvalidWeight}
     QUORATE_ERR_INVALID_WEIGHT = -427,
-    /// A message of the cluster bus does not begin with RCmb.
+    /// Cluster bus: {@core cluster::bus::BusError::Signature}
     QUORATE_ERR_BAD_SIGNATURE = -428,
-    /// A message of the bus says that it is shorter than its header.
+    /// Cluster bus: {@core cluster::bus::BusError::Length}
     QUORATE_ERR_BAD_LENGTH = -429,
-    /// A message of the bus is longer than the settings allow.
+    /// Cluster bus: {@core cluster::bus::BusError::TooLong}
     QUORATE_ERR_MESSAGE_TOO_LONG = -430,
-    /// There are fewer bytes than a message of the bus says, or more.
+    /// Cluster bus: {@core cluster::bus::BusError::Truncated}
     QUORATE_ERR_TRUNCATED = -431,
-    /// A message of the bus is of another version than 1.
+    /// Cluster bus: {@core cluster::bus::BusError::Version}
     QUORATE_ERR_UNSUPPORTED_VERSION = -432,
-    /// The parts of a message of the bus do not add up to its length.
+    /// Cluster bus: {@core cluster::bus::BusError::Parts}
     QUORATE_ERR_LENGTH_MISMATCH = -433,
-    /// An extension in a message of the bus has a length that cannot be.
+    /// Cluster bus: {@core cluster::bus::BusError::Extension}
     QUORATE_ERR_BAD_EXTENSION = -434,
-    /// A command changes the connection that it goes over, for all who share it. The error in words names what is right instead.
+    /// {@core client::Error::ChangesConnection} The error message names the alternative.
     QUORATE_ERR_CHANGES_CONNECTION = -435,
-    /// An atomic migration failed, was cancelled, or is no longer listed.
+    /// An atomic slot migration failed, was cancelled, or is no longer listed.
     QUORATE_ERR_MIGRATION_FAILED = -436,
-    /// A primary that a plan depends on is down, and the plan could lose its keys.
+    /// A primary that the plan depends on is down or missing from the input, so the plan could lose its keys.
     QUORATE_ERR_PRIMARY_UNREACHABLE = -437,
     /// A slot is migrating or importing. Fix the cluster first.
     QUORATE_ERR_SLOT_OPEN = -438,
-    /// A move names a source that does not own the slot.
+    /// {@core cluster::planning::PlanningError::NotOwner}
     QUORATE_ERR_NOT_OWNER = -439,
-    /// The nodes cannot do what a plan asks of them, such as meet at a host name.
+    /// The plan is impossible with these nodes, for example because `CLUSTER MEET` would need a host name.
     QUORATE_ERR_INVALID_NODES = -440,
-    /// A setting is outside its range. Also of worlds.
+    /// A setting is invalid or out of range. This is not specific to Raft.
     QUORATE_ERR_INVALID_CONFIG = -501,
-    /// What was stored does not fit together.
+    /// The stored Raft state is inconsistent, or a stored replication offset is out of range.
     QUORATE_ERR_INVALID_STORED = -502,
-    /// A proposal was refused. It may be made again, perhaps elsewhere.
+    /// Raft: {@core raft::Error::ProposalDropped}
     QUORATE_ERR_PROPOSAL_DROPPED = -503,
-    /// A read was refused: nobody leads.
+    /// Raft: {@core raft::Error::ReadDropped}
     QUORATE_ERR_READ_DROPPED = -504,
-    /// A message of a kind that no member sends came in as one.
+    /// Raft: {@core raft::Error::LocalMessage}
     QUORATE_ERR_LOCAL_MESSAGE = -505,
-    /// An answer came from somebody who is no member.
+    /// Raft: {@core raft::Error::UnknownPeer}
     QUORATE_ERR_UNKNOWN_PEER = -506,
-    /// A message lacks what its kind must have.
+    /// Raft: {@core raft::Error::InvalidMessage}
     QUORATE_ERR_INVALID_MESSAGE = -507,
-    /// Only leaving is possible in a joint configuration.
+    /// Raft: {@core raft::MembershipError::AlreadyJoint}
     QUORATE_ERR_ALREADY_JOINT = -508,
-    /// Nobody could agree to the first change of membership.
+    /// Raft: {@core raft::MembershipError::NoVoters}
     QUORATE_ERR_NO_VOTERS = -509,
-    /// There is no joint configuration to leave.
+    /// Raft: {@core raft::MembershipError::NotJoint}
     QUORATE_ERR_NOT_JOINT = -510,
-    /// A simple change must wait until the joint configuration is left.
+    /// Raft: {@core raft::MembershipError::SimpleInJoint}
     QUORATE_ERR_SIMPLE_IN_JOINT = -511,
-    /// More than one voter would change at once: two majorities would be possible that do not meet.
+    /// Raft: {@core raft::MembershipError::TooManyChanged}
     QUORATE_ERR_TOO_MANY_CHANGED = -512,
-    /// Nobody could agree to anything any more.
+    /// Raft: {@core raft::MembershipError::RemovedAllVoters}
     QUORATE_ERR_REMOVED_ALL_VOTERS = -513,
-    /// A ticket was not given out, or was answered already.
+    /// The ticket of a disk write was never issued, or was already reported as persisted.
     QUORATE_ERR_UNKNOWN_TICKET = -514,
-    /// An index was not handed out to be applied, or its turn is over.
+    /// Raft: {@core raft::Error::NotApplying}
     QUORATE_ERR_NOT_APPLYING = -515,
-    /// An index cannot be compacted: it is not applied, not durable, or compacted already.
+    /// Raft: {@core raft::Error::NotCompactable}
     QUORATE_ERR_NOT_COMPACTABLE = -516,
-    /// A snapshot is too old, is not applied yet, or has the wrong term or members.
+    /// Raft: The snapshot is older than the previous one, covers entries that were not yet emitted for applying, or has
+    /// the wrong term or members.
     QUORATE_ERR_USELESS_SNAPSHOT = -517,
-    /// What came in contradicts what is committed. The node takes no further input: rebuild it under another name.
+    /// Raft: {@core raft::Error::Corrupt}
     QUORATE_ERR_CORRUPT = -518,
-    /// Bytes are not the protocol buffer that they should be.
+    /// The bytes are not a valid protocol buffer of the expected Raft type.
     QUORATE_ERR_INVALID_WIRE = -519,
-    /// Bytes are not the state of such a node, or of a later release.
+    /// The bytes are not a valid saved state of this type of handle, or have an unsupported version.
     QUORATE_ERR_INVALID_STATE = -520,
     /// A membership change was reported as applied, but was not passed to the node.
     QUORATE_ERR_CONF_CHANGE_SKIPPED = -521,
-    /// There is no setting of that name.
+    /// Simulator: {@core quorate_simulator::Error::UnknownSetting}
     QUORATE_ERR_UNKNOWN_SETTING = -601,
-    /// A setting was given something that it cannot be.
+    /// Simulator: {@core quorate_simulator::Error::InvalidValue}
     QUORATE_ERR_INVALID_VALUE = -602,
-    /// There is no rule of that name.
+    /// Simulator: {@core quorate_simulator::Error::UnknownRule}
     QUORATE_ERR_UNKNOWN_RULE = -603,
-    /// This build keeps all rules, and none can be broken.
+    /// Simulator: {@core quorate_simulator::Error::BrokenRulesAbsent}
     QUORATE_ERR_BROKEN_RULES_ABSENT = -604,
-    /// There is no machine of that number.
+    /// Simulator: {@core quorate_simulator::Error::UnknownNode}
     QUORATE_ERR_UNKNOWN_NODE = -605,
-    /// There is no client of that number.
+    /// Simulator: {@core quorate_simulator::Error::UnknownClient}
     QUORATE_ERR_UNKNOWN_CLIENT = -606,
-    /// The machine must run for that, and does not.
+    /// Simulator: {@core quorate_simulator::Error::Down}
     QUORATE_ERR_NODE_DOWN = -607,
-    /// The machine must be down for that, and runs.
+    /// Simulator: {@core quorate_simulator::Error::Up}
     QUORATE_ERR_NODE_UP = -608,
-    /// The client waits for an answer.
+    /// Simulator: {@core quorate_simulator::Error::Busy}
     QUORATE_ERR_CLIENT_BUSY = -609,
-    /// No message in flight is meant.
+    /// Simulator: {@core quorate_simulator::Error::NoSuchMessage}
     QUORATE_ERR_NO_SUCH_MESSAGE = -610,
-    /// A machine refused what was asked of it. Also of a server that was asked for its cluster's shape.
+    /// A server or a simulated machine rejected the request: for example a client's credentials, a query for the
+    /// cluster's topology, or an action in a world.
     QUORATE_ERR_REFUSED = -611,
-    /// A machine found on its disk what cannot be.
+    /// Simulator: {@core quorate_simulator::Error::CannotStart}
     QUORATE_ERR_CANNOT_START = -612,
-    /// A line of a script, an action or a predicate cannot be read.
+    /// A line of a world's script cannot be parsed, or an action is invalid.
     QUORATE_ERR_INVALID_SCRIPT = -613,
-    /// A moment of another branch.
+    /// Simulator: {@core quorate_simulator::Error::NoSuchMoment}
     QUORATE_ERR_NO_SUCH_MOMENT = -614,
-    /// A question that is not known, or is about what is not there.
+    /// Simulator: {@core quorate_simulator::Error::InvalidQuestion}
     QUORATE_ERR_INVALID_QUESTION = -615,
-    /// There is no kind of world of that name. Also of messages of the cluster bus.
+    /// No kind of simulated world has this name, or a cluster bus message has an unknown type.
     QUORATE_ERR_UNKNOWN_KIND = -616,
-    /// A line of a sentinel's configuration cannot be read.
+    /// A line of a sentinel's configuration or of a cluster node's `nodes.conf` is invalid.
     QUORATE_ERR_INVALID_LINE = -701,
-    /// The link was never asked for, or is closed already. Late news of one that was closed do no harm.
+    /// {@core sentinel::Error::UnknownLink}
     QUORATE_ERR_UNKNOWN_LINK = -702,
-    /// A reply came on a link on which no command waits for one. Also one that cannot be put together with those of other nodes.
+    /// {@core sentinel::Error::UnexpectedReply} In a cluster, it also means that a reply cannot be merged with those of
+    /// other nodes.
     QUORATE_ERR_UNEXPECTED_REPLY = -703,
-    /// The script does not run.
+    /// Sentinel: {@core sentinel::Error::UnknownScript}
     QUORATE_ERR_UNKNOWN_SCRIPT = -704,
-    /// A request was answered already, or was never made.
+    /// {@core sentinel::discovery::Error::UnknownRequest}
     QUORATE_ERR_UNKNOWN_REQUEST = -705,
-    /// One more request than the settings allow; or etcd has not caught up with what it was asked before.
+    /// The number of pending discovery requests has reached `max_requests`, or etcd is too far behind in applying
+    /// earlier requests.
     QUORATE_ERR_TOO_MANY_REQUESTS = -706,
-    /// Not one sentinel could be reached, or none answered in time.
+    /// {@core sentinel::discovery::Failure::NoSentinelAnswers}
     QUORATE_ERR_NO_SENTINEL_ANSWERS = -707,
-    /// Sentinels answered, and none knows a primary of that name.
+    /// {@core sentinel::discovery::Failure::NoSuchMaster}
     QUORATE_ERR_NO_SUCH_MASTER = -708,
-    /// Sentinels that know the primary reach too few others to be believed.
+    /// {@core sentinel::discovery::Failure::TooFewSentinels}
     QUORATE_ERR_TOO_FEW_SENTINELS = -709,
-    /// A sentinel answered with an error, or with what is no answer.
+    /// {@core sentinel::discovery::Failure::SentinelRefused}
     QUORATE_ERR_SENTINEL_REFUSED = -710,
-    /// The server that was named could not be reached, or does not answer.
+    /// {@core sentinel::discovery::Failure::NodeUnreachable}
     QUORATE_ERR_NODE_UNREACHABLE = -711,
-    /// The server that was named says that it is something else.
+    /// {@core sentinel::discovery::Failure::WrongRole}
     QUORATE_ERR_WRONG_ROLE = -712,
-    /// There is no replica that is fit to be read from.
+    /// {@core sentinel::discovery::Failure::NoReplica}
     QUORATE_ERR_NO_REPLICA = -713,
-    /// The time ran out before anything else was known.
+    /// The deadline of a Redis command or of a discovery request has passed.
     QUORATE_ERR_TIMED_OUT = -714,
-    /// A connection of that name is known already.
+    /// Replication: {@core replication::Error::DuplicateReplica}
     QUORATE_ERR_DUPLICATE_REPLICA = -801,
-    /// No connection of that name is known.
+    /// Replication: {@core replication::Error::UnknownReplica}
     QUORATE_ERR_UNKNOWN_REPLICA = -802,
-    /// One more connection than the settings allow.
+    /// Replication: {@core replication::Error::TooManyReplicas}
     QUORATE_ERR_TOO_MANY_REPLICAS = -803,
-    /// The command is none of replication's: the server itself answers it.
+    /// Replication: {@core replication::Error::NotReplication}
     QUORATE_ERR_NOT_REPLICATION = -804,
-    /// Nobody asked for a snapshot, or it was given already.
+    /// Replication: {@core replication::Error::NoSnapshotWanted}
     QUORATE_ERR_NO_SNAPSHOT_WANTED = -805,
-    /// That replica is not being sent a snapshot.
+    /// Replication: {@core replication::Error::NotSending}
     QUORATE_ERR_NOT_SENDING = -806,
-    /// That attempt to reach the primary is over, so that what is said of it is of no use.
+    /// Replication: {@core replication::Error::StaleAttempt}
     QUORATE_ERR_STALE_ATTEMPT = -807,
-    /// No snapshot is waiting to be loaded.
+    /// Replication: {@core replication::Error::NotLoading}
     QUORATE_ERR_NOT_LOADING = -808,
-    /// A replica does not take WAIT.
+    /// Replication: {@core replication::Error::WaitOnReplica}
     QUORATE_ERR_WAIT_ON_REPLICA = -809,
-    /// The client is waiting already.
+    /// Replication: {@core replication::Error::DuplicateWait}
     QUORATE_ERR_DUPLICATE_WAIT = -810,
-    /// The client is not waiting.
+    /// Replication: {@core replication::Error::UnknownWait}
     QUORATE_ERR_UNKNOWN_WAIT = -811,
-    /// Fewer replicas were heard of lately than min-replicas-to-write asks for: the command must not be executed.
+    /// {@core replication::Refusal::NoReplicas} Do not execute the command.
     QUORATE_ERR_NO_REPLICAS = -812,
-    /// A replica is not written to: the command must not be executed.
+    /// {@core replication::Refusal::ReadOnly} Do not execute the command.
     QUORATE_ERR_READ_ONLY = -813,
-    /// A replica that has lost its primary does not answer with old data: the command must not be executed.
+    /// {@core replication::Refusal::MasterDown} Do not execute the command.
     QUORATE_ERR_MASTER_DOWN = -814,
-    /// A text is no replication id: 40 hexadecimal digits.
+    /// The string is not a replication ID, which has 40 hexadecimal digits.
     QUORATE_ERR_INVALID_REPLICATION_ID = -815,
-    /// A write was acknowledged before.
+    /// A write with this ID was already recorded as acknowledged.
     QUORATE_ERR_DUPLICATE_WRITE = -816,
-    /// FAILOVER is refused; the message has the server's words.
+    /// `FAILOVER` was rejected. The error message is the server's error reply, without the prefix `ERR`.
     QUORATE_ERR_FAILOVER_REFUSED = -817,
-    /// A key is empty.
+    /// etcd: {@core revision::Error::EmptyKey}
     QUORATE_ERR_EMPTY_KEY = -901,
-    /// There is no such key whose value or lease could be kept; or a request of a transaction is none.
+    /// etcd: {@core revision::Error::KeyNotFound}
     QUORATE_ERR_KEY_NOT_FOUND = -902,
-    /// A value came with the wish to keep the old one.
+    /// etcd: {@core revision::Error::ValueProvided}
     QUORATE_ERR_VALUE_PROVIDED = -903,
-    /// A lease came with the wish to keep the old one.
+    /// etcd: {@core revision::Error::LeaseProvided}
     QUORATE_ERR_LEASE_PROVIDED = -904,
-    /// A transaction has more requests or conditions than the settings allow.
+    /// A transaction has more operations or comparisons than `max_txn_ops`.
     QUORATE_ERR_TOO_MANY_OPS = -905,
-    /// A transaction would write a key twice.
+    /// etcd: {@core revision::Error::DuplicateKey}
     QUORATE_ERR_DUPLICATE_KEY = -906,
-    /// A range is to be sorted in a way that there is not.
+    /// etcd: {@core revision::Error::InvalidSortOption}
     QUORATE_ERR_INVALID_SORT_OPTION = -907,
-    /// That revision is forgotten.
+    /// etcd: {@core revision::Error::Compacted}
     QUORATE_ERR_COMPACTED = -908,
-    /// There is no such revision yet.
+    /// etcd: {@core revision::Error::FutureRevision}
     QUORATE_ERR_FUTURE_REVISION = -909,
-    /// There is no such lease.
+    /// etcd: {@core revision::Error::LeaseNotFound}
     QUORATE_ERR_LEASE_NOT_FOUND = -910,
-    /// There is a lease of that number already.
+    /// etcd: {@core revision::Error::LeaseExists}
     QUORATE_ERR_LEASE_EXISTS = -911,
-    /// A lease would last longer than 9,000,000,000 seconds.
+    /// etcd: {@core revision::Error::LeaseTtlTooLarge}
     QUORATE_ERR_LEASE_TTL_TOO_LARGE = -912,
-    /// etcd refused a request for a reason that this header does not know.
+    /// etcd returned an error that has no status of its own.
     QUORATE_ERR_SERVER = -913,
-    /// Bytes are no snapshot of a store.
+    /// The bytes are not a valid snapshot of a store.
     QUORATE_ERR_INVALID_SNAPSHOT = -914,
-    /// A lease ended, and a place in a queue with it.
+    /// The session's lease has expired, and the client lost its lock or its position in the queue.
     QUORATE_ERR_SESSION_EXPIRED = -915,
-    /// Somebody else has the lock, and waiting was not asked for.
+    /// etcd: {@core revision::client::Failure::Locked}
     QUORATE_ERR_LOCKED = -916,
-    /// etcd ended a watch for good, and said why.
+    /// etcd canceled the watch permanently. The error message has the reason.
     QUORATE_ERR_WATCH_ENDED = -917,
-    /// etcd's database is full.
+    /// etcd: {@core revision::Error::NoSpace}
     QUORATE_ERR_NO_SPACE = -918,
-    /// A request is larger than etcd takes.
+    /// etcd: {@core revision::Error::RequestTooLarge}
     QUORATE_ERR_REQUEST_TOO_LARGE = -919,
-    /// No role of the user's allows it.
+    /// etcd: {@core revision::AuthError::PermissionDenied}
     QUORATE_ERR_PERMISSION_DENIED = -920,
-    /// etcd tells users apart, and no token came.
+    /// etcd: {@core revision::Error::UserEmpty}
     QUORATE_ERR_USER_EMPTY = -921,
-    /// etcd knows no such user, or another password.
+    /// etcd: {@core revision::Error::AuthFailed}
     QUORATE_ERR_AUTH_FAILED = -922,
-    /// A token was asked for where etcd does not tell users apart.
+    /// etcd: {@core revision::Error::AuthNotEnabled}
     QUORATE_ERR_AUTH_NOT_ENABLED = -923,
-    /// A token has expired, or is none of this server's.
+    /// etcd: {@core revision::Error::InvalidAuthToken}
     QUORATE_ERR_INVALID_AUTH_TOKEN = -924,
-    /// Users or roles have changed since a token was given.
+    /// etcd: {@core revision::Error::AuthOldRevision}
     QUORATE_ERR_AUTH_OLD_REVISION = -925,
-    /// A member of etcd does not know how leases stand, because it does not lead any more.
+    /// etcd: {@core revision::Error::NotPrimary}
     QUORATE_ERR_NOT_PRIMARY = -926,
-    /// A member of etcd knows of no leader.
+    /// etcd: {@core revision::Error::NoLeader}
     QUORATE_ERR_NO_LEADER = -927,
-    /// Another member of etcd became the leader meanwhile.
+    /// etcd: {@core revision::Error::LeaderChanged}
     QUORATE_ERR_LEADER_CHANGED = -928,
-    /// A member of etcd is being stopped.
+    /// etcd: {@core revision::Error::ServerStopped}
     QUORATE_ERR_SERVER_STOPPED = -929,
-    /// The members of etcd did not agree on a request in time.
+    /// etcd: {@core revision::Error::Timeout}
     QUORATE_ERR_TIMEOUT = -930,
-    /// The same, while a leader was lost.
+    /// etcd: {@core revision::Error::TimeoutDueToLeaderFail}
     QUORATE_ERR_TIMEOUT_DUE_TO_LEADER_FAIL = -931,
-    /// The same, while the member did not reach the others.
+    /// etcd: {@core revision::Error::TimeoutDueToConnectionLost}
     QUORATE_ERR_TIMEOUT_DUE_TO_CONNECTION_LOST = -932,
-    /// A member of etcd did not catch up with the others in time.
+    /// etcd: {@core revision::Error::TimeoutWaitAppliedIndex}
     QUORATE_ERR_TIMEOUT_WAIT_APPLIED_INDEX = -933,
-    /// Too few members of etcd are well.
+    /// etcd: {@core revision::Error::UnhealthyCluster}
     QUORATE_ERR_UNHEALTHY_CLUSTER = -934,
-    /// The members of etcd do not have the same keys any more.
+    /// etcd: {@core revision::Error::CorruptCluster}
     QUORATE_ERR_CORRUPT_CLUSTER = -935,
-    /// A member of etcd is a learner, which does not serve this.
+    /// etcd: {@core revision::Error::NotSupportedForLearner}
     QUORATE_ERR_NOT_SUPPORTED_FOR_LEARNER = -936,
-    /// A lock or a candidate has no lease: 0 is none, which a session has that has not started.
+    /// The lock or candidate was created with lease ID 0. A session has a lease only after it has started.
     QUORATE_ERR_NO_LEASE = -937,
-    /// A client is no session, or is a part of a lock or a candidate already.
+    /// etcd: {@core revision::client::Failure::NoSession}
     QUORATE_ERR_NO_SESSION = -938,
-    /// Somebody who held the lock later was here already.
+    /// The fencing token is lower than one that was already admitted.
     QUORATE_ERR_STALE_TOKEN = -939,
-    /// A worker has no number, or cannot get one.
+    /// A Snowflake ID worker has no worker number, or cannot get one.
     QUORATE_ERR_NO_NUMBER = -940,
-    /// The next id belongs to a time that has not come.
+    /// The next Snowflake ID is not available yet. Retry when the clock has caught up.
     QUORATE_ERR_ID_NOT_DUE = -941,
-    /// The clock went back further than is tolerated.
+    /// The clock went back further than the Snowflake ID generator tolerates.
     QUORATE_ERR_CLOCK_WENT_BACK = -942,
-    /// The time is before the epoch of the ids, or more than their bits hold.
+    /// The time is before the epoch of the Snowflake IDs, or too large for their timestamp bits.
     QUORATE_ERR_TIME_OUT_OF_RANGE = -943,
-    /// There is such a user already.
+    /// etcd: {@core revision::AuthError::UserExists}
     QUORATE_ERR_USER_EXISTS = -944,
-    /// There is no such user.
+    /// etcd: {@core revision::AuthError::UserNotFound}
     QUORATE_ERR_USER_NOT_FOUND = -945,
-    /// There is such a role already.
+    /// etcd: {@core revision::AuthError::RoleExists}
     QUORATE_ERR_ROLE_EXISTS = -946,
-    /// There is no such role.
+    /// etcd: {@core revision::AuthError::RoleNotFound}
     QUORATE_ERR_ROLE_NOT_FOUND = -947,
-    /// The user does not have the role.
+    /// etcd: {@core revision::AuthError::RoleNotGranted}
     QUORATE_ERR_ROLE_NOT_GRANTED = -948,
-    /// The role does not have the range.
+    /// etcd: {@core revision::AuthError::PermissionNotGranted}
     QUORATE_ERR_PERMISSION_NOT_GRANTED = -949,
-    /// A permission's range ends before it begins.
+    /// etcd: {@core revision::AuthError::InvalidAuthMgmt}
     QUORATE_ERR_INVALID_AUTH_MGMT = -950,
-    /// A URL cannot be used. What is wrong is told in words, without the password.
+    /// The client's URL is invalid. The error message gives the reason, and never includes the password.
     QUORATE_ERR_INVALID_URL = -1001,
-    /// Very many bytes of commands wait for their replies already: wait for some of them first.
+    /// The client's pending commands exceed its limit in bytes. Wait for some replies, then submit again.
     QUORATE_ERR_FULL = -1002,
-    /// No connection stands yet, and none can be made. Nothing was sent.
+    /// {@core client::Error::Unreachable}
     QUORATE_ERR_UNREACHABLE = -1003,
-    /// The connection of a session was lost, and with it what was watched. Nothing was sent.
+    /// {@core client::Error::SessionLost}
     QUORATE_ERR_SESSION_LOST = -1004,
-    /// What a server sends are no replies.
+    /// {@core client::Error::Protocol}
     QUORATE_ERR_PROTOCOL_ERROR = -1005,
-    /// No session has that number, or it is over.
+    /// {@core client::Error::UnknownSession}
     QUORATE_ERR_UNKNOWN_SESSION = -1006,
 }
 
 pub(crate) use quorate_status::*;
 
 impl quorate_status {
-    /// Every status in the order above, with its stable name: the core's own code where the error is the core's.
+    /// Every status with its stable name, which for an error of the core is that error's code.
     const ALL: &'static [(Self, &'static CStr)] = &[
         (QUORATE_OK, c"ok"),
         (QUORATE_NEED_MORE, c"need_more"),
@@ -667,15 +677,15 @@ impl quorate_status {
         (QUORATE_ERR_UNKNOWN_SESSION, c"unknown_session"),
     ];
 
-    /// The status of an error of the core, by its code. Only errors come this way, so its cost does not matter.
+    /// Returns the status for an error code of the core. The search is linear, because only errors take this path.
     pub(crate) fn of_code(code: &str) -> Self {
         let known = Self::ALL.iter().find(|(_, name)| name.to_bytes() == code.as_bytes());
         known.map_or(QUORATE_ERR_UNLISTED, |(status, _)| *status)
     }
 }
 
-/// The stable name of a status, in snake case, such as "need_more" or "invalid_length"; the same as the codes in the other
-/// languages. "unknown_status" if there is no such status. Never NULL, valid for ever.
+/// Returns the stable name of a status in snake case, such as "need_more" or "invalid_length". The names are the error
+/// codes of the other languages. An unknown number gives "unknown_status". The string is static and never NULL.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_status_str(status: i32) -> *const c_char {
     boundary::guard(|| {
@@ -689,7 +699,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_is_complete_and_without_doubles() {
+    fn all_is_complete_and_has_no_duplicates() {
         let listed = include_str!("error.rs")
             .lines()
             .filter(|line| line.starts_with("    QUORATE_") && line.contains(" = "))
@@ -747,7 +757,7 @@ mod tests {
         }
     }
 
-    /// As it is written where the codes are, so that a new one is missed here.
+    /// Reads the codes from the sources that define them, so that a new code without a status fails this test.
     #[test]
     fn every_code_of_machines_and_of_worlds_is_listed() {
         let sources = [

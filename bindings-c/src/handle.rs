@@ -1,41 +1,41 @@
-//! Opaque handles: boxes that C holds by pointer, each recognised by the number that it begins with.
+//! Opaque handles: boxes that C holds by pointer, each identified by a leading magic number.
 
 use crate::error::quorate_status::{self, QUORATE_ERR_CLOSED, QUORATE_ERR_NULL, QUORATE_OK};
 
-/// What C holds by pointer. The number is first in all of them, so that it can be read whichever of them a pointer is to.
+/// The allocation behind a handle. The magic number comes first, so that it can be read without knowing `T`.
 #[repr(C)]
-struct Held<T> {
+struct Tagged<T> {
     magic: u64,
     value: T,
 }
 
-/// A boxed value that C holds by pointer. The pointer is to the [`Held`] around it, and C sees none of it.
+/// A boxed value that C holds by an opaque pointer, which points to the enclosing [`Tagged`].
 pub(crate) trait Handle: Sized {
-    /// Stands in every live handle of this type, and of no other.
+    /// The magic number of live handles of this type. It is unique to the type.
     const MAGIC: u64;
 
-    /// Hands the value over to C.
+    /// Boxes the value, and transfers its ownership to C.
     fn open(self) -> *mut Self {
-        let held = Held {
+        let tagged = Tagged {
             magic: Self::MAGIC,
             value: self,
         };
-        Box::into_raw(Box::new(held)).cast()
+        Box::into_raw(Box::new(tagged)).cast()
     }
 
-    /// Whether `this` may be used as a handle of this type.
+    /// Checks that `this` is a live handle of this type.
     ///
     /// # Safety
-    /// `this` is NULL or points to eight readable bytes or more.
+    /// `this` is NULL or points to at least eight readable bytes.
     #[inline]
     unsafe fn check(this: *const Self) -> Result<(), quorate_status> {
-        let held = this.cast::<Held<Self>>();
-        if held.is_null() {
+        let tagged = this.cast::<Tagged<Self>>();
+        if tagged.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
-        // SAFETY: readable by the caller's contract; aligned, as is checked first. Volatile, because the memory may have been
-        // freed by mistake, and the compiler must not conclude from the other uses of the handle that it was not.
-        if !held.is_aligned() || unsafe { held.cast::<u64>().read_volatile() } != Self::MAGIC {
+        // SAFETY: alignment is checked first, and the caller guarantees eight readable bytes. The read is volatile
+        // because C may have freed the handle by mistake, and the compiler must not assume otherwise.
+        if !tagged.is_aligned() || unsafe { tagged.cast::<u64>().read_volatile() } != Self::MAGIC {
             return Err(QUORATE_ERR_CLOSED);
         }
         Ok(())
@@ -44,44 +44,45 @@ pub(crate) trait Handle: Sized {
     /// Borrows the handle.
     ///
     /// # Safety
-    /// As [`check`](Self::check); a live handle is not used by another thread at the same time.
+    /// `this` is NULL or points to at least eight readable bytes. If it is a live handle, no other thread uses it.
     #[inline]
     unsafe fn get<'a>(this: *const Self) -> Result<&'a Self, quorate_status> {
-        // SAFETY: the caller's contract.
+        // SAFETY: the caller guarantees that `this` is NULL or has eight readable bytes.
         unsafe { Self::check(this) }?;
-        // SAFETY: the number is that of a live handle, which `open` made from a box.
-        Ok(unsafe { &(*this.cast::<Held<Self>>()).value })
+        // SAFETY: the magic number matches, so `this` is a live box from `open`.
+        Ok(unsafe { &(*this.cast::<Tagged<Self>>()).value })
     }
 
-    /// Borrows the handle to change it.
+    /// Borrows the handle mutably.
     ///
     /// # Safety
-    /// As [`get`](Self::get).
+    /// `this` is NULL or points to at least eight readable bytes. If it is a live handle, nothing else uses it.
     #[inline]
     unsafe fn get_mut<'a>(this: *mut Self) -> Result<&'a mut Self, quorate_status> {
-        // SAFETY: the caller's contract.
+        // SAFETY: the caller guarantees that `this` is NULL or has eight readable bytes.
         unsafe { Self::check(this) }?;
-        // SAFETY: as in `get`, and nobody else uses the handle now.
-        Ok(unsafe { &mut (*this.cast::<Held<Self>>()).value })
+        // SAFETY: the magic number matches, so `this` is a live box from `open`; the caller has exclusive access.
+        Ok(unsafe { &mut (*this.cast::<Tagged<Self>>()).value })
     }
 
-    /// Frees the handle; NULL, and what is not a live handle of this type, is left alone.
+    /// Frees the handle. Does nothing if `this` is NULL or not a live handle of this type.
     ///
     /// # Safety
-    /// As [`get`](Self::get).
+    /// `this` is NULL or points to at least eight readable bytes. If it is a live handle, nothing else uses it.
     unsafe fn close(this: *mut Self) {
-        // SAFETY: the caller's contract.
+        // SAFETY: the caller guarantees that `this` is NULL or has eight readable bytes.
         if unsafe { Self::check(this) }.is_ok() {
-            let held = this.cast::<Held<Self>>();
-            // SAFETY: live, so the place is writable. Volatile, so that the number is really gone from memory that is freed next.
-            unsafe { held.cast::<u64>().write_volatile(!Self::MAGIC) };
-            // SAFETY: made by `open`, and closed once, as the number has just told.
-            drop(unsafe { Box::from_raw(held) });
+            let tagged = this.cast::<Tagged<Self>>();
+            // SAFETY: the handle is live, so it is writable. The write is volatile so that the compiler does not remove
+            // it as a dead store before the deallocation.
+            unsafe { tagged.cast::<u64>().write_volatile(!Self::MAGIC) };
+            // SAFETY: the magic number matched, so the box came from `open` and was not freed yet.
+            drop(unsafe { Box::from_raw(tagged) });
         }
     }
 }
 
-/// Implements [`Handle`] for a type, by a number of its own.
+/// Implements [`Handle`] for a type, given eight unique bytes as its magic number.
 macro_rules! handle {
     ($type:ty, $magic:expr) => {
         impl crate::handle::Handle for $type {
@@ -91,7 +92,7 @@ macro_rules! handle {
 }
 pub(crate) use handle;
 
-/// The place that an out-parameter points to.
+/// Writes `value` to an out-parameter.
 ///
 /// # Safety
 /// `out` is NULL or points to writable memory for a `T`.
@@ -100,12 +101,12 @@ pub(crate) unsafe fn put<T>(out: *mut T, value: T) -> Result<(), quorate_status>
     if out.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    // SAFETY: writable by the caller's contract. What stood there may be uninitialised, so it is not dropped.
+    // SAFETY: the caller guarantees that `out` is writable. The old value may be uninitialised, so it is not dropped.
     unsafe { out.write(value) };
     Ok(())
 }
 
-/// Points the caller to a list, and says how long it is.
+/// Writes the address and the length of `found` to two out-parameters.
 ///
 /// # Safety
 /// `list` and `count` are NULL or writable.
@@ -117,7 +118,7 @@ pub(crate) unsafe fn put_list<T>(
     if list.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    // SAFETY: the caller's contract, for both.
+    // SAFETY: the caller guarantees that `list` and `count` are NULL or writable.
     unsafe {
         put(count, found.len())?;
         put(list, found.as_ptr())?;

@@ -1,14 +1,14 @@
-//! Quorate for C: the functions of `include/quorate.h`, which `cargo xtask gen` writes from this crate.
+//! Quorate for C. `cargo xtask gen` generates `include/quorate.h` from this crate.
 //!
-//! The crate converts, calls the core, and converts back; it holds no protocol logic. Its rules:
+//! The crate converts arguments, calls the core and converts the results; it has no protocol logic. Its rules:
 //!
-//! - Types and functions are named here as they are named in C, so that the generated header renames nothing. Doc comments are
-//!   written for the reader of the header, in C's terms.
-//! - Every exported function's body is one call of [`boundary::guard`] or [`boundary::status`]: no panic crosses the border.
-//!   `tests/c/boundary.sh` checks it.
-//! - What the handles of machines do alike (they are told, refuse, are asked, copied and saved) stands in [`machine`], once.
-//! - A handle is a box with a [`handle`] magic number; values and cursors carry the generation of the decoder that made them.
-//!   What C hands in is never trusted to be a valid Rust enum or `bool`: only its integer fields are read.
+//! - Types and functions have their C names, so that the generated header renames nothing. Doc comments are written for
+//!   the reader of the header, in C's terms.
+//! - Every exported function's body is one call of [`boundary::guard`] or [`boundary::status`], so that no panic
+//!   unwinds into C. `tests/c/boundary.sh` checks this.
+//! - [`machine`] has the code that all state machine handles share: inputs, errors, queries, cloning and saving.
+//! - A handle is a box with a [`handle`] magic number. Values and cursors carry the generation of their decoder.
+//! - Data from C is never trusted to hold a valid Rust enum or `bool`: only its integer fields are read.
 // The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
 // one hides a variant that exists.
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
@@ -16,9 +16,9 @@
 #![allow(missing_docs)]
 // The names are C's.
 #![allow(non_camel_case_types)]
-// The rules that a caller keeps are said once, at the top of the header, and where one function has its own.
+// The safety conditions are stated once, at the top of the header. A function documents only additional ones.
 #![allow(clippy::missing_safety_doc)]
-// What modules share is more than each of them needs.
+// A build with only some of the features does not use all of the shared helpers.
 #![cfg_attr(
     not(all(
         feature = "cluster",
@@ -65,13 +65,13 @@ mod text;
 
 use core::ffi::c_char;
 
-/// The version of the linked library, such as "0.1.0". Valid for ever.
+/// Returns the version of the linked library, such as "0.1.0". The string is static.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_version() -> *const c_char {
     boundary::guard(|| concat!(env!("CARGO_PKG_VERSION"), "\0").as_ptr().cast())
 }
 
-/// The version of the linked library as a number that grows with it; see QUORATE_VERSION_OF.
+/// Returns the version of the linked library as a number, for comparison with QUORATE_VERSION_OF.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_version_number() -> u32 {
     boundary::guard(|| {

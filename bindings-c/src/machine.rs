@@ -1,6 +1,6 @@
-//! What the handles of machines have in common: a machine is told things and may refuse them, is asked, copied and saved.
+//! The code that all state machine handles share: inputs, errors, queries, cloning and saving.
 //!
-//! The functions of the header are written out where they are declared, for the generator reads them there; what they do stands here.
+//! cbindgen needs each exported function written out, so those stay in their modules and call these helpers.
 
 use core::ffi::c_char;
 use core::fmt::Display;
@@ -12,10 +12,10 @@ use crate::error::*;
 use crate::handle::{Handle, put};
 use crate::text::{LastError, write_error};
 
-/// A machine of the core, with what C was handed of it.
+/// A state machine of the core, with the data that its C handle adds.
 pub(crate) struct Machine<M, V> {
     pub(crate) inner: M,
-    /// What the views point to that were handed out.
+    /// The storage behind the views that were returned to C.
     pub(crate) views: V,
     last_error: Option<LastError>,
 }
@@ -42,7 +42,7 @@ pub(crate) trait MachineHandle: Handle {
     fn machine_mut(&mut self) -> &mut Machine<Self::Inner, Self::Views>;
 }
 
-/// Implements [`MachineHandle`] for `struct $handle(Machine<$inner, $views>)`, recognised by a number of its own.
+/// Implements [`MachineHandle`] for `struct $handle(Machine<$inner, $views>)`, with a unique magic number.
 macro_rules! machine {
     ($handle:ident($inner:ty, $views:ty), $magic:expr) => {
         crate::handle::handle!($handle, $magic);
@@ -67,7 +67,7 @@ macro_rules! machine {
 }
 pub(crate) use machine;
 
-/// An error of the core: words, and a code that is the same in every language.
+/// An error of the core: a message, and a code that is the same in every language.
 pub(crate) trait Coded: Display {
     fn code(&self) -> &'static str;
 }
@@ -95,9 +95,9 @@ impl<E: Coded> Coded for quorate::resp::NotTaken<E> {
     }
 }
 
-// ---- a machine's life
+// ---- lifecycle
 
-/// Makes a machine and hands it over. Why the core refuses is written to the `cap` bytes at `error`.
+/// Creates a machine, and writes its handle to `handle`. If the core fails, its message is written to `error`.
 ///
 /// # Safety
 /// `handle` is NULL or writable; `error` is NULL or points to `cap` writable bytes.
@@ -109,144 +109,144 @@ pub(crate) unsafe fn make<H: MachineHandle, E: Coded>(
     if handle.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `error` is NULL or has `cap` writable bytes.
     let inner = make()?.map_err(|failed| unsafe { write_error(&failed, failed.code(), error, cap) })?;
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is writable.
     unsafe { put(handle, H::of(inner).open()) }?;
     Ok(QUORATE_OK)
 }
 
-/// A machine in the same state; NULL on misuse.
+/// Returns a new handle with a clone of the machine, or NULL if `handle` is invalid.
 ///
 /// # Safety
-/// As [`Handle::get`].
+/// `handle` is NULL or a live handle.
 pub(crate) unsafe fn copy<H: MachineHandle<Inner: Clone>>(handle: *const H) -> *mut H {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     match unsafe { H::get(handle) } {
         Ok(handle) => H::of(handle.machine().inner.clone()).open(),
         Err(_) => core::ptr::null_mut(),
     }
 }
 
-/// Appends a machine's state to a buffer.
+/// Appends a machine's saved state to a buffer.
 ///
 /// # Safety
-/// As [`Handle::get`], for both.
+/// `handle` and `buffer` are NULL or live handles.
 pub(crate) unsafe fn save<H: MachineHandle<Inner: Saved>>(
     handle: *const H,
     buffer: *mut quorate_buffer,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract, for both.
+    // SAFETY: the caller guarantees that `handle` and `buffer` are NULL or live handles.
     let (handle, buffer) = unsafe { (H::get(handle)?, quorate_buffer::get_mut(buffer)?) };
     buffer.bytes.extend(handle.machine().inner.state());
     Ok(QUORATE_OK)
 }
 
-/// Makes a machine of its state.
+/// Restores a machine from a saved state.
 ///
 /// # Safety
-/// As [`make`] and [`slice`].
+/// `data` has `len` readable bytes. `handle` and the buffer `error` are NULL or writable.
 pub(crate) unsafe fn load<H: MachineHandle<Inner: Saved>>(
     (data, len): (*const u8, usize),
     handle: *mut *mut H,
     error: (*mut c_char, usize),
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract, for both.
+    // SAFETY: the caller guarantees `len` readable bytes at `data`, and that `handle` and `error` are NULL or writable.
     unsafe { make(handle, error, || Ok(H::Inner::from_state(slice(data, len)?))) }
 }
 
 // ---- inputs
 
-/// Tells the machine something that it may refuse.
+/// Passes an input that the machine may reject. A rejection is recorded as the handle's last error.
 ///
 /// # Safety
-/// As [`Handle::get_mut`].
+/// `handle` is NULL or a live handle.
 pub(crate) unsafe fn try_update<H: MachineHandle, E: Coded>(
     handle: *mut H,
     input: impl FnOnce(&mut H::Inner) -> Result<(), E>,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     unsafe { call(handle, input) }.map(|()| QUORATE_OK)
 }
 
-/// The same for what has an answer, which is given.
+/// Like [`try_update`], but returns the input's result.
 ///
 /// # Safety
-/// As [`Handle::get_mut`].
+/// `handle` is NULL or a live handle.
 pub(crate) unsafe fn call<H: MachineHandle, T, E: Coded>(
     handle: *mut H,
     input: impl FnOnce(&mut H::Inner) -> Result<T, E>,
 ) -> Result<T, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     let machine = unsafe { H::get_mut(handle) }?.machine_mut();
     input(&mut machine.inner).map_err(|error| machine.last_error.insert(LastError::new(&error, error.code())).status)
 }
 
-/// The same for a request, whose number is written to `request` unless that is NULL.
+/// Like [`try_update`], but writes the resulting request ID to `request`, unless that is NULL.
 ///
 /// # Safety
-/// As [`Handle::get_mut`]; `request` is NULL or writable.
+/// `handle` is NULL or a live handle, and `request` is NULL or writable.
 pub(crate) unsafe fn submit<H: MachineHandle, E: Coded>(
     handle: *mut H,
     request: *mut u64,
-    take: impl FnOnce(&mut H::Inner) -> Result<u64, E>,
+    input: impl FnOnce(&mut H::Inner) -> Result<u64, E>,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
-    let taken = unsafe { call(handle, take) }?;
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
+    let id = unsafe { call(handle, input) }?;
     if !request.is_null() {
-        // SAFETY: the caller's contract.
-        unsafe { put(request, taken) }?;
+        // SAFETY: the caller guarantees that `request` is NULL or writable.
+        unsafe { put(request, id) }?;
     }
     Ok(QUORATE_OK)
 }
 
-/// Tells the machine something that it takes in any case.
+/// Passes an input that cannot fail.
 ///
 /// # Safety
-/// As [`Handle::get_mut`].
+/// `handle` is NULL or a live handle.
 pub(crate) unsafe fn update<H: MachineHandle>(
     handle: *mut H,
     input: impl FnOnce(&mut H::Inner),
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     input(&mut unsafe { H::get_mut(handle) }?.machine_mut().inner);
     Ok(QUORATE_OK)
 }
 
-// ---- outputs and questions
+// ---- outputs and queries
 
-/// Puts what the machine says to `out`; QUORATE_NOTHING, and `out` is left alone, if that is nothing.
+/// Writes the result of `make_view` to `out`. If there is none, returns QUORATE_NOTHING and leaves `out` unchanged.
 ///
 /// # Safety
-/// As [`Handle::get_mut`]; `out` is NULL or writable.
+/// `handle` is NULL or a live handle, and `out` is NULL or writable.
 pub(crate) unsafe fn write_view<H: MachineHandle, T>(
     handle: *mut H,
     out: *mut T,
-    say: impl FnOnce(&mut H::Inner, &mut H::Views) -> Option<T>,
+    make_view: impl FnOnce(&mut H::Inner, &mut H::Views) -> Option<T>,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     let machine = unsafe { H::get_mut(handle) }?.machine_mut();
     if out.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    let Some(said) = say(&mut machine.inner, &mut machine.views) else {
+    let Some(view) = make_view(&mut machine.inner, &mut machine.views) else {
         return Ok(QUORATE_NOTHING);
     };
-    // SAFETY: the caller's contract.
-    unsafe { put(out, said) }?;
+    // SAFETY: the caller guarantees that `out` is NULL or writable.
+    unsafe { put(out, view) }?;
     Ok(QUORATE_OK)
 }
 
-/// The same for what is only looked up, and needs no views.
+/// Like [`write_view`], for a read-only query that needs no storage for views.
 ///
 /// # Safety
-/// As [`Handle::get`]; `out` is NULL or writable.
+/// `handle` is NULL or a live handle, and `out` is NULL or writable.
 pub(crate) unsafe fn write_answer<H: MachineHandle, T>(
     handle: *const H,
     out: *mut T,
     question: impl FnOnce(&H::Inner) -> Option<T>,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     let handle = unsafe { H::get(handle) }?;
     if out.is_null() {
         return Err(QUORATE_ERR_NULL);
@@ -254,26 +254,26 @@ pub(crate) unsafe fn write_answer<H: MachineHandle, T>(
     let Some(found) = question(&handle.machine().inner) else {
         return Ok(QUORATE_NOTHING);
     };
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `out` is NULL or writable.
     unsafe { put(out, found) }?;
     Ok(QUORATE_OK)
 }
 
-/// Asks the machine what has an answer in any case; 0 or false on misuse.
+/// Returns the result of a query that cannot fail, or 0 or false if `handle` is invalid.
 ///
 /// # Safety
-/// As [`Handle::get`].
+/// `handle` is NULL or a live handle.
 pub(crate) unsafe fn query<H: MachineHandle, T: Default>(handle: *const H, question: impl FnOnce(&H::Inner) -> T) -> T {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     unsafe { H::get(handle) }.map_or_else(|_| T::default(), |handle| question(&handle.machine().inner))
 }
 
-/// The status of what was refused last.
+/// Returns the status of the last rejected input, or QUORATE_OK if there was none.
 ///
 /// # Safety
-/// As [`Handle::get`].
+/// `handle` is NULL or a live handle.
 pub(crate) unsafe fn error_code<H: MachineHandle>(handle: *const H) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     let machine = unsafe { H::get(handle) }?.machine();
     Ok(machine
         .last_error
@@ -281,29 +281,33 @@ pub(crate) unsafe fn error_code<H: MachineHandle>(handle: *const H) -> Result<qu
         .map_or(QUORATE_OK, |last_error| last_error.status))
 }
 
-/// Writes why it was refused, and gives the length of the whole text.
+/// Writes the message for the last rejected input as snprintf would, and returns its full length.
 ///
 /// # Safety
-/// As [`Handle::get`] and [`text`].
+/// `handle` is NULL or a live handle, and `buf` is NULL or has `cap` writable bytes.
 pub(crate) unsafe fn error<H: MachineHandle>(handle: *const H, buf: *mut c_char, cap: usize) -> usize {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
     let machine = unsafe { H::get(handle) }.map(MachineHandle::machine);
     match machine.ok().and_then(|machine| machine.last_error.as_ref()) {
-        // SAFETY: the caller's contract.
+        // SAFETY: the caller guarantees that `buf` is NULL or has `cap` writable bytes.
         Some(last_error) => unsafe { text(last_error, buf, cap) },
         None => 0,
     }
 }
 
-/// Hands out a machine whose making cannot fail.
+/// Writes a new handle for `inner` to `handle`.
+///
+/// # Safety
+/// `handle` is NULL or writable.
 pub(crate) unsafe fn write_handle<H: MachineHandle>(
     handle: *mut *mut H,
-    made: impl Into<H::Inner>,
+    inner: impl Into<H::Inner>,
 ) -> Result<quorate_status, quorate_status> {
-    // SAFETY: the caller's contract. Nothing is made for a place that is none.
+    // SAFETY: the caller guarantees that `handle` is NULL or writable. The first `put` rejects NULL before the handle
+    // is allocated, so that it cannot leak.
     unsafe {
         put(handle, core::ptr::null_mut())?;
-        put(handle, H::of(made.into()).open())?;
+        put(handle, H::of(inner.into()).open())?;
     }
     Ok(QUORATE_OK)
 }

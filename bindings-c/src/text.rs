@@ -1,4 +1,4 @@
-//! Texts of C, ended by NUL: read, kept, and said in words or as JSON.
+//! NUL-terminated strings: arguments, results, error messages and trace events as JSON.
 
 use core::ffi::{CStr, c_char};
 use core::fmt::{self, Display, Write};
@@ -11,7 +11,7 @@ use crate::bytes::Text;
 use crate::error::quorate_status::{self, QUORATE_ERR_INVALID_ARGUMENT, QUORATE_ERR_NULL};
 use crate::json;
 
-/// A text for C. One that holds NUL ends there, as every text of C does.
+/// Converts `text` to a C string, truncated at its first NUL.
 pub(crate) fn c_text(text: String) -> CString {
     CString::new(text).unwrap_or_else(|error| {
         let end = error.nul_position();
@@ -21,40 +21,40 @@ pub(crate) fn c_text(text: String) -> CString {
     })
 }
 
-/// Reads text of the caller, which is ended by NUL.
+/// Borrows a NUL-terminated string argument, which must be UTF-8.
 ///
 /// # Safety
-/// `words` is NULL or points to text ended by NUL that nobody changes during `'a`.
-pub(crate) unsafe fn read<'a>(words: *const c_char) -> Result<&'a str, quorate_status> {
-    if words.is_null() {
+/// `string` is NULL or points to a NUL-terminated string that is not modified during `'a`.
+pub(crate) unsafe fn read<'a>(string: *const c_char) -> Result<&'a str, quorate_status> {
+    if string.is_null() {
         return Err(QUORATE_ERR_NULL);
     }
-    // SAFETY: not NULL; ended by NUL by the caller's contract.
-    let words = unsafe { CStr::from_ptr(words) };
-    words.to_str().map_err(|_| QUORATE_ERR_INVALID_ARGUMENT)
+    // SAFETY: `string` is non-null (checked above), and the caller guarantees that it is NUL-terminated.
+    let string = unsafe { CStr::from_ptr(string) };
+    string.to_str().map_err(|_| QUORATE_ERR_INVALID_ARGUMENT)
 }
 
-/// Reads text that may be left out: NULL is none.
+/// Borrows an optional string argument. NULL becomes `None`.
 ///
 /// # Safety
-/// As [`read`].
-pub(crate) unsafe fn read_optional<'a>(words: *const c_char) -> Result<Option<&'a str>, quorate_status> {
-    if words.is_null() {
+/// `string` is NULL or points to a NUL-terminated string that is not modified during `'a`.
+pub(crate) unsafe fn read_optional<'a>(string: *const c_char) -> Result<Option<&'a str>, quorate_status> {
+    if string.is_null() {
         return Ok(None);
     }
-    // SAFETY: the caller's contract.
-    unsafe { read(words) }.map(Some)
+    // SAFETY: the caller guarantees that `string` is NUL-terminated.
+    unsafe { read(string) }.map(Some)
 }
 
-/// Writes why something could not be made to the caller's buffer, and gives the status.
+/// Writes an error's message to the caller's buffer, and returns the status for its `code`.
 ///
 /// # Safety
 /// `buf` is NULL, or points to `cap` writable bytes.
 pub(crate) unsafe fn write_error(error: &dyn Display, code: &str, buf: *mut c_char, cap: usize) -> quorate_status {
     if !buf.is_null() {
-        // SAFETY: the caller's contract.
+        // SAFETY: the caller guarantees that `buf` has `cap` writable bytes.
         if let Ok(mut out) = unsafe { Text::new(buf, cap) } {
-            // `Text` never refuses.
+            // `Text` never fails.
             let _ = write!(out, "{error}");
             out.finish();
         }
@@ -62,29 +62,29 @@ pub(crate) unsafe fn write_error(error: &dyn Display, code: &str, buf: *mut c_ch
     quorate_status::of_code(code)
 }
 
-/// Why a handle refused its latest input.
+/// The error for the last input that a handle rejected.
 #[derive(Clone, Debug)]
 pub(crate) struct LastError {
     pub(crate) status: quorate_status,
-    words: String,
+    message: String,
 }
 
 impl LastError {
     pub(crate) fn new(error: &dyn Display, code: &str) -> Self {
         Self {
             status: quorate_status::of_code(code),
-            words: error.to_string(),
+            message: error.to_string(),
         }
     }
 }
 
 impl Display for LastError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.words)
+        f.write_str(&self.message)
     }
 }
 
-/// Texts that are handed out together, and are gone together.
+/// The storage for strings that were returned to C, which all become invalid together.
 #[derive(Default)]
 pub(crate) struct Texts(Vec<CString>);
 
@@ -93,13 +93,13 @@ impl Texts {
         self.0.clear();
     }
 
-    /// Keeps a text, whose place in memory does not change until all are gone.
+    /// Stores a copy of `text`, and returns a pointer that is valid until [`clear`](Self::clear).
     pub(crate) fn keep(&mut self, text: &str) -> *const c_char {
         self.0.push(c_text(text.into()));
         self.0.last().map_or(core::ptr::null(), |text| text.as_ptr())
     }
 
-    /// The same; NULL for none.
+    /// Like [`keep`](Self::keep), but returns NULL for `None`.
     pub(crate) fn keep_optional(&mut self, text: Option<&str>) -> *const c_char {
         text.map_or(core::ptr::null(), |text| self.keep(text))
     }
@@ -109,7 +109,7 @@ impl Texts {
     }
 }
 
-/// An event of a machine as a word and what goes with it, as a JSON object.
+/// A trace event as its name and a JSON object of its fields.
 pub(crate) struct TraceJson {
     pub(crate) kind: CString,
     pub(crate) json: CString,
@@ -123,7 +123,7 @@ impl TraceJson {
             Value::String(kind) => (kind, Value::Object(serde_json::Map::new())),
             _ => Default::default(),
         };
-        // Whatever else is built beside this, names stand in the order of the alphabet.
+        // Keys are sorted even if another crate enables serde_json's `preserve_order`.
         fields.sort_all_objects();
         Self {
             kind: c_text(kind),
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn a_trace_is_a_word_and_its_fields() {
+    fn a_trace_has_a_name_and_fields() {
         let (kind, json) = shown(&raft::Trace::TimeoutNowIgnored {
             from: 2,
             term: u64::MAX,
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn what_others_said_stays_as_they_said_it() {
+    fn strings_from_peers_are_unchanged() {
         let (kind, json) = shown(&sentinel::Trace::HelloIgnored {
             payload: "Not,A,Hello".into(),
             reason: sentinel::HelloRefusal::UnknownMaster,
