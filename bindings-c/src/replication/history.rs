@@ -1,4 +1,4 @@
-//! What a server's data is the result of.
+//! Replication IDs and offsets.
 
 use core::ffi::c_char;
 
@@ -7,32 +7,27 @@ use quorate::replication::{History, HistoryCause, ReplicationId, SecondId};
 use crate::error::*;
 use crate::text::read;
 
-/// What a server's data is the result of. Two servers of one id and offset hold the same data.
+/// {@core replication::History} Two servers with the same ID and offset hold the same data.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_history {
-    /// How many bytes of the stream are behind it (master_repl_offset).
     pub offset: u64,
-    /// The first offset at which the two histories differ (second_repl_offset); 0 if there is no second.
+    /// The first offset at which this history differs from that of `second_id` (`second_repl_offset`), or 0 if
+    /// `second_id` is empty.
     pub second_offset: u64,
-    /// The history that the server is in (master_replid): 40 hexadecimal digits, ended by NUL.
+    /// {@core} It has 40 hexadecimal digits and a NUL.
     pub id: [c_char; 41],
-    /// The history that this one grew out of (master_replid2), or "" if it is not known.
+    /// The previous replication ID, from which this history forked (`master_replid2`), or "" if it is unknown.
     pub second_id: [c_char; 41],
 }
 
-/// Why a server's history has another name.
+/// {@core replication::HistoryCause}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_replication_history_cause {
-    /// It was promoted: the data stays, and the history grew out of the one before.
     QUORATE_REPLICATION_PROMOTED = 0,
-    /// Its primary goes on under another name, and so does it: likewise.
     QUORATE_REPLICATION_CONTINUED = 1,
-    /// It is a primary that did not count what was written to it, for it had no replicas. The data stays, and nobody can go on
-    /// from the name before.
     QUORATE_REPLICATION_RENEWED = 2,
-    /// It loaded its primary's snapshot: the data before is gone since QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT.
     QUORATE_REPLICATION_LOADED = 3,
 }
 
@@ -49,7 +44,7 @@ impl quorate_replication_history_cause {
     }
 }
 
-/// The cause of that number.
+/// Converts a `quorate_replication_history_cause` that was passed as an integer.
 pub(super) fn cause_of(number: u32) -> Result<HistoryCause, quorate_status> {
     match number {
         0 => Ok(HistoryCause::Promoted),
@@ -60,7 +55,7 @@ pub(super) fn cause_of(number: u32) -> Result<HistoryCause, quorate_status> {
     }
 }
 
-/// An id as C holds it.
+/// Formats an ID as a NUL-terminated C array.
 pub(super) fn digits(id: ReplicationId) -> [c_char; 41] {
     let mut digits = [0; 41];
     for (to, from) in digits.iter_mut().zip(id.to_string().bytes()) {
@@ -69,19 +64,19 @@ pub(super) fn digits(id: ReplicationId) -> [c_char; 41] {
     digits
 }
 
-/// Reads an id from an array of C, which need not be ended.
+/// Parses an ID from a C array, which may lack the NUL.
 fn parse(digits: &[c_char; 41]) -> Result<ReplicationId, quorate_status> {
     let bytes = digits.map(|digit| digit as u8);
     let end = bytes.iter().position(|&byte| byte == 0).unwrap_or(bytes.len());
     ReplicationId::parse(&bytes[..end]).ok_or(QUORATE_ERR_INVALID_REPLICATION_ID)
 }
 
-/// Reads an id of the caller.
+/// Parses an ID from a C string.
 ///
 /// # Safety
-/// As [`read`].
+/// `id` is NULL or NUL-terminated.
 pub(super) unsafe fn read_id(id: *const c_char) -> Result<ReplicationId, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that `id` is NULL or NUL-terminated.
     let id = unsafe { read(id) }?;
     ReplicationId::parse(id.as_bytes()).ok_or(QUORATE_ERR_INVALID_REPLICATION_ID)
 }

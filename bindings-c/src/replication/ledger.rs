@@ -12,96 +12,81 @@ use crate::handle::{Handle, put_list};
 use crate::lifecycle::lifecycle;
 use crate::machine::{Machine, MachineHandle, coded, machine, try_update, update, write_answer};
 
-/// Says of every acknowledged write whether it is replicated, at risk or lost.
-///
-/// It stands outside of the servers, and is told what clients were promised (quorate_replication_ledger_acknowledged) and where
-/// each server's data is (quorate_replication_ledger_at, _changed and _gone). A write is where its offset in its history is: a
-/// server has it if its own history is that one, or grew out of it behind it. Writes and servers are called as the caller
-/// likes; times are milliseconds of one clock, the caller's.
+/// {@core replication::Ledger} They are in milliseconds. The caller chooses the IDs of writes and servers.
 pub struct quorate_replication_ledger(Machine<Ledger, Views>);
 machine!(quorate_replication_ledger(Ledger, Views), b"Qledger\x01");
 lifecycle!(quorate_replication_ledger: free, clone, state, from_state, state_hash);
 coded!(DuplicateWrite);
 
-/// What the views of a ledger point to.
+/// The storage behind the views that a ledger returns.
 #[derive(Default)]
 pub(crate) struct Views {
     losses: Vec<quorate_replication_loss>,
     lost: Vec<u64>,
 }
 
-/// How an acknowledged write stands.
+/// {@core replication::WriteStatus}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_replication_write_state {
-    /// More than one server has it, and none is in a history that left its own before it.
     QUORATE_REPLICATION_WRITE_REPLICATED = 0,
-    /// At risk: one server has it.
+    /// At risk: only one server has the write.
     QUORATE_REPLICATION_WRITE_ONE_COPY = 1,
-    /// At risk: a server is in a history that left the write's before it, as one is that was promoted without it. Who follows that
-    /// one loses the write, however many have it now.
+    /// At risk. {@core replication::Risk::Forked}
     QUORATE_REPLICATION_WRITE_FORKED = 2,
-    /// No server has it any more.
     QUORATE_REPLICATION_WRITE_LOST = 3,
 }
 
 use quorate_replication_write_state::*;
 
-/// How an acknowledged write stands, and what goes with it.
+/// The durability of an acknowledged write, with its details.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_write_status {
-    /// How many servers have it, of QUORATE_REPLICATION_WRITE_REPLICATED; else 0.
+    /// For QUORATE_REPLICATION_WRITE_REPLICATED, the number of servers that have the write; otherwise 0.
     pub servers: u64,
-    /// When the last copy went, of QUORATE_REPLICATION_WRITE_LOST; else 0.
+    /// For QUORATE_REPLICATION_WRITE_LOST, the time when the last copy was lost, in milliseconds; otherwise 0.
     pub at: u64,
-    /// How it stands.
+    /// Whether the write is replicated, at risk or lost.
     pub state: quorate_replication_write_state,
 }
 
-/// How many writes stand how.
+/// {@core replication::Counts}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_counts {
-    /// All that were told of.
     pub acknowledged: u64,
-    /// Those that are replicated.
+    /// The number of writes that are safely replicated (QUORATE_REPLICATION_WRITE_REPLICATED).
     pub replicated: u64,
-    /// Those that are at risk.
+    /// The number of writes that could still be lost (QUORATE_REPLICATION_WRITE_ONE_COPY or
+    /// QUORATE_REPLICATION_WRITE_FORKED).
     pub at_risk: u64,
-    /// Those that are lost.
     pub lost: u64,
 }
 
-/// Writes that were lost at one moment, all of one history.
+/// {@core replication::Loss}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_loss {
-    /// How many writes.
     pub writes: u64,
-    /// The offset of the first of them.
     pub first_offset: u64,
-    /// The offset of the last.
     pub last_offset: u64,
-    /// When the first of them was acknowledged.
     pub first_ack: u64,
-    /// When the last was.
     pub last_ack: u64,
-    /// When they were lost.
     pub lost_at: u64,
-    /// For how long clients were promised what was not kept: from the first lost write's acknowledgement to the last's.
+    /// The data loss window: the milliseconds between the acknowledgements of the first and the last lost write.
     pub window: u64,
-    /// The server that had the last copy.
+    /// The server that had the last copy, or 0 if `has_server` is false.
     pub server: u64,
-    /// Whether one had, and was not told of late: else `server` is 0.
+    /// Whether `server` is set. False if the write was already lost when its acknowledgement was recorded.
     pub has_server: bool,
-    /// The history that they were in: 40 hexadecimal digits, ended by NUL.
+    /// {@core} It has 40 hexadecimal digits and a NUL.
     pub history: [c_char; 41],
 }
 
-// ---- a ledger's life
+// ---- construction
 
-/// Makes an empty ledger. Free it with quorate_replication_ledger_free.
+/// {@core replication::Ledger::new} Free it with quorate_replication_ledger_free.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_replication_ledger_new() -> *mut quorate_replication_ledger {
     boundary::guard(|| quorate_replication_ledger::of(Ledger::new()).open())
@@ -109,9 +94,10 @@ pub extern "C" fn quorate_replication_ledger_new() -> *mut quorate_replication_l
 
 // ---- inputs
 
-/// A client was told that its write is done: by `server`, in the history `id` (40 hexadecimal digits, ended by NUL), at
-/// `offset`, which is what quorate_replication_server_write said. QUORATE_ERR_DUPLICATE_WRITE,
-/// QUORATE_ERR_INVALID_REPLICATION_ID.
+/// {@core replication::Ledger::acknowledged} `id` has 40 hexadecimal digits and a NUL. `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_DUPLICATE_WRITE if `write` is already recorded, or QUORATE_ERR_INVALID_REPLICATION_ID if `id` is
+/// malformed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_acknowledged(
     ledger: *mut quorate_replication_ledger,
@@ -128,8 +114,9 @@ pub unsafe extern "C" fn quorate_replication_ledger_acknowledged(
     })
 }
 
-/// A server's data is the result of that history now. What it had and has no more may be lost. A server that went back, as one
-/// does that starts again from an old snapshot on its disk, is told of so too. QUORATE_ERR_INVALID_REPLICATION_ID.
+/// {@core replication::Ledger::at} `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_INVALID_REPLICATION_ID if an ID in `history` is malformed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_at(
     ledger: *mut quorate_replication_ledger,
@@ -144,8 +131,9 @@ pub unsafe extern "C" fn quorate_replication_ledger_at(
     })
 }
 
-/// A server's history has another name, by that quorate_replication_history_cause: what QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED
-/// says. QUORATE_ERR_INVALID_REPLICATION_ID.
+/// {@core replication::Ledger::changed} `cause` is a quorate_replication_history_cause. `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_INVALID_REPLICATION_ID if an ID in `history` is malformed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_changed(
     ledger: *mut quorate_replication_ledger,
@@ -161,8 +149,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_changed(
     })
 }
 
-/// A server's data is gone: it started again without any, or threw it away for its primary's
-/// (QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT). One that is down and comes back with its data is not gone.
+/// {@core replication::Ledger::gone} `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_gone(
     ledger: *mut quorate_replication_ledger,
@@ -173,9 +160,11 @@ pub unsafe extern "C" fn quorate_replication_ledger_gone(
     boundary::status(|| unsafe { update(ledger, |ledger| ledger.gone(server, now)) })
 }
 
-// ---- questions
+// ---- queries
 
-/// How a write stands. QUORATE_NOTHING if it was never told of.
+/// Writes to `status` whether the write with the ID `write` is replicated, at risk or lost.
+///
+/// Returns QUORATE_NOTHING if that write was never recorded.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_status(
     ledger: *const quorate_replication_ledger,
@@ -196,7 +185,8 @@ pub unsafe extern "C" fn quorate_replication_ledger_status(
     })
 }
 
-/// How many writes stand how. Cost: linear in the writes, times the servers.
+/// Writes the number of writes in each status to `counts`. The cost is proportional to the number of writes times the
+/// number of servers.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_counts(
     ledger: *const quorate_replication_ledger,
@@ -216,8 +206,8 @@ pub unsafe extern "C" fn quorate_replication_ledger_counts(
     })
 }
 
-/// What was lost, in the order in which it was: `count` losses. The view is valid until the same function is called again, or the
-/// ledger is freed.
+/// Lists all losses, oldest first. Writes the array to `losses` and its length to `count`. The result is valid until
+/// this function is called again on the handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_losses(
     ledger: *mut quorate_replication_ledger,
@@ -247,8 +237,8 @@ pub unsafe extern "C" fn quorate_replication_ledger_losses(
     })
 }
 
-/// The writes that are lost, by history, in the order of their offsets: `count` of them. View as of
-/// quorate_replication_ledger_losses.
+/// Lists the IDs of the lost writes, sorted by replication ID and then by offset. Writes the array to `writes` and its
+/// length to `count`. The result is valid until this function is called again on the handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_lost(
     ledger: *mut quorate_replication_ledger,
@@ -264,7 +254,9 @@ pub unsafe extern "C" fn quorate_replication_ledger_lost(
     })
 }
 
-/// How many servers have what is at `offset` of the history `id`, to `copies`. QUORATE_ERR_INVALID_REPLICATION_ID.
+/// Writes to `copies` the number of servers that have the history of the replication ID `id` up to `offset`.
+///
+/// Returns QUORATE_ERR_INVALID_REPLICATION_ID unless `id` has 40 hexadecimal digits and a NUL.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_ledger_copies(
     ledger: *const quorate_replication_ledger,

@@ -1,4 +1,4 @@
-//! Replication between Redis servers, and the ledger of what is lost. File by file as the core has them.
+//! Redis replication: the primary and replica roles, and a ledger that tracks lost writes.
 
 pub mod config;
 pub mod history;

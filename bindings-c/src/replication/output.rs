@@ -1,4 +1,4 @@
-//! What a server says: a tagged struct, whose views stand in its handle.
+//! Replication outputs.
 
 use core::ffi::c_char;
 
@@ -8,189 +8,175 @@ use super::history::{quorate_replication_history, quorate_replication_history_ca
 use crate::bytes::quorate_bytes;
 use crate::text::{Texts, TraceJson};
 
-/// What an output is, and which member of `as` it is in.
+/// The kind of a replication server's output, which selects the member of its union `as`. {@members
+/// replication::Output}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_replication_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer core that this header does not list. Ignore it.
     QUORATE_REPLICATION_OUTPUT_UNLISTED = 0,
-    /// `as.send`: send these bytes on the replica's connection, behind what was sent before.
+    /// {@core} See `as.send`.
     QUORATE_REPLICATION_OUTPUT_SEND = 1,
-    /// `as.close`: close this replica's connection. It is forgotten already: there is no need to say that it closed.
+    /// {@core} See `as.close`.
     QUORATE_REPLICATION_OUTPUT_CLOSE = 2,
-    /// `as.take_snapshot`: freeze the data as it is now, then call quorate_replication_server_snapshot_taken. So many bytes of the
-    /// stream are behind this data: they and the history's id belong into the snapshot.
+    /// {@core} See `as.take_snapshot`.
     QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT = 3,
-    /// `as.send_snapshot`: send the frozen data on the replica's connection, framed so, then call
-    /// quorate_replication_server_snapshot_sent. Nothing else is to be sent there meanwhile.
+    /// {@core} See `as.send_snapshot`.
     QUORATE_REPLICATION_OUTPUT_SEND_SNAPSHOT = 4,
-    /// `as.connect`: open a connection to the primary, then call quorate_replication_server_connected or
-    /// quorate_replication_server_closed. Any earlier connection to a primary is closed already.
+    /// {@core} See `as.connect`.
     QUORATE_REPLICATION_OUTPUT_CONNECT = 5,
-    /// `as.disconnect`: close this connection. There is no need to say that it closed.
+    /// {@core} See `as.disconnect`.
     QUORATE_REPLICATION_OUTPUT_DISCONNECT = 6,
-    /// `as.send_to_primary`: send these bytes on that connection.
+    /// {@core} See `as.send_to_primary`.
     QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY = 7,
-    /// `as.snapshot_begins`: keep the pieces that follow, apart from the data.
+    /// {@core} See `as.snapshot_begins`.
     QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BEGINS = 8,
-    /// `as.snapshot_bytes`: the next piece of the snapshot.
+    /// {@core} See `as.snapshot_bytes`.
     QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BYTES = 9,
-    /// The snapshot is whole. Throw away all data, load the snapshot in its place, then call
-    /// quorate_replication_server_snapshot_loaded.
     QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT = 10,
-    /// The snapshot that began will not come to its end: throw its pieces away.
     QUORATE_REPLICATION_OUTPUT_SNAPSHOT_ABORTED = 11,
-    /// `as.apply`: apply this command of the primary's to the data.
+    /// {@core} See `as.apply`.
     QUORATE_REPLICATION_OUTPUT_APPLY = 12,
-    /// `as.waited`: WAIT is over for that client: answer it with the number.
+    /// {@core} See `as.waited`.
     QUORATE_REPLICATION_OUTPUT_WAITED = 13,
-    /// `as.wait_broken`: the server became a replica while that client waited: answer with the error UNBLOCKED and close its
-    /// connection.
+    /// {@core} See `as.wait_broken`.
     QUORATE_REPLICATION_OUTPUT_WAIT_BROKEN = 14,
-    /// `as.history_changed`: the server's history has another name, or is another one.
+    /// {@core} See `as.history_changed`.
     QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED = 15,
-    /// `as.link_changed`: the link to the primary came up or went down (master_link_status).
+    /// {@core} See `as.link_changed`.
     QUORATE_REPLICATION_OUTPUT_LINK_CHANGED = 16,
-    /// `as.trace`: why something happened, or did not.
+    /// {@core} See `as.trace`.
     QUORATE_REPLICATION_OUTPUT_TRACE = 17,
 }
 
 use quorate_replication_output_kind::*;
 
-/// Bytes for a replica, or for the primary.
+/// Bytes to send to a replica or to the primary.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_send {
-    /// The replica's connection; of QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY the attempt.
+    /// The ID of the replica's connection. For QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY, the attempt number of the
+    /// connection to the primary.
     pub to: u64,
-    /// What to send.
+    /// The bytes to send.
     pub data: quorate_bytes,
 }
 
-/// A snapshot for a replica.
+/// A request to send the snapshot to a replica. {@members replication::Output::SendSnapshot}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_send_snapshot {
-    /// Whose connection.
     pub replica: u64,
-    /// The mark that stands before and behind the data, ended by NUL: send "$EOF:", these 40 bytes, CR LF, the data, and these 40
-    /// bytes. NULL if the length stands before: send "$", the length of the data in digits, CR LF, and the data.
+    /// The NUL-terminated end marker of 40 bytes, or NULL for a length prefix. With a marker, send "$EOF:", the marker,
+    /// CR LF, the snapshot and the marker again. With NULL, send "$", the snapshot's length in decimal, CR LF and the
+    /// snapshot.
     pub mark: *const c_char,
 }
 
-/// A connection to be opened.
+/// A request to connect to the primary. {@members replication::Output::Connect}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_connect {
-    /// What the connection is called from now on.
     pub attempt: u64,
-    /// The primary's address or name, ended by NUL.
+    /// {@core} NUL-terminated.
     pub host: *const c_char,
-    /// The primary's port.
     pub port: u16,
 }
 
-/// The beginning of a snapshot.
+/// The start of a snapshot transfer from the primary. {@members replication::Output::SnapshotBegins}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_snapshot_begin {
-    /// How long it is in bytes, if the primary says so. Nothing may be reserved by it.
     pub size: u64,
-    /// Whether it says so.
+    /// Whether the primary announced the length. If not, `size` is 0.
     pub has_size: bool,
 }
 
-/// A command of the primary's.
+/// A command from the primary, to apply to the data. {@members replication::Output::Apply}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_apply {
-    /// The command's name and arguments: `count` of them.
     pub args: *const quorate_bytes,
-    /// How many.
+    /// The number of elements in `args`.
     pub count: usize,
-    /// How many bytes of the stream are behind the data then.
     pub offset: u64,
 }
 
-/// The end of a WAIT.
+/// The result of a client's `WAIT`. {@members replication::Output::Waited}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_waited {
-    /// Who waited.
     pub client: u64,
-    /// How many replicas have what it wrote.
     pub replicas: u64,
-    /// Whether the time ran out.
     pub timed_out: bool,
 }
 
-/// Another history.
+/// A change of the server's replication ID. {@members replication::Output::HistoryChanged}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_history_change {
-    /// What the data is the result of now.
     pub history: quorate_replication_history,
-    /// How that came to be.
     pub cause: quorate_replication_history_cause,
 }
 
-/// Why something happened, or did not. Only with `trace` of the settings.
+/// A diagnostic that explains a decision of a replication server. Emitted only if the setting `trace` is on.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_trace {
-    /// What happened, in snake case, such as "psync_decided". Ended by NUL.
+    /// The type of the diagnostic in snake case, such as "psync_decided". NUL-terminated.
     pub kind: *const c_char,
-    /// What goes with it, as a JSON object in one line, by name. Names of variants are in snake case. Ended by NUL.
+    /// The diagnostic's fields, as a NUL-terminated JSON object on one line. Enum values are in snake case.
     pub json: *const c_char,
 }
 
-/// What an output holds. The output's kind says which member.
+/// The payload of a replication server's output. The output's `kind` selects the member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub union quorate_replication_output_as {
-    /// QUORATE_REPLICATION_OUTPUT_SEND
+    /// The payload of QUORATE_REPLICATION_OUTPUT_SEND.
     pub send: quorate_replication_send,
-    /// QUORATE_REPLICATION_OUTPUT_CLOSE: which replica
+    /// For QUORATE_REPLICATION_OUTPUT_CLOSE: the ID of the replica's connection.
     pub close: u64,
-    /// QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT: the offset
+    /// For QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT. {@core replication::Output::TakeSnapshot::offset}
     pub take_snapshot: u64,
-    /// QUORATE_REPLICATION_OUTPUT_SEND_SNAPSHOT
+    /// The payload of QUORATE_REPLICATION_OUTPUT_SEND_SNAPSHOT.
     pub send_snapshot: quorate_replication_send_snapshot,
-    /// QUORATE_REPLICATION_OUTPUT_CONNECT
+    /// The payload of QUORATE_REPLICATION_OUTPUT_CONNECT.
     pub connect: quorate_replication_connect,
-    /// QUORATE_REPLICATION_OUTPUT_DISCONNECT: which attempt
+    /// For QUORATE_REPLICATION_OUTPUT_DISCONNECT: the attempt number of the connection.
     pub disconnect: u64,
-    /// QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY
+    /// The payload of QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY.
     pub send_to_primary: quorate_replication_send,
-    /// QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BEGINS
+    /// The payload of QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BEGINS.
     pub snapshot_begins: quorate_replication_snapshot_begin,
-    /// QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BYTES
+    /// For QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BYTES: the next chunk of the snapshot.
     pub snapshot_bytes: quorate_bytes,
-    /// QUORATE_REPLICATION_OUTPUT_APPLY
+    /// The payload of QUORATE_REPLICATION_OUTPUT_APPLY.
     pub apply: quorate_replication_apply,
-    /// QUORATE_REPLICATION_OUTPUT_WAITED
+    /// The payload of QUORATE_REPLICATION_OUTPUT_WAITED.
     pub waited: quorate_replication_waited,
-    /// QUORATE_REPLICATION_OUTPUT_WAIT_BROKEN: which client
+    /// For QUORATE_REPLICATION_OUTPUT_WAIT_BROKEN: the ID of the waiting client.
     pub wait_broken: u64,
-    /// QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED
+    /// The payload of QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED.
     pub history_changed: quorate_replication_history_change,
-    /// QUORATE_REPLICATION_OUTPUT_LINK_CHANGED: whether it is up
+    /// For QUORATE_REPLICATION_OUTPUT_LINK_CHANGED: whether the link is up now.
     pub link_changed: bool,
-    /// QUORATE_REPLICATION_OUTPUT_TRACE
+    /// The payload of QUORATE_REPLICATION_OUTPUT_TRACE.
     pub trace: quorate_replication_trace,
 }
 
-/// What the caller must do, or may want to know. Its views are valid until the next poll of the server, or until it is freed.
+/// An action that the caller must carry out for a replication server, or a notification. Its views are valid until the
+/// next poll, or until the server is freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_replication_output {
-    /// What it is.
+    /// The kind of output, which selects the member of `as`.
     pub kind: quorate_replication_output_kind,
-    /// What it holds, by its kind.
+    /// The payload for this `kind`.
     pub r#as: quorate_replication_output_as,
 }
 
-/// The output that was polled last, and what its views point to.
+/// The storage behind the most recently polled output.
 #[derive(Default)]
 pub(super) struct Polled {
     bytes: Vec<u8>,
@@ -206,7 +192,7 @@ impl Polled {
         quorate_bytes::of(&self.bytes)
     }
 
-    /// Keeps an output, in place of the one before.
+    /// Converts an output and stores its data, which invalidates the views of the previous one.
     pub(super) fn keep(&mut self, output: Output) -> quorate_replication_output {
         use quorate_replication_output_as as As;
 
@@ -302,7 +288,7 @@ impl Polled {
                 };
                 (QUORATE_REPLICATION_OUTPUT_TRACE, As { trace })
             }
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (QUORATE_REPLICATION_OUTPUT_UNLISTED, nothing),
         };
         quorate_replication_output { kind, r#as: of_kind }

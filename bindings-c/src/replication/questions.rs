@@ -1,4 +1,4 @@
-//! What can be asked of a server.
+//! Queries of a replication server.
 
 use core::ffi::c_char;
 
@@ -14,81 +14,68 @@ use crate::handle::{Handle, put};
 use crate::machine::{MachineHandle, query, write_answer, write_view};
 use crate::text::c_text;
 
-/// How far a replica's connection to its primary is (repl_state).
+/// {@core replication::LinkState}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_replication_link_state {
-    /// There is no primary.
     QUORATE_REPLICATION_LINK_NONE = 0,
-    /// There is no connection. The next cron opens one.
     QUORATE_REPLICATION_LINK_CONNECT = 1,
-    /// A connection is being opened.
     QUORATE_REPLICATION_LINK_CONNECTING = 2,
-    /// PING is not answered yet.
     QUORATE_REPLICATION_LINK_PING = 3,
-    /// AUTH is not answered yet.
     QUORATE_REPLICATION_LINK_AUTH = 4,
-    /// REPLCONF listening-port is not answered yet.
     QUORATE_REPLICATION_LINK_PORT = 5,
-    /// REPLCONF ip-address is not answered yet.
     QUORATE_REPLICATION_LINK_IP = 6,
-    /// REPLCONF capa is not answered yet.
     QUORATE_REPLICATION_LINK_CAPA = 7,
-    /// PSYNC is not answered yet.
     QUORATE_REPLICATION_LINK_PSYNC = 8,
-    /// A snapshot is being received or loaded.
     QUORATE_REPLICATION_LINK_TRANSFER = 9,
-    /// The stream comes in.
     QUORATE_REPLICATION_LINK_CONNECTED = 10,
 }
 
 use quorate_replication_link_state::*;
 
-/// Whether the server is a primary. False on misuse.
+/// {@core replication::Server::is_primary} Returns false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_is_primary(server: *const quorate_replication_server) -> bool {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { query(server, |server| server.is_primary()) })
 }
 
-/// Whether a FAILOVER is under way. False on misuse.
+/// Returns whether a `FAILOVER` is in progress, or false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_is_failing_over(server: *const quorate_replication_server) -> bool {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { query(server, |server| server.is_failing_over()) })
 }
 
-/// Returns the database that the stream has selected, or 0 on misuse. Store it in each snapshot, as repl-stream-db: a replica passes the
-/// stream on unchanged, so its own replicas get no SELECT.
+/// {@core replication::Server::stream_database} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_stream_database(server: *const quorate_replication_server) -> u32 {
     // SAFETY: the handle is NULL or live, as the header requires.
     boundary::guard(|| unsafe { query(server, |server| server.stream_database()) })
 }
 
-/// Whether the stream comes in (master_link_status:up). False on misuse.
+/// {@core replication::Server::link_is_up} Returns false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_is_up(server: *const quorate_replication_server) -> bool {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { query(server, |server| server.link_is_up()) })
 }
 
-/// When quorate_replication_server_tick has something to do next, in milliseconds. 0 on misuse.
+/// {@core replication::Server::next_tick_ms} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_next_tick(server: *const quorate_replication_server) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { query(server, |server| server.next_tick_ms()) })
 }
 
-/// How many replicas were good when they were last counted: once a second, and whenever one comes or goes. Not counted, and 0,
-/// unless both options of min-replicas are set. 0 on misuse.
+/// {@core replication::Server::good_replicas} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_good_replicas(server: *const quorate_replication_server) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { query(server, |server| server.good_replicas()) })
 }
 
-/// How many online replicas have said that they have everything up to `offset`. 0 on misuse.
+/// {@core replication::Server::count_acknowledged} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_count_acknowledged(
     server: *const quorate_replication_server,
@@ -98,14 +85,14 @@ pub unsafe extern "C" fn quorate_replication_server_count_acknowledged(
     boundary::guard(|| unsafe { query(server, |server| server.count_acknowledged(offset)) })
 }
 
-/// The connection to the primary that is open or being opened, as it was called. 0 if there is none, or on misuse.
+/// {@core replication::Server::link_attempt} Returns 0 if there is none, or if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_attempt(server: *const quorate_replication_server) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { query(server, |server| server.link_attempt().unwrap_or(0)) })
 }
 
-/// How far the connection to the primary is.
+/// Writes the state of the link to the primary to `state`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_state(
     server: *const quorate_replication_server,
@@ -131,7 +118,9 @@ pub unsafe extern "C" fn quorate_replication_server_link_state(
     })
 }
 
-/// For how many seconds the link has been down that was up before, to `seconds`. QUORATE_NOTHING if it is up, or never was.
+/// Writes to `seconds` the time since the link to the primary went down (`master_link_down_since_seconds`).
+///
+/// Returns QUORATE_NOTHING if the link is up, or has never been up.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_down(
     server: *const quorate_replication_server,
@@ -141,7 +130,10 @@ pub unsafe extern "C" fn quorate_replication_server_link_down(
     boundary::status(|| unsafe { write_answer(server, seconds, |server| server.link_down_s()) })
 }
 
-/// Where the primary is, if the server is a replica: `host`, ended by NUL, and `port`. QUORATE_NOTHING for a primary.
+/// Writes the address of this replica's primary to `host` and `port`. The host is NUL-terminated. The result is valid
+/// until this function is called again on the handle, or the handle is freed.
+///
+/// Returns QUORATE_NOTHING if this server is a primary.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_primary(
     server: *mut quorate_replication_server,
@@ -167,7 +159,7 @@ pub unsafe extern "C" fn quorate_replication_server_primary(
     })
 }
 
-/// What the data is the result of. Its id and offset are what goes into a snapshot on the disk, for
+/// Writes the server's replication IDs and offset to `history`. Store its `id` and `offset` in each snapshot, for
 /// quorate_replication_server_restore.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_history(
@@ -182,7 +174,8 @@ pub unsafe extern "C" fn quorate_replication_server_history(
     })
 }
 
-/// What ROLE answers, as it goes over the wire, the same in RESP2 and RESP3.
+/// Writes to `role` the encoded reply to `ROLE`, which is the same in RESP2 and RESP3. The result is valid until this
+/// function is called again on the handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_role(
     server: *mut quorate_replication_server,
@@ -197,8 +190,9 @@ pub unsafe extern "C" fn quorate_replication_server_role(
     })
 }
 
-/// The lines of INFO replication, `name:value`, in the order and with the names of version 7.0, each ended by CR LF; the whole
-/// by NUL.
+/// Writes to `info` the NUL-terminated text of `INFO replication`. Its `name:value` lines end in CR LF, and have the
+/// names and order of Redis 7.0. The result is valid until this function is called again on the handle, or the handle
+/// is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_info(
     server: *mut quorate_replication_server,
@@ -213,9 +207,12 @@ pub unsafe extern "C" fn quorate_replication_server_info(
     })
 }
 
-/// What a drawing needs, as a JSON object in one line, ended by NUL: `primary` ({"host","port"}, or null for a primary),
-/// `link_state`, `history`, `backlog` ({"first","next","size"}: which offsets are kept, or null), `good_replicas`, and
-/// `replicas` with their addresses, states and what they acknowledged.
+/// Writes to `status` a description of the server for display, as a NUL-terminated JSON object on one line. The result
+/// is valid until this function is called again on the handle, or the handle is freed.
+///
+/// The fields are `primary` ({"host","port"}, or null on a primary), `link_state`, `history`, `backlog`
+/// ({"first","next","size"}, or null if there is none), `good_replicas`, and `replicas` with their addresses, states
+/// and acknowledged offsets.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_status(
     server: *mut quorate_replication_server,
@@ -247,4 +244,3 @@ pub unsafe extern "C" fn quorate_replication_server_status(
     })
 }
 
-// ---- errors

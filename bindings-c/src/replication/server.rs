@@ -1,4 +1,4 @@
-//! The server.
+//! The replication server.
 
 use core::ffi::c_char;
 use std::ffi::CString;
@@ -16,20 +16,20 @@ use crate::lifecycle::lifecycle;
 use crate::machine::{Machine, MachineHandle, call, coded, machine, make, try_update, update, write_view};
 use crate::text::{read, read_optional};
 
-/// The replication of one redis-server, be it a primary, a replica, or a replica with replicas of its own. A real redis-server can
-/// be at the other end.
+/// The replication logic of one Redis server: a primary, a replica, or a replica with its own replicas. Its peers can
+/// be real Redis servers.
 ///
-/// It holds no data and opens no connection: the caller executes commands, freezes and loads snapshots, and carries bytes. Time
-/// comes in as milliseconds of Unix time, of the server's own clock, which may jump. Tell it what happened; after each call, do
-/// what its outputs say, in order.
+/// It stores no data and does no IO: the caller executes commands, takes and loads snapshots, and transfers bytes. Each
+/// `now` is Unix time in milliseconds from the server's own clock, which may jump. Pass in each input, then carry out
+/// the outputs in order.
 ///
 ///     quorate_replication_config config;
 ///     quorate_replication_server *server;
 ///     quorate_replication_output output;
 ///     quorate_replication_config_init(&config, 6380, seed);
-///     quorate_replication_server_new(&config, now, &server, NULL, 0);                       // 1. make it
-///     quorate_replication_server_replicate_from(server, "10.0.0.1", 6379, now);             // 2. tell it what happened
-///     while (quorate_replication_server_poll(server, &output) == QUORATE_OK) {              // 3. do what it says
+///     quorate_replication_server_new(&config, now, &server, NULL, 0);                       // 1. create it
+///     quorate_replication_server_replicate_from(server, "10.0.0.1", 6379, now);             // 2. pass inputs
+///     while (quorate_replication_server_poll(server, &output) == QUORATE_OK) {              // 3. handle outputs
 ///         switch (output.kind) {
 ///         case QUORATE_REPLICATION_OUTPUT_CONNECT:
 ///             open_connection(output.as.connect.attempt, output.as.connect.host, output.as.connect.port);
@@ -45,14 +45,18 @@ use crate::text::{read, read_optional};
 ///         }
 ///     }
 ///
-/// A refused input changes nothing. Inputs are copied where they are kept. What a function hands out is valid until the same
-/// function is called again on that server, or until it is freed.
+/// A rejected input changes nothing. For a client command that replication rejects, quorate_replication_server_error
+/// gives the server's error reply. Inputs are copied as needed. A view is valid until the function that returned it is
+/// called again on the same server, or the server is freed.
+///
+/// After a crash, do not restore a saved state: call quorate_replication_server_restore if there is a snapshot, and
+/// otherwise quorate_replication_server_new.
 pub struct quorate_replication_server(Machine<Server, Views>);
 machine!(quorate_replication_server(Server, Views), b"Qserver\x01");
 lifecycle!(quorate_replication_server: free, clone, state, from_state, state_hash, error_code, error);
 coded!(Error);
 
-/// What the views of a server point to.
+/// The storage behind the views that a server returns.
 #[derive(Default)]
 pub(crate) struct Views {
     polled: Polled,
@@ -62,22 +66,21 @@ pub(crate) struct Views {
     pub(super) status: CString,
 }
 
-/// What a command does, as far as replication asks.
+/// {@core replication::Access}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_replication_access {
-    /// It reads data.
     QUORATE_REPLICATION_READ = 0,
-    /// It may change data, or is a script or transaction that may.
     QUORATE_REPLICATION_WRITE = 1,
 }
 
-// ---- a server's life
+// ---- construction and outputs
 
-/// Makes a primary without data, as redis-server starts. Everything is copied. Free it with quorate_replication_server_free.
+/// Creates a primary without data, like a newly started `redis-server`. `now` is Unix time in milliseconds. The
+/// settings are copied. Writes the handle to `server`; free it with quorate_replication_server_free.
 ///
-/// QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range; the reason is written to the `cap` bytes at `error`,
-/// ended by NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for text that is not UTF-8.
+/// Returns QUORATE_ERR_INVALID_CONFIG if a setting is out of range. Unless `error` is NULL, the reason is then written
+/// to its `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_new(
     config: *const quorate_replication_config,
@@ -94,11 +97,16 @@ pub unsafe extern "C" fn quorate_replication_server_new(
     })
 }
 
-/// Makes a server that starts again from data on its disk, which is of the history `id` (40 hexadecimal digits, ended by NUL)
-/// up to `offset`: as a replica of the primary at `host` and `port`, which asks to go on from there, or as a primary if `host`
-/// is NULL, which begins a history of its own and remembers the stored one, so that its replicas can go on.
+/// Creates a server that restarts from a snapshot on disk. `id` (40 hexadecimal digits and a NUL) and `offset` are the
+/// snapshot's replication ID and offset. `now` is Unix time in milliseconds. Writes the handle to `server`; free it
+/// with quorate_replication_server_free.
 ///
-/// As quorate_replication_server_new; QUORATE_ERR_INVALID_REPLICATION_ID, QUORATE_ERR_INVALID_STORED.
+/// The server is a replica of `host` and `port`, and requests a partial resynchronization from `offset`. If `host` is
+/// NULL, it is a primary: it generates a new replication ID and keeps `id` as its second ID, so that its replicas can
+/// resynchronize partially.
+///
+/// Returns QUORATE_ERR_INVALID_REPLICATION_ID if `id` is malformed, or QUORATE_ERR_INVALID_STORED if `offset` is 2^63
+/// or more. Other errors and `error` are as in quorate_replication_server_new. {@members replication::Server::restore}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_restore(
     config: *const quorate_replication_config,
@@ -128,7 +136,9 @@ pub unsafe extern "C" fn quorate_replication_server_restore(
     })
 }
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+/// Writes the next output to `output`. Its views are valid until the next poll, or until the server is freed.
+///
+/// Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_poll(
     server: *mut quorate_replication_server,
@@ -144,8 +154,8 @@ pub unsafe extern "C" fn quorate_replication_server_poll(
 
 // ---- inputs
 
-/// The server's clock reads `now`. Call it at quorate_replication_server_next_tick, or every 100 ms. However late it comes, the
-/// cron runs once.
+/// Runs the timers that are due at `now`, in milliseconds of Unix time. Call this at the time from
+/// quorate_replication_server_next_tick, or every 100 ms. However late the call is, the cron runs only once.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_tick(
     server: *mut quorate_replication_server,
@@ -155,7 +165,9 @@ pub unsafe extern "C" fn quorate_replication_server_tick(
     boundary::status(|| unsafe { update(server, |server| server.tick(now)) })
 }
 
-/// Replaces the settings (CONFIG SET). The replicas are counted anew at once. QUORATE_ERR_INVALID_CONFIG.
+/// {@core replication::Server::configure} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_INVALID_CONFIG if a setting is out of range.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_configure(
     server: *mut quorate_replication_server,
@@ -170,10 +182,10 @@ pub unsafe extern "C" fn quorate_replication_server_configure(
     })
 }
 
-/// A connection was opened that comes from `ip` (ended by NUL) and speaks of replication. It may be told of as soon as it is
-/// open, or with its first REPLCONF, PSYNC or SYNC. Connections of replicas are called as the caller likes.
+/// {@core replication::Server::accept} The caller chooses the ID. `ip` is NUL-terminated. `now` is Unix time in
+/// milliseconds.
 ///
-/// QUORATE_ERR_DUPLICATE_REPLICA, QUORATE_ERR_TOO_MANY_REPLICAS.
+/// Returns QUORATE_ERR_DUPLICATE_REPLICA if the ID is in use, or QUORATE_ERR_TOO_MANY_REPLICAS at the connection limit.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_accept(
     server: *mut quorate_replication_server,
@@ -189,12 +201,12 @@ pub unsafe extern "C" fn quorate_replication_server_accept(
     })
 }
 
-/// A command came on a replica's connection: `count` arguments at `args`, as quorate_resp_request_decoder_poll gives them. PING,
-/// REPLCONF, PSYNC and SYNC are answered here; who may use them, and every other command, is the server's matter.
+/// {@core replication::Server::request}
 ///
-/// Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+/// `args` has `count` arguments, as quorate_resp_request_decoder_poll returns them. `now` is Unix time in milliseconds.
 ///
-/// QUORATE_ERR_UNKNOWN_REPLICA, QUORATE_ERR_NOT_REPLICATION.
+/// Returns QUORATE_ERR_UNKNOWN_REPLICA if the connection is not registered, or QUORATE_ERR_NOT_REPLICATION for another
+/// command.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_request(
     server: *mut quorate_replication_server,
@@ -212,8 +224,11 @@ pub unsafe extern "C" fn quorate_replication_server_request(
     })
 }
 
-/// FAILOVER [TO host port [FORCE]] [TIMEOUT ms] or FAILOVER ABORT, its name included: the primary changes places with a replica that has
-/// everything. Hold writes back while quorate_replication_server_is_failing_over says so. QUORATE_ERR_FAILOVER_REFUSED.
+/// {@core replication::Server::failover}
+///
+/// `count` is the number of elements in `args`. `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_FAILOVER_REFUSED if the arguments are invalid or a failover is not possible now.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_failover(
     server: *mut quorate_replication_server,
@@ -228,7 +243,9 @@ pub unsafe extern "C" fn quorate_replication_server_failover(
     })
 }
 
-/// A replica's connection closed. QUORATE_ERR_UNKNOWN_REPLICA.
+/// {@core replication::Server::replica_closed} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_REPLICA if the connection is not registered.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_replica_closed(
     server: *mut quorate_replication_server,
@@ -239,8 +256,9 @@ pub unsafe extern "C" fn quorate_replication_server_replica_closed(
     boundary::status(|| unsafe { try_update(server, |server| server.replica_closed(replica, now)) })
 }
 
-/// The data is frozen as QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT asked, or could not be, if `ok` is 0.
-/// QUORATE_ERR_NO_SNAPSHOT_WANTED.
+/// {@core replication::Server::snapshot_taken} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_NO_SNAPSHOT_WANTED if no request is pending.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_snapshot_taken(
     server: *mut quorate_replication_server,
@@ -251,8 +269,10 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_taken(
     boundary::status(|| unsafe { try_update(server, |server| server.snapshot_taken(ok != 0, now)) })
 }
 
-/// The snapshot was sent to that replica, to its last byte, or could not be, if `ok` is 0. QUORATE_ERR_UNKNOWN_REPLICA,
-/// QUORATE_ERR_NOT_SENDING.
+/// {@core replication::Server::snapshot_sent} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_REPLICA if the connection is not registered, or QUORATE_ERR_NOT_SENDING if it has no
+/// transfer.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_snapshot_sent(
     server: *mut quorate_replication_server,
@@ -264,11 +284,13 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_sent(
     boundary::status(|| unsafe { try_update(server, |server| server.snapshot_sent(replica, ok != 0, now)) })
 }
 
-/// WAIT of a client whose last write ended at `offset`, as quorate_replication_server_write said (0 if it wrote nothing).
-/// QUORATE_REPLICATION_OUTPUT_WAITED answers: at once if enough replicas have it, or when they do, or after `timeout`
-/// milliseconds (0 is never). A replica that has the write need not be the one that is promoted: the answer is no promise.
+/// Executes `WAIT replicas timeout` for a client. `offset` comes from its last quorate_replication_server_write, or is
+/// 0 if it wrote nothing. QUORATE_REPLICATION_OUTPUT_WAITED follows as soon as enough replicas have acknowledged the
+/// offset, or after `timeout` milliseconds (0 means no timeout). `now` is Unix time in milliseconds.
 ///
-/// QUORATE_ERR_WAIT_ON_REPLICA, QUORATE_ERR_DUPLICATE_WAIT.
+/// Success does not guarantee durability: a replica without the write may still be promoted.
+///
+/// Returns QUORATE_ERR_WAIT_ON_REPLICA on a replica, or QUORATE_ERR_DUPLICATE_WAIT if the client is already waiting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_wait(
     server: *mut quorate_replication_server,
@@ -282,7 +304,9 @@ pub unsafe extern "C" fn quorate_replication_server_wait(
     boundary::status(|| unsafe { try_update(server, |server| server.wait(client, offset, replicas, timeout, now)) })
 }
 
-/// The client that waited is gone. QUORATE_ERR_UNKNOWN_WAIT.
+/// {@core replication::Server::cancel_wait}
+///
+/// Returns QUORATE_ERR_UNKNOWN_WAIT if the client is not waiting.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_cancel_wait(
     server: *mut quorate_replication_server,
@@ -292,7 +316,10 @@ pub unsafe extern "C" fn quorate_replication_server_cancel_wait(
     boundary::status(|| unsafe { try_update(server, |server| server.cancel_wait(client)) })
 }
 
-/// The connection to the primary is open. QUORATE_ERR_STALE_ATTEMPT for one that is over, which is to be ignored.
+/// {@core replication::Server::connected} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_STALE_ATTEMPT if `attempt` is not the current attempt, or is already connected. That error can
+/// be ignored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_connected(
     server: *mut quorate_replication_server,
@@ -303,7 +330,9 @@ pub unsafe extern "C" fn quorate_replication_server_connected(
     boundary::status(|| unsafe { try_update(server, |server| server.connected(attempt, now)) })
 }
 
-/// The connection to the primary could not be opened, or closed. QUORATE_ERR_STALE_ATTEMPT.
+/// {@core replication::Server::closed} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_STALE_ATTEMPT if `attempt` is not the current attempt.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_closed(
     server: *mut quorate_replication_server,
@@ -314,9 +343,10 @@ pub unsafe extern "C" fn quorate_replication_server_closed(
     boundary::status(|| unsafe { try_update(server, |server| server.closed(attempt, now)) })
 }
 
-/// `len` bytes came from the primary, in whatever pieces. What cannot be read ends the connection
-/// (QUORATE_REPLICATION_OUTPUT_DISCONNECT), and another attempt follows: that is no error of the caller's.
-/// QUORATE_ERR_STALE_ATTEMPT.
+/// {@core replication::Server::received}
+///
+/// `data` has `len` bytes. `now` is Unix time in milliseconds. Returns QUORATE_ERR_STALE_ATTEMPT if `attempt` is not
+/// the current attempt.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_received(
     server: *mut quorate_replication_server,
@@ -333,8 +363,9 @@ pub unsafe extern "C" fn quorate_replication_server_received(
     })
 }
 
-/// The snapshot is loaded as QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT asked, or could not be, if `ok` is 0: then there is no
-/// data, and everything begins again. QUORATE_ERR_NOT_LOADING.
+/// {@core replication::Server::snapshot_loaded} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_NOT_LOADING if no load is pending.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_snapshot_loaded(
     server: *mut quorate_replication_server,
@@ -345,8 +376,12 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_loaded(
     boundary::status(|| unsafe { try_update(server, |server| server.snapshot_loaded(ok != 0, now)) })
 }
 
-/// REPLICAOF: from now on the server replicates from the one at `host` (ended by NUL) and `port`. QUORATE_NOTHING if it does
-/// already.
+/// Executes `REPLICAOF host port`. `host` is NUL-terminated. `now` is Unix time in milliseconds.
+///
+/// A demoted primary requests a partial resynchronization from its own ID and offset, so it keeps its data if the new
+/// primary has all of it. The server's own replicas stay connected.
+///
+/// Returns QUORATE_NOTHING, and does nothing, if that is already the primary.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_replicate_from(
     server: *mut quorate_replication_server,
@@ -362,8 +397,12 @@ pub unsafe extern "C" fn quorate_replication_server_replicate_from(
     })
 }
 
-/// REPLICAOF NO ONE. The history gets another name, and remembers the old one up to here. Replicas are disconnected, so that they
-/// come back and learn of it. QUORATE_NOTHING for a primary.
+/// Executes `REPLICAOF NO ONE`. `now` is Unix time in milliseconds.
+///
+/// The server generates a new replication ID, and keeps the old one as its second ID up to the current offset. It
+/// disconnects its replicas, so that they reconnect and learn the new ID.
+///
+/// Returns QUORATE_NOTHING, and does nothing, if the server is already a primary.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_promote(
     server: *mut quorate_replication_server,
@@ -377,10 +416,10 @@ pub unsafe extern "C" fn quorate_replication_server_promote(
     })
 }
 
-/// Asks whether a client's command of that quorate_replication_access is let through, without telling of it to anybody.
+/// {@core replication::Server::check} `access` is a quorate_replication_access.
 ///
-/// QUORATE_ERR_NO_REPLICAS, QUORATE_ERR_READ_ONLY or QUORATE_ERR_MASTER_DOWN if not; quorate_replication_server_error has what the
-/// server answers then.
+/// Returns QUORATE_ERR_NO_REPLICAS, QUORATE_ERR_READ_ONLY or QUORATE_ERR_MASTER_DOWN if the command is not allowed.
+/// quorate_replication_server_error then gives the server's error reply.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_check(
     server: *mut quorate_replication_server,
@@ -397,12 +436,15 @@ pub unsafe extern "C" fn quorate_replication_server_check(
     })
 }
 
-/// A client's write, `count` arguments at `args`, is to be executed in that database: sends it to the replicas. `offset`,
-/// unless it is NULL, becomes the offset behind it, which is what the client waits for with quorate_replication_server_wait. Of
-/// a replica that is not read-only the write stays its own. While no replica ever came, no offset is counted.
+/// Propagates a client's write to the replicas; call this before executing it in `database`. `args` has `count`
+/// arguments, starting with the command's name. `now` is Unix time in milliseconds. Unless `offset` is NULL, it
+/// receives the replication offset after the write, to pass to quorate_replication_server_wait.
 ///
-/// QUORATE_ERR_NO_REPLICAS, QUORATE_ERR_READ_ONLY or QUORATE_ERR_MASTER_DOWN: the write must not be executed then;
-/// quorate_replication_server_error has what the server answers, such as "NOREPLICAS Not enough good replicas to write.".
+/// A write to a writable replica stays local. The offset does not advance until the first replica has attached.
+///
+/// Returns QUORATE_ERR_NO_REPLICAS, QUORATE_ERR_READ_ONLY or QUORATE_ERR_MASTER_DOWN if the write must not be executed.
+/// quorate_replication_server_error then gives the server's error reply, such as "NOREPLICAS Not enough good replicas
+/// to write.".
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_write(
     server: *mut quorate_replication_server,
@@ -426,8 +468,9 @@ pub unsafe extern "C" fn quorate_replication_server_write(
     })
 }
 
-/// Sends a command to the replicas that is no write, so that no rule refuses it: PUBLISH, or what expires. `offset`, unless it is
-/// NULL, becomes the offset behind it.
+/// Propagates a command that the write checks do not apply to, such as `PUBLISH` or the deletion of an expired key.
+/// `args` has `count` arguments, starting with the command's name. `now` is Unix time in milliseconds. Unless `offset`
+/// is NULL, it receives the replication offset after the command.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_propagate(
     server: *mut quorate_replication_server,
@@ -450,8 +493,7 @@ pub unsafe extern "C" fn quorate_replication_server_propagate(
     })
 }
 
-/// Sets the database in which the primary's stream goes on, from a snapshot's repl-stream-db. Call it before
-/// quorate_replication_server_snapshot_loaded, or after quorate_replication_server_restore.
+/// {@core replication::Server::set_stream_database}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_set_stream_database(
     server: *mut quorate_replication_server,

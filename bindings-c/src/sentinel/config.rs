@@ -1,4 +1,4 @@
-//! What a sentinel is made with.
+//! Sentinel settings.
 
 use core::ffi::c_char;
 
@@ -10,29 +10,21 @@ use crate::error::*;
 use crate::handle::put;
 use crate::text::{Texts, read, read_optional};
 
-/// Whether epochs are handled as real sentinels do, or as they should be.
+/// {@core sentinel::Profile}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_profile {
-    /// As real sentinels do: votes are asked for and counted by the one current epoch that all masters share. Failovers of several
-    /// masters at once then disturb each other, and one outage may see two leaders (redis/redis#12865). And a leader that hears of a
-    /// newer configuration may give its epoch to the replica that it promoted itself.
     QUORATE_SENTINEL_COMPAT = 0,
-    /// Votes are counted by the epoch of the attempt itself, and a newer configuration is taken over whole: there is at most one
-    /// leader, and one new master, for a master and an epoch. Safe among real sentinels; of use to all where everybody does it.
     QUORATE_SENTINEL_STRICT = 1,
 }
 
-/// Where an instance is.
+/// {@core sentinel::Address} Connect to `ip`, or to `host` if `ip` is empty.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_address {
-    /// The host as it was given: an IP address, or a name where names are resolved.
     pub host: *const c_char,
-    /// Its IP address; "" as long as a name is not resolved. It is what to connect to, unless it is "". In what goes in, NULL
-    /// is for what the host says.
+    /// {@core} In an argument, NULL derives it from `host`.
     pub ip: *const c_char,
-    /// The port.
     pub port: u16,
 }
 
@@ -46,9 +38,9 @@ impl quorate_sentinel_address {
     }
 
     /// # Safety
-    /// As [`read`], for its texts.
+    /// `host` and `ip` are NULL or NUL-terminated.
     pub(super) unsafe fn to_core(self) -> Result<Address, quorate_status> {
-        // SAFETY: the caller's contract, for both.
+        // SAFETY: the caller guarantees that `host` and `ip` are NULL or NUL-terminated.
         let (host, ip) = unsafe { (read(self.host)?, read_optional(self.ip)?) };
         let mut address = Address::new(host, self.port);
         if let Some(ip) = ip {
@@ -58,125 +50,91 @@ impl quorate_sentinel_address {
     }
 }
 
-/// Periods and limits in milliseconds: constants of the server, which only SENTINEL DEBUG changes. Each is at least 1.
+/// {@core sentinel::Timing} Each is at least 1.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_timing {
-    /// ping-period: the longest time between two PINGs. Default 1,000.
     pub ping: i64,
-    /// info-period: the time between two INFOs; one second while a failover may need it. Default 10,000.
     pub info: i64,
-    /// ask-period: the time between two questions whether a master is down. Default 1,000.
     pub ask: i64,
-    /// publish-period: the time between two hellos. Default 2,000.
     pub publish: i64,
-    /// default-down-after: what a master that SENTINEL MONITOR adds begins with. Default 30,000.
     pub default_down_after: i64,
-    /// default-failover-timeout: likewise. Default 180,000.
     pub default_failover_timeout: i64,
-    /// tilt-trigger: the longest time between two ticks that is believed. Default 2,000.
     pub tilt_trigger: i64,
-    /// tilt-period: how long nothing is done after one that was not. Default 30,000.
     pub tilt_period: i64,
-    /// slave-reconf-timeout: how long a replica may take to follow the new master. Default 10,000.
     pub slave_reconf_timeout: i64,
-    /// min-link-reconnect-period: how old a link must be before it is closed for its silence. Default 15,000.
     pub min_link_reconnect: i64,
-    /// election-timeout: how long an attempt waits to be elected, if failover-timeout is not less. Default 10,000.
     pub election_timeout: i64,
-    /// script-max-runtime. Default 60,000.
     pub script_max_runtime: i64,
-    /// script-retry-delay: before the first retry; it doubles with each. Default 30,000.
     pub script_retry_delay: i64,
 }
 
-/// A command that is called otherwise at a master and its replicas.
+/// A command that is renamed on a master and its replicas (`rename-command`).
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_rename {
-    /// What it is called everywhere else.
+    /// The command's original name.
     pub from: *const c_char,
-    /// What it is called there.
+    /// The command's name on these servers.
     pub to: *const c_char,
 }
 
-/// Settings of one master, to be filled by quorate_sentinel_master_config_init before single ones are changed. Texts are ended by
-/// NUL; those that are NULL are not set.
+/// {@core sentinel::MasterConfig} Call quorate_sentinel_master_config_init first, then change individual fields.
+/// Strings are NUL-terminated.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_master_config {
-    /// What the group is called, by all sentinels and clients alike. No spaces or commas.
     pub name: *const c_char,
-    /// Its host: an IP address, or a name with resolve_hostnames.
     pub host: *const c_char,
-    /// down-after-milliseconds: silence after which an instance counts as down. Default 30,000 ms; at least 1.
     pub down_after: i64,
-    /// failover-timeout. Default 180,000 ms; at least 1.
     pub failover_timeout: i64,
-    /// master-reboot-down-after-period: how long a master that restarted may load before it counts as down; 0 says for ever.
-    /// Default 0 ms.
     pub master_reboot_down_after: i64,
-    /// auth-user: as whom to log in at the master and its replicas. Default NULL.
+    /// {@core} Default NULL: none.
     pub auth_user: *const c_char,
-    /// auth-pass: the password there. Default NULL.
+    /// {@core} Default NULL: none.
     pub auth_pass: *const c_char,
-    /// notification-script: run for each event that is a warning. Default NULL.
+    /// {@core} Default NULL: none.
     pub notification_script: *const c_char,
-    /// client-reconfig-script: run when the master's address changes. Default NULL.
+    /// {@core} Default NULL: none.
     pub client_reconfig_script: *const c_char,
-    /// rename-command: `rename_count` commands that are called otherwise at the master and its replicas. Default none.
+    /// The commands that are renamed on the master and its replicas (`rename-command`). Default: none.
     pub renames: *const quorate_sentinel_rename,
-    /// How many.
+    /// The number of elements in `renames`.
     pub rename_count: usize,
-    /// How many sentinels must hold the master for down before a failover is tried; at least 1. Electing a leader needs a majority
-    /// of all sentinels besides.
     pub quorum: u32,
-    /// parallel-syncs: how many replicas are pointed to the new master at once. Default 1; at least 1.
     pub parallel_syncs: u32,
-    /// Its port.
     pub port: u16,
 }
 
-/// Settings of a sentinel, to be filled by quorate_sentinel_config_init before single ones are changed. Texts are ended by NUL;
-/// those that are NULL are not set. Flags are 0 for no and anything else for yes.
+/// Settings of a sentinel. Call quorate_sentinel_config_init first, then change individual fields. Strings are
+/// NUL-terminated. For flags, 0 is false and any other value is true. {@members sentinel::Config}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_config {
-    /// The sentinel's run id: 40 lower-case hexadecimal digits, its own for good. A line that was persisted goes before it.
     pub id: *const c_char,
-    /// Where the random numbers begin: the jitter of the ticks, and of the start of failovers. No two sentinels should share it.
     pub seed: u64,
-    /// The IP address at which others reach this sentinel. Default "127.0.0.1".
     pub ip: *const c_char,
-    /// sentinel announce-ip: the host that hellos name instead of `ip`. Default NULL.
+    /// {@core} Default NULL: none.
     pub announce_ip: *const c_char,
-    /// requirepass: what clients must say, and what other sentinels are told if no `sentinel_pass` is set. Default NULL.
+    /// {@core} Default NULL: none.
     pub requirepass: *const c_char,
-    /// sentinel sentinel-user: as whom to log in at other sentinels. Default NULL.
+    /// {@core} Default NULL: none.
     pub sentinel_user: *const c_char,
-    /// sentinel sentinel-pass: the password at other sentinels. Default NULL.
+    /// {@core} Default NULL: none.
     pub sentinel_pass: *const c_char,
-    /// The masters that are monitored from the start. More come with SENTINEL MONITOR or with the lines of the configuration.
     pub masters: *const quorate_sentinel_master_config,
-    /// How many.
+    /// The number of elements in `masters`.
     pub master_count: usize,
-    /// The most instances that are kept, of all kinds together; more are ignored. Default 100,000.
     pub max_instances: u64,
-    /// Periods and limits that are the same in every real sentinel.
     pub timing: quorate_sentinel_timing,
-    /// Which epoch an election is counted by: a quorate_sentinel_profile. Default QUORATE_SENTINEL_COMPAT.
+    /// {@core} The value is a quorate_sentinel_profile.
     pub profile: u32,
-    /// The port at which others reach this sentinel. Default 26379.
     pub port: u16,
-    /// sentinel announce-port: the port that hellos name instead of `port`; 0 for that. Default 0.
+    /// {@core} Default 0: announce `port`.
     pub announce_port: u16,
-    /// sentinel resolve-hostnames: whether names may stand where addresses do. Default no.
     pub resolve_hostnames: u8,
-    /// sentinel announce-hostnames: whether to name hosts by their names in replies, hellos and commands. Default no.
     pub announce_hostnames: u8,
-    /// sentinel deny-scripts-reconfig: whether SENTINEL SET may not change scripts. Default yes.
     pub deny_scripts_reconfig: u8,
-    /// Put out traces. Default no.
     pub trace: u8,
 }
 
@@ -211,9 +169,9 @@ timing!(
 
 impl quorate_sentinel_master_config {
     /// # Safety
-    /// As [`read`], for each of its texts, and as [`slice`], for the renamed commands.
+    /// Each string is NULL or NUL-terminated, and `renames` has `rename_count` readable elements with such strings.
     unsafe fn to_core(self) -> Result<MasterConfig, quorate_status> {
-        // SAFETY: the caller's contract, for all of them.
+        // SAFETY: the caller guarantees that the strings are NULL or NUL-terminated, and that `renames` is readable.
         unsafe {
             let some = |text| Ok::<_, quorate_status>(read_optional(text)?.map(String::from));
             Ok(MasterConfig {
@@ -236,9 +194,9 @@ impl quorate_sentinel_master_config {
 
 impl quorate_sentinel_config {
     /// # Safety
-    /// As [`read`], for each of its texts, and as [`slice`], for the masters.
+    /// Each string is NULL or NUL-terminated, and `masters` has `master_count` readable elements with valid pointers.
     pub(super) unsafe fn to_core(self) -> Result<Config, quorate_status> {
-        // SAFETY: the caller's contract, for all of them.
+        // SAFETY: the caller guarantees that the strings are NULL or NUL-terminated, and that `masters` is valid.
         unsafe {
             let some = |text| Ok::<_, quorate_status>(read_optional(text)?.map(String::from));
             Ok(Config {
@@ -260,7 +218,7 @@ impl quorate_sentinel_config {
                 deny_scripts_reconfig: self.deny_scripts_reconfig != 0,
                 timing: self.timing.to_core(),
                 trace: self.trace != 0,
-                // More instances than memory has places for are no bound.
+                // A limit above `usize::MAX` can never be reached.
                 max_instances: usize::try_from(self.max_instances).unwrap_or(usize::MAX),
                 ..Config::new(read(self.id)?, self.seed)
             })
@@ -268,19 +226,19 @@ impl quorate_sentinel_config {
     }
 }
 
-/// Reads texts of the caller.
+/// Copies an array of C strings.
 ///
 /// # Safety
-/// As [`slice`], and as [`read`] for each.
+/// `lines` has `count` readable pointers, each NULL or NUL-terminated.
 pub(super) unsafe fn read_lines(lines: *const *const c_char, count: usize) -> Result<Vec<String>, quorate_status> {
-    // SAFETY: the caller's contract, for all of them.
+    // SAFETY: the caller guarantees that `lines` has `count` readable pointers.
     let lines = unsafe { slice(lines, count) }?.iter();
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that each line is NULL or NUL-terminated.
     lines.map(|&line| unsafe { read(line) }.map(String::from)).collect()
 }
 
-/// Fills in the defaults, for a sentinel of that run id and randomness which monitors nothing yet. The text is not copied before
-/// quorate_sentinel_new.
+/// Fills `config` with the defaults, the given run ID and random seed, and no masters. `id` is not copied, so it must
+/// stay valid until quorate_sentinel_new has returned.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_config_init(
     config: *mut quorate_sentinel_config,
@@ -315,7 +273,8 @@ pub unsafe extern "C" fn quorate_sentinel_config_init(
     })
 }
 
-/// Fills in the defaults, for a master of that name at that place. The texts are not copied before quorate_sentinel_new.
+/// Fills `config` with the defaults for the master `name` at `host` and `port`. The strings are not copied, so they
+/// must stay valid until quorate_sentinel_new has returned.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_master_config_init(
     config: *mut quorate_sentinel_master_config,
@@ -356,7 +315,7 @@ mod tests {
     fn the_defaults_are_those_of_the_core() {
         let mut config = core::mem::MaybeUninit::uninit();
         let id = c"0123456789012345678901234567890123456789";
-        // SAFETY: the place is writable, and filled with what is read then.
+        // SAFETY: `config` is writable, and is initialized before it is read.
         let config = unsafe {
             assert_eq!(
                 quorate_sentinel_config_init(config.as_mut_ptr(), id.as_ptr(), 7),
@@ -366,7 +325,7 @@ mod tests {
         };
         assert_eq!(config, Config::new(id.to_str().unwrap(), 7));
         let mut master = core::mem::MaybeUninit::uninit();
-        // SAFETY: likewise.
+        // SAFETY: `master` is writable, and is initialized before it is read.
         let master = unsafe {
             let (name, host) = (c"mymaster".as_ptr(), c"10.0.0.1".as_ptr());
             quorate_sentinel_master_config_init(master.as_mut_ptr(), name, host, 6379, 2);

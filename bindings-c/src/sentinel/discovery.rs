@@ -1,4 +1,4 @@
-//! How a client finds the primary and its replicas through sentinels, and learns that they changed.
+//! Discovery: finding the primary and its replicas through sentinels.
 
 use core::ffi::c_char;
 
@@ -21,45 +21,41 @@ use crate::resp::reply::{one_reply, one_value};
 use crate::resp::value::quorate_resp_value;
 use crate::text::{Texts, read};
 
-/// What a request wants to reach.
+/// {@core sentinel::discovery::ReadPreference}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_read_preference {
-    /// The primary.
     QUORATE_SENTINEL_WANT_PRIMARY = 0,
-    /// A replica, and nothing else.
     QUORATE_SENTINEL_WANT_REPLICA = 1,
-    /// A replica, or the primary where no replica is fit.
     QUORATE_SENTINEL_WANT_REPLICA_OR_PRIMARY = 2,
-    /// Any server, by weight.
     QUORATE_SENTINEL_WANT_ANY = 3,
 }
 
-/// How a client of Redis finds the primary and its replicas through sentinels, and learns that they changed. It opens no
-/// connection; time comes in as milliseconds of a clock that never goes back.
+/// The client side of Redis Sentinel: it finds the primary and its replicas, and detects failovers. It does no IO. Each
+/// `now` is in milliseconds of a monotonic clock. {@members sentinel::discovery::Discovery}
 ///
-/// Ask with quorate_sentinel_discovery_request before every connection, also one that replaces a broken one: addresses are
-/// never remembered. The answer, QUORATE_SENTINEL_DISCOVERY_RESOLVED, is a connection that stands, to a server that has said
-/// itself that it is what was asked for. It is the caller's from then on; say quorate_sentinel_discovery_disconnected when it
-/// ends, quorate_sentinel_discovery_refused when a command over it is answered with an error, and close it at
-/// QUORATE_SENTINEL_DISCOVERY_INVALIDATE. Call quorate_sentinel_discovery_tick at quorate_sentinel_discovery_next_tick.
+/// Call quorate_sentinel_discovery_request for every connection, including one that replaces a broken one: addresses
+/// are never cached. The result, QUORATE_SENTINEL_DISCOVERY_RESOLVED, is an established connection to a server that has
+/// confirmed its role. The caller then owns it. Report its end with quorate_sentinel_discovery_disconnected, report
+/// error replies on it with quorate_sentinel_discovery_refused, and close it on QUORATE_SENTINEL_DISCOVERY_INVALIDATE.
+/// Call quorate_sentinel_discovery_tick at the time from quorate_sentinel_discovery_next_tick.
 ///
 ///     quorate_sentinel_address known = {"10.0.0.9", NULL, 26379};
 ///     quorate_sentinel_discovery_config config;
 ///     quorate_sentinel_discovery *discovery;
 ///     quorate_sentinel_discovery_config_init(&config, "mymaster", &known, 1);
-///     quorate_sentinel_discovery_new(&config, &discovery, NULL, 0);                                       // 1. make it
-///     quorate_sentinel_discovery_request(discovery, QUORATE_SENTINEL_WANT_PRIMARY, now, NULL);            // 2. tell it
-///     while (quorate_sentinel_discovery_poll(discovery, &output) == QUORATE_OK) { ... }                   // 3. do what it says
+///     quorate_sentinel_discovery_new(&config, &discovery, NULL, 0);                             // 1. create it
+///     quorate_sentinel_discovery_request(discovery, QUORATE_SENTINEL_WANT_PRIMARY, now, NULL);  // 2. pass inputs
+///     while (quorate_sentinel_discovery_poll(discovery, &output) == QUORATE_OK) { ... }         // 3. handle outputs
 ///
-/// A refused input changes nothing. What a function hands out is valid until the same function is called again on that discovery,
-/// or until it is freed.
+/// A rejected input changes nothing. A view is valid until the function that returned it is called again on the same
+/// discovery, or the discovery is freed.
 pub struct quorate_sentinel_discovery(Machine<Framed<Discovery>, Views>);
 machine!(quorate_sentinel_discovery(Framed<Discovery>, Views), b"Qdiscov\x01");
 lifecycle!(quorate_sentinel_discovery: free, clone, state, from_state, state_hash, error_code, error);
 coded!(Error);
 
-/// What the views of a discovery point to.
+/// The storage behind the views that a discovery returns.
 #[derive(Default)]
 pub(crate) struct Views {
     polled: Polled,
@@ -70,26 +66,26 @@ pub(crate) struct Views {
     links: Vec<quorate_sentinel_handed_out>,
 }
 
-/// A connection that was handed out.
+/// An open connection that a discovery handed to the caller.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_handed_out {
-    /// What it is called.
+    /// The ID of the connection.
     pub link: u64,
-    /// Where it leads.
+    /// The server's address as announced by the sentinel, before NAT mapping.
     pub address: quorate_sentinel_address,
-    /// To what.
+    /// The server's confirmed role.
     pub role: quorate_sentinel_node_role,
 }
 
-// ---- a discovery's life
+// ---- construction and outputs
 
-/// Makes a discovery that knows nothing yet but the settings' sentinels. Everything is copied. Free it with
+/// {@core sentinel::discovery::Discovery::new} The settings are copied. Writes the handle to `discovery`; free it with
 /// quorate_sentinel_discovery_free.
 ///
-/// QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range; the reason is written to the `cap` bytes at `error`,
-/// ended by NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for text that is not UTF-8, or a number that is none of its
-/// enum.
+/// Returns QUORATE_ERR_INVALID_CONFIG for an invalid setting. Unless `error` is NULL, the reason is then written to its
+/// `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8, or an unknown enum
+/// value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_new(
     config: *const quorate_sentinel_discovery_config,
@@ -105,7 +101,9 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_new(
     })
 }
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+/// Writes the next output to `output`. Its views are valid until the next poll, or until the discovery is freed.
+///
+/// Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_poll(
     discovery: *mut quorate_sentinel_discovery,
@@ -121,10 +119,10 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_poll(
 
 // ---- inputs
 
-/// Asks for a connection to what that quorate_sentinel_read_preference says. QUORATE_SENTINEL_DISCOVERY_RESOLVED or
-/// QUORATE_SENTINEL_DISCOVERY_FAILED answers. `request`, unless it is NULL, becomes its name, which is never used again.
+/// {@core sentinel::discovery::Discovery::request} `preference` is a quorate_sentinel_read_preference. `now` is in
+/// milliseconds. Unless `request` is NULL, the request's ID is written to it. IDs are never reused.
 ///
-/// QUORATE_ERR_TOO_MANY_REQUESTS.
+/// Returns QUORATE_ERR_TOO_MANY_REQUESTS if `max_requests` requests are already pending.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_request(
     discovery: *mut quorate_sentinel_discovery,
@@ -145,7 +143,9 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_request(
     })
 }
 
-/// Nobody waits for that request any more. QUORATE_ERR_UNKNOWN_REQUEST.
+/// {@core sentinel::discovery::Discovery::cancel} `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_cancel(
     discovery: *mut quorate_sentinel_discovery,
@@ -156,7 +156,9 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_cancel(
     boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.cancel(request, now)) })
 }
 
-/// The connection stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+/// {@core sentinel::discovery::Discovery::connected} `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_connected(
     discovery: *mut quorate_sentinel_discovery,
@@ -167,8 +169,9 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_connected(
     boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.connected(link, now)) })
 }
 
-/// The connection is gone, or did not come about: one that was asked for, or one that was handed out. QUORATE_ERR_UNKNOWN_LINK for
-/// one that was closed meanwhile.
+/// {@core sentinel::discovery::Discovery::disconnected} `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_disconnected(
     discovery: *mut quorate_sentinel_discovery,
@@ -179,10 +182,10 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_disconnected(
     boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.disconnected(link, now)) })
 }
 
-/// A reply came, or a push: a value that `decoder` gave out. Everything that comes over a link goes in here, but for those that
-/// were handed out.
+/// {@core sentinel::discovery::Discovery::reply} `value` comes from `decoder`. `now` is in milliseconds.
 ///
-/// QUORATE_ERR_UNKNOWN_LINK, QUORATE_ERR_UNEXPECTED_REPLY, QUORATE_ERR_STALE for a value that is not of the decoder's latest poll.
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the link is not open, QUORATE_ERR_UNEXPECTED_REPLY if it has no pending command,
+/// or QUORATE_ERR_STALE if `value` is not from the decoder's latest poll.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_reply(
     discovery: *mut quorate_sentinel_discovery,
@@ -199,10 +202,10 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_reply(
     })
 }
 
-/// The same for a reply as the `len` bytes of its wire form.
+/// Processes one RESP-encoded reply or push, the `len` bytes at `data`, received on `link`. `now` is in milliseconds.
 ///
-/// QUORATE_ERR_INVALID_ARGUMENT unless they are one whole reply, or why they cannot be read; else as
-/// quorate_sentinel_discovery_reply.
+/// Returns the decoder's error if the bytes are not RESP, and QUORATE_ERR_INVALID_ARGUMENT if they are not exactly one
+/// reply. Other errors are those of quorate_sentinel_discovery_reply.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_reply_bytes(
     discovery: *mut quorate_sentinel_discovery,
@@ -219,11 +222,12 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_reply_bytes(
     })
 }
 
-/// Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
-/// The bytes are copied. A partly received reply is kept, and is part of the saved state.
+/// Processes the `len` bytes at `data`, received on a link that has not been handed to the caller. Use this instead of
+/// decoding replies yourself. The bytes may arrive in chunks of any size; a partial reply is kept, and is part of the
+/// saved state. `now` is in milliseconds.
 ///
-/// Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_discovery_reply. After any error
-/// but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_discovery_disconnected.
+/// Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_discovery_reply.
+/// After any error but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_discovery_disconnected.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_received(
     discovery: *mut quorate_sentinel_discovery,
@@ -240,8 +244,10 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_received(
     })
 }
 
-/// A message came over a subscription, for drivers that take them apart themselves: its channel, ended by NUL, and the `len` bytes
-/// of its payload. QUORATE_ERR_UNKNOWN_LINK.
+/// {@core sentinel::discovery::Discovery::message} `channel` is NUL-terminated, and the payload is the `len` bytes at
+/// `data`. `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the link is not an open subscription.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_message(
     discovery: *mut quorate_sentinel_discovery,
@@ -259,9 +265,13 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_message(
     })
 }
 
-/// A command over a connection that was handed out was answered with that error, such as "READONLY You can't ...", without the
-/// `-`. `useless`, unless it is NULL, becomes whether the connection is of no use any more: then it, and all others to that
-/// server, are given up with QUORATE_SENTINEL_DISCOVERY_INVALIDATE. QUORATE_ERR_UNKNOWN_LINK.
+/// Reports an error reply on a connection that was handed to the caller. The `len` bytes at `data` are its text without
+/// the leading `-`, such as "READONLY You can't ...". `now` is in milliseconds.
+///
+/// Unless `useless` is NULL, it is set to whether the error makes the connection unusable. If so,
+/// QUORATE_SENTINEL_DISCOVERY_INVALIDATE is emitted for it and for all others to that server in the same role.
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the link is not an open connection that was handed to the caller.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_refused(
     discovery: *mut quorate_sentinel_discovery,
@@ -284,7 +294,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_refused(
     })
 }
 
-/// The clock reads `now`.
+/// Runs the timers. Call this at the time from quorate_sentinel_discovery_next_tick. `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_tick(
     discovery: *mut quorate_sentinel_discovery,
@@ -294,9 +304,11 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_tick(
     boundary::status(|| unsafe { update(discovery, |discovery| discovery.tick(now)) })
 }
 
-// ---- questions
+// ---- queries
 
-/// When quorate_sentinel_discovery_tick has something to do next, to `at`. QUORATE_NOTHING while nothing is under way.
+/// Writes to `at` the time at which to call quorate_sentinel_discovery_tick next, in milliseconds.
+///
+/// Returns QUORATE_NOTHING if no timer is pending.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_next_tick(
     discovery: *const quorate_sentinel_discovery,
@@ -306,8 +318,11 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_next_tick(
     boundary::status(|| unsafe { write_answer(discovery, at, |discovery| discovery.next_tick_ms()) })
 }
 
-/// The server that said last that it is the primary, as it is announced. It is no answer to where the primary is.
-/// QUORATE_NOTHING if none has said so.
+/// Writes to `address` the announced address of the last server that confirmed that it is the primary. It may be
+/// outdated: use quorate_sentinel_discovery_request to connect. The result is valid until this function is called again
+/// on the handle, or the handle is freed.
+///
+/// Returns QUORATE_NOTHING if no primary is known yet.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_primary(
     discovery: *mut quorate_sentinel_discovery,
@@ -323,7 +338,8 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_primary(
     })
 }
 
-/// The sentinels, in the order in which they are asked next: `count` of them.
+/// Lists the known sentinels, in the order in which they will be queried next. Writes the array to `sentinels` and its
+/// length to `count`. The result is valid until this function is called again on the handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_sentinels(
     discovery: *mut quorate_sentinel_discovery,
@@ -344,7 +360,8 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_sentinels(
     })
 }
 
-/// The connections that were handed out and not ended: `count` of them.
+/// Lists the open connections that were handed to the caller. Writes the array to `links` and its length to `count`.
+/// The result is valid until this function is called again on the handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_handed_out(
     discovery: *mut quorate_sentinel_discovery,
@@ -369,4 +386,3 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_handed_out(
     })
 }
 
-// ---- errors

@@ -1,4 +1,4 @@
-//! What a client is told before it looks for servers.
+//! Discovery settings.
 
 use core::ffi::c_char;
 
@@ -11,100 +11,82 @@ use crate::error::*;
 use crate::handle::put;
 use crate::text::read;
 
-/// What to do with replicas that have lost their primary, whose data grows old.
+/// {@core sentinel::discovery::Stale}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_stale {
-    /// They are read from if there is no other: during a failover there is none.
     QUORATE_SENTINEL_STALE_LAST_RESORT = 0,
-    /// They are never read from.
     QUORATE_SENTINEL_STALE_NEVER = 1,
 }
 
-/// Where a server or sentinel is really to be reached.
+/// A NAT mapping for one server or sentinel.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_nat {
-    /// What it is announced as.
+    /// The address that the sentinels announce.
     pub announced: quorate_sentinel_address,
-    /// Where it is.
+    /// The address to connect to instead.
     pub real: quorate_sentinel_address,
 }
 
-/// How often a server is chosen in proportion to others.
+/// The load-balancing weight of one server.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_weight {
-    /// What it is announced as.
+    /// The server's address as the sentinels announce it.
     pub announced: quorate_sentinel_address,
-    /// How often; 0 is never. Servers that are not named have 1.
+    /// The relative weight; 0 excludes the server from load balancing. Servers that are not listed have weight 1.
     pub weight: u32,
 }
 
-/// Settings of a discovery, to be filled by quorate_sentinel_discovery_config_init before single ones are changed. Times are
-/// milliseconds; flags are 0 for no and anything else for yes.
+/// Settings of a discovery. Call quorate_sentinel_discovery_config_init first, then change individual fields. Strings
+/// are NUL-terminated. For flags, 0 is false and any other value is true. {@members sentinel::discovery::Config}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_discovery_config {
-    /// What the sentinels call the primary, ended by NUL.
     pub name: *const c_char,
-    /// The sentinels that are known from the start, in the order in which they are asked. At least one.
     pub sentinels: *const quorate_sentinel_address,
-    /// How many.
+    /// The number of elements in `sentinels`.
     pub sentinel_count: usize,
-    /// For a sentinel to be reached and to answer, before the next is asked. Default 500; at least 1.
     pub sentinel_timeout_ms: i64,
-    /// For a server to be reached and to say what it is. Default 1,000; at least 1.
     pub node_timeout_ms: i64,
-    /// How long a request is tried before it fails. 0 is one round of all sentinels; below 0 is for ever. Default 10,000.
+    /// The time for which a request is retried before it fails. Default 10,000 ms. With 0, each sentinel is tried once.
+    /// With a negative value, a request is retried forever.
     pub give_up_after_ms: i64,
-    /// Between a failed round and the next. It doubles with each that fails, up to `max_backoff_ms`, and up to a quarter of it is
-    /// added by chance. Default 100; at least 1.
     pub backoff_ms: i64,
-    /// Default 2,000.
     pub max_backoff_ms: i64,
-    /// How often it is asked whether the primary still is one while connections to it are open: a connection that does not break
-    /// tells nothing. Below 0 is never. Default 10,000.
+    /// The interval between checks that the primary has not changed, while connections to it are open. A working
+    /// connection does not prove that. Default 10,000 ms. A negative value disables the checks.
     pub check_every_ms: i64,
-    /// To how many sentinels a subscription is kept, so that a change is known at once. Default 1; 0 is none. Nothing relies on
-    /// it.
     pub listeners: u64,
-    /// How many other sentinels a sentinel must reach to be believed. Default 0. Those that it calls down do not count.
     pub min_other_sentinels: u64,
-    /// The most sentinels that are known at once. Default 64.
     pub max_sentinels: u64,
-    /// The most requests at once. Default 1,024.
     pub max_requests: u64,
-    /// Where servers and sentinels are really to be reached. Default none.
+    /// {@core} Default: none.
     pub nat: *const quorate_sentinel_nat,
-    /// How many.
+    /// The number of elements in `nat`.
     pub nat_count: usize,
-    /// How often servers are chosen. Default none.
     pub weights: *const quorate_sentinel_weight,
-    /// How many.
+    /// The number of elements in `weights`.
     pub weight_count: usize,
-    /// For the part of waiting that is left to chance, so that clients do not come back all at once.
     pub seed: u64,
-    /// What to do with replicas that have lost their primary: a quorate_sentinel_stale. Default
-    /// QUORATE_SENTINEL_STALE_LAST_RESORT.
+    /// {@core} The value is a quorate_sentinel_stale.
     pub stale: u32,
-    /// Whether sentinels that others name are asked too, after those known from the start. Default yes.
     pub learn_sentinels: u8,
-    /// Put out traces. Default no.
     pub trace: u8,
 }
 
-/// More than memory has places for is no bound.
+/// Converts a count to `usize`. Saturating is harmless, because such a count can never be reached.
 fn places(count: u64) -> usize {
     usize::try_from(count).unwrap_or(usize::MAX)
 }
 
 impl quorate_sentinel_discovery_config {
     /// # Safety
-    /// As [`read`], for each of its texts, and as [`each`], for its arrays.
+    /// Each string is NULL or NUL-terminated, and each array has its count of readable elements with such strings.
     pub(super) unsafe fn to_core(self) -> Result<Config, quorate_status> {
         let some = |time| Some(time).filter(|&time| time >= 0);
-        // SAFETY: the caller's contract, for all of them.
+        // SAFETY: the caller guarantees that the strings are NULL or NUL-terminated, and that the arrays are readable.
         unsafe {
             Ok(Config {
                 name: read(self.name)?.into(),
@@ -138,8 +120,8 @@ impl quorate_sentinel_discovery_config {
     }
 }
 
-/// Fills in the defaults, for the primary of that name and `count` sentinels at `sentinels`. Neither is copied before
-/// quorate_sentinel_discovery_new.
+/// Fills `config` with the defaults, the master name `name` and the `count` initial sentinels at `sentinels`. Nothing
+/// is copied, so both must stay valid until quorate_sentinel_discovery_new has returned.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_discovery_config_init(
     config: *mut quorate_sentinel_discovery_config,
@@ -185,7 +167,7 @@ mod tests {
     #[test]
     fn the_defaults_are_those_of_the_core() {
         let mut config = core::mem::MaybeUninit::uninit();
-        // SAFETY: the place is writable, and filled with what is read then.
+        // SAFETY: `config` is writable, and is initialized before it is read.
         let config = unsafe {
             let name = c"mymaster".as_ptr();
             quorate_sentinel_discovery_config_init(config.as_mut_ptr(), name, core::ptr::null(), 0);

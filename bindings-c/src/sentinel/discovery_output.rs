@@ -1,4 +1,4 @@
-//! What a discovery says: a tagged struct, whose views stand in its handle.
+//! Discovery outputs.
 
 use core::ffi::c_char;
 
@@ -9,157 +9,139 @@ use super::output::{Views, quorate_sentinel_send, quorate_sentinel_trace};
 use crate::error::*;
 use crate::text::TraceJson;
 
-/// What a server was asked for as, and has said that it is.
+/// {@core sentinel::discovery::NodeRole}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_node_role {
-    /// It takes writes.
     QUORATE_SENTINEL_ROLE_PRIMARY = 0,
-    /// It follows the primary.
     QUORATE_SENTINEL_ROLE_REPLICA = 1,
 }
 
-/// What a connection is for, so that its driver knows how to greet who is there.
+/// {@core sentinel::discovery::Purpose}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_purpose {
-    /// Questions to a sentinel.
     QUORATE_SENTINEL_PURPOSE_ASK = 0,
-    /// A subscription at a sentinel.
     QUORATE_SENTINEL_PURPOSE_LISTEN = 1,
-    /// A server: set it up as any connection of the caller's (AUTH, HELLO, SELECT), and only then say that it is connected.
     QUORATE_SENTINEL_PURPOSE_NODE = 2,
 }
 
-/// Why a connection that was handed out is to be closed.
+/// {@core sentinel::discovery::InvalidReason}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_invalid_reason {
-    /// Another server is the primary.
     QUORATE_SENTINEL_PRIMARY_MOVED = 0,
-    /// The server was a replica, and is the primary now.
     QUORATE_SENTINEL_PROMOTED = 1,
-    /// The server answered with an error that it can only have as something else: READONLY, MASTERDOWN.
     QUORATE_SENTINEL_REFUSED = 2,
 }
 
-/// What an output is, and which member of `as` it is in.
+/// The kind of a discovery's output, which selects the member of its union `as`. {@members sentinel::discovery::Output}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_discovery_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer core that this header does not list. Ignore it.
     QUORATE_SENTINEL_DISCOVERY_UNLISTED = 0,
-    /// `as.connect`: open a connection, then call quorate_sentinel_discovery_connected or quorate_sentinel_discovery_disconnected.
+    /// {@core} See `as.connect`.
     QUORATE_SENTINEL_DISCOVERY_CONNECT = 1,
-    /// `as.close`: close this connection. Nothing needs to be said of it again.
+    /// {@core} See `as.close`.
     QUORATE_SENTINEL_DISCOVERY_CLOSE = 2,
-    /// `as.send`: send a command. Replies are matched in the order of the commands of one link.
+    /// {@core} See `as.send`.
     QUORATE_SENTINEL_DISCOVERY_SEND = 3,
-    /// `as.resolved`: the request is answered: this connection is the caller's.
+    /// {@core} See `as.resolved`.
     QUORATE_SENTINEL_DISCOVERY_RESOLVED = 4,
-    /// `as.failed`: the request failed.
+    /// {@core} See `as.failed`.
     QUORATE_SENTINEL_DISCOVERY_FAILED = 5,
-    /// `as.invalidate`: close this connection, which was handed out: the server at its end is not what it was any more. Nothing
-    /// needs to be said of it again. Its place is taken by a new request.
+    /// {@core} See `as.invalidate`.
     QUORATE_SENTINEL_DISCOVERY_INVALIDATE = 6,
-    /// `as.primary_changed`: another server is known to be the primary, for it said so.
+    /// {@core} See `as.primary_changed`.
     QUORATE_SENTINEL_DISCOVERY_PRIMARY_CHANGED = 7,
-    /// `as.trace`: why something happened, or did not.
+    /// {@core} See `as.trace`.
     QUORATE_SENTINEL_DISCOVERY_TRACE = 8,
 }
 
 use quorate_sentinel_discovery_output_kind::*;
 
-/// A connection to be opened.
+/// A connection that a discovery asks the caller to open. {@members sentinel::discovery::Output::Connect}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_discovery_connect {
-    /// What it is called from now on.
     pub link: u64,
-    /// Where to. `nat` of the settings is applied.
+    /// The address, with the setting `nat` already applied. Connect to its `ip`, or to its `host` if `ip` is empty.
     pub address: quorate_sentinel_address,
-    /// What for.
     pub purpose: quorate_sentinel_purpose,
 }
 
-/// An answered request.
+/// {@core sentinel::discovery::Output::Resolved}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_resolution {
-    /// Which request.
     pub request: u64,
-    /// The connection, which stands.
     pub link: u64,
-    /// Where the server is, as it is announced.
     pub address: quorate_sentinel_address,
-    /// What it is.
     pub role: quorate_sentinel_node_role,
 }
 
-/// A failed request.
+/// A discovery request that found no server. {@members sentinel::discovery::Output::Failed}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_failure {
-    /// Which request.
     pub request: u64,
-    /// Why, in words. Ended by NUL.
+    /// The reason for the failure, as a NUL-terminated message.
     pub message: *const c_char,
-    /// Why: QUORATE_ERR_NO_SENTINEL_ANSWERS, QUORATE_ERR_NO_SUCH_MASTER, QUORATE_ERR_TOO_FEW_SENTINELS,
-    /// QUORATE_ERR_SENTINEL_REFUSED, QUORATE_ERR_NODE_UNREACHABLE, QUORATE_ERR_WRONG_ROLE, QUORATE_ERR_NO_REPLICA or
-    /// QUORATE_ERR_TIMED_OUT.
+    /// The reason for the failure: QUORATE_ERR_NO_SENTINEL_ANSWERS, QUORATE_ERR_NO_SUCH_MASTER,
+    /// QUORATE_ERR_TOO_FEW_SENTINELS, QUORATE_ERR_SENTINEL_REFUSED, QUORATE_ERR_NODE_UNREACHABLE,
+    /// QUORATE_ERR_WRONG_ROLE, QUORATE_ERR_NO_REPLICA or QUORATE_ERR_TIMED_OUT.
     pub status: quorate_status,
 }
 
-/// A connection that is of no use any more.
+/// A connection that the caller must close, because its server no longer serves its role. {@members
+/// sentinel::discovery::Output::Invalidate}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_invalid {
-    /// What it is called.
     pub link: u64,
-    /// Why.
     pub reason: quorate_sentinel_invalid_reason,
 }
 
-/// Another primary.
+/// {@core sentinel::discovery::Output::PrimaryChanged}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_primary_change {
-    /// Which it was; its `host` is NULL if none was known.
+    /// {@core} Otherwise its `host` is NULL.
     pub from: quorate_sentinel_address,
-    /// Which it is.
     pub to: quorate_sentinel_address,
 }
 
-/// What an output holds. The output's kind says which member.
+/// The payload of a discovery's output. The output's `kind` selects the member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub union quorate_sentinel_discovery_output_as {
-    /// QUORATE_SENTINEL_DISCOVERY_CONNECT
+    /// The payload of QUORATE_SENTINEL_DISCOVERY_CONNECT.
     pub connect: quorate_sentinel_discovery_connect,
-    /// QUORATE_SENTINEL_DISCOVERY_CLOSE: which link
+    /// For QUORATE_SENTINEL_DISCOVERY_CLOSE: the ID of the connection to close.
     pub close: u64,
-    /// QUORATE_SENTINEL_DISCOVERY_SEND
+    /// The payload of QUORATE_SENTINEL_DISCOVERY_SEND.
     pub send: quorate_sentinel_send,
-    /// QUORATE_SENTINEL_DISCOVERY_RESOLVED
+    /// The payload of QUORATE_SENTINEL_DISCOVERY_RESOLVED.
     pub resolved: quorate_sentinel_resolution,
-    /// QUORATE_SENTINEL_DISCOVERY_FAILED
+    /// The payload of QUORATE_SENTINEL_DISCOVERY_FAILED.
     pub failed: quorate_sentinel_failure,
-    /// QUORATE_SENTINEL_DISCOVERY_INVALIDATE
+    /// The payload of QUORATE_SENTINEL_DISCOVERY_INVALIDATE.
     pub invalidate: quorate_sentinel_invalid,
-    /// QUORATE_SENTINEL_DISCOVERY_PRIMARY_CHANGED
+    /// The payload of QUORATE_SENTINEL_DISCOVERY_PRIMARY_CHANGED.
     pub primary_changed: quorate_sentinel_primary_change,
-    /// QUORATE_SENTINEL_DISCOVERY_TRACE
+    /// The payload of QUORATE_SENTINEL_DISCOVERY_TRACE.
     pub trace: quorate_sentinel_trace,
 }
 
-/// What the caller must do, or may want to know. Its views are valid until the next poll of the discovery, or until it is freed.
-/// Texts are ended by NUL.
+/// An action that the caller must carry out for a discovery, or a notification. Its views are valid until the next
+/// poll, or until the discovery is freed. Strings are NUL-terminated.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_discovery_output {
-    /// What it is.
+    /// The kind of output, which selects the member of `as`.
     pub kind: quorate_sentinel_discovery_output_kind,
-    /// What it holds, by its kind.
+    /// The payload for this `kind`.
     pub r#as: quorate_sentinel_discovery_output_as,
 }
 
@@ -172,12 +154,12 @@ impl quorate_sentinel_node_role {
     }
 }
 
-/// The output that was polled last.
+/// The storage behind the most recently polled output.
 #[derive(Default)]
 pub(super) struct Polled(Views);
 
 impl Polled {
-    /// Keeps an output, in place of the one before.
+    /// Converts an output and stores its data, which invalidates the views of the previous one.
     pub(super) fn keep(&mut self, output: Output) -> quorate_sentinel_discovery_output {
         use quorate_sentinel_discovery_output_as as As;
 
@@ -249,7 +231,7 @@ impl Polled {
                 let trace = views.trace(TraceJson::of(&trace));
                 (QUORATE_SENTINEL_DISCOVERY_TRACE, As { trace })
             }
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (QUORATE_SENTINEL_DISCOVERY_UNLISTED, As { close: 0 }),
         };
         quorate_sentinel_discovery_output { kind, r#as: of_kind }

@@ -12,12 +12,14 @@ use crate::error::*;
 use crate::handle::Handle;
 use crate::text::write_error;
 
-/// Appends to `buffer` the directives among `count` lines that a sentinel does not apply, such as `port` and `bind`. Each is encoded as a
-/// command, with its name in lower case, for a quorate_resp_request_decoder to read.
+/// Appends to `buffer` the configuration directives that a sentinel does not apply, such as `port` and `bind`. `lines`
+/// has the `count` lines of the file. Each directive is encoded as a RESP command with its name in lower case, for a
+/// quorate_resp_request_decoder to read.
 ///
-/// Apply them, or tell the user that you do not. Refuse to start if you ignore one that restricts access.
+/// Apply them, or warn the user that you do not. Refuse to start rather than ignore one that restricts access.
 ///
-/// QUORATE_ERR_INVALID_LINE; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+/// Returns QUORATE_ERR_INVALID_LINE for a line that is malformed or has an unsupported directive. Unless `error` is
+/// NULL, the reason is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_driver_directives(
     lines: *const *const c_char,
@@ -38,8 +40,10 @@ pub unsafe extern "C" fn quorate_sentinel_driver_directives(
     })
 }
 
-/// Appends to `buffer` the text of a configuration file: its old lines, with those of a QUORATE_SENTINEL_OUTPUT_PERSIST in them.
-/// Comments and other directives stay.
+/// Merges the lines of a QUORATE_SENTINEL_OUTPUT_PERSIST into a configuration file, and appends the new text to
+/// `buffer`. `file` has the file's current lines, and `persisted` those of the output.
+///
+/// Each setting replaces its old line, and new settings are appended. Comments and other directives are kept.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_rewrite_config(
     file: *const *const c_char,
@@ -56,8 +60,9 @@ pub unsafe extern "C" fn quorate_sentinel_rewrite_config(
     })
 }
 
-/// Appends to `buffer` the paths that a command would set as scripts, each ended by NUL. Report each missing one with
-/// quorate_sentinel_script_missing before you pass the command on.
+/// Appends to `buffer` the script paths that a `SENTINEL SET` command would set, each NUL-terminated. `args` has the
+/// command's name and arguments. Report each missing script with quorate_sentinel_script_missing before you pass the
+/// command to the sentinel.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_script_paths(
     args: *const quorate_bytes,

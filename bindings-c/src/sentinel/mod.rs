@@ -1,5 +1,4 @@
-//! Sentinel: the monitor that votes masters out and replicas in, and the discovery that clients build upon. File by file as the
-//! core has them.
+//! Redis Sentinel: the sentinel itself, and the discovery with which clients find the primary.
 
 pub mod config;
 pub mod discovery;

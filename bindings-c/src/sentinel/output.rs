@@ -1,4 +1,4 @@
-//! What a sentinel says: a tagged struct, whose views stand in its handle.
+//! Sentinel outputs.
 
 use core::ffi::c_char;
 
@@ -9,209 +9,188 @@ use super::config::quorate_sentinel_address;
 use crate::bytes::quorate_bytes;
 use crate::text::{Texts, TraceJson};
 
-/// What a connection is for.
+/// {@core sentinel::LinkKind}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_link_kind {
-    /// Commands and their replies.
     QUORATE_SENTINEL_LINK_COMMAND = 0,
-    /// A subscription to the channel of hellos.
     QUORATE_SENTINEL_LINK_PUBSUB = 1,
 }
 
-/// What an instance is held for.
+/// {@core sentinel::InstanceKind}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_instance_kind {
-    /// The master of a group.
     QUORATE_SENTINEL_MASTER = 0,
-    /// One of its replicas.
     QUORATE_SENTINEL_REPLICA = 1,
-    /// Another sentinel that monitors it.
     QUORATE_SENTINEL_SENTINEL = 2,
 }
 
-/// How loud an event is.
+/// {@core sentinel::Level}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_level {
-    /// Logged alone.
     QUORATE_SENTINEL_DEBUG = 0,
-    /// Published.
     QUORATE_SENTINEL_VERBOSE = 1,
-    /// Published.
     QUORATE_SENTINEL_NOTICE = 2,
-    /// Published, and told to the notification script of its master.
     QUORATE_SENTINEL_WARNING = 3,
 }
 
-/// What an output is, and which member of `as` it is in.
+/// The kind of a sentinel's output, which selects the member of its union `as`. {@members sentinel::Output}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer core that this header does not list. Ignore it.
     QUORATE_SENTINEL_OUTPUT_UNLISTED = 0,
-    /// `as.connect`: open a connection. Commands for it follow at once: keep them until it stands. Say
-    /// quorate_sentinel_connected or quorate_sentinel_disconnected when it is known what became of it.
+    /// {@core} See `as.connect`.
     QUORATE_SENTINEL_OUTPUT_CONNECT = 1,
-    /// `as.close`: close this connection. Nothing needs to be said of it again.
+    /// {@core} See `as.close`.
     QUORATE_SENTINEL_OUTPUT_CLOSE = 2,
-    /// `as.send`: send a command. Replies are matched in the order of the commands of one link.
+    /// {@core} See `as.send`.
     QUORATE_SENTINEL_OUTPUT_SEND = 3,
-    /// `as.persist`: make these lines durable in place of all that were persisted before, then call quorate_sentinel_persisted
-    /// or quorate_sentinel_persist_failed. Other outputs wait until then.
+    /// See `as.persist`. {@core}
     QUORATE_SENTINEL_OUTPUT_PERSIST = 4,
-    /// `as.reply`: answer a client, or tell it of a message that it has subscribed to.
+    /// A reply or a Pub/Sub message to send to a client. See `as.reply`. {@members}
     QUORATE_SENTINEL_OUTPUT_REPLY = 5,
-    /// `as.event`: something happened that a real sentinel publishes and logs. Clients that subscribed are told with
-    /// QUORATE_SENTINEL_OUTPUT_REPLY.
+    /// {@core} See `as.event`.
     QUORATE_SENTINEL_OUTPUT_EVENT = 6,
-    /// `as.run_script`: run a program, and call quorate_sentinel_script_finished when it ended.
+    /// {@core} See `as.run_script`.
     QUORATE_SENTINEL_OUTPUT_RUN_SCRIPT = 7,
-    /// `as.kill_script`: kill this program, which ran for too long. It still has to be said that it ended.
+    /// {@core} See `as.kill_script`.
     QUORATE_SENTINEL_OUTPUT_KILL_SCRIPT = 8,
-    /// `as.resolve`: look this name up and call quorate_sentinel_resolved.
+    /// {@core} See `as.resolve`.
     QUORATE_SENTINEL_OUTPUT_RESOLVE = 9,
-    /// `as.exit_code`: stop at once: SHUTDOWN, or a failure that SENTINEL SIMULATE-FAILURE asked for (99).
+    /// {@core} See `as.exit_code`.
     QUORATE_SENTINEL_OUTPUT_EXIT = 10,
-    /// `as.trace`: why something happened, or did not.
+    /// {@core} See `as.trace`.
     QUORATE_SENTINEL_OUTPUT_TRACE = 11,
-    /// `as.close_client`: close this client's connection after the replies before this: CLIENT KILL, a deleted user, or maxclients.
+    /// {@core} See `as.close_client`.
     QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT = 12,
 }
 
 use quorate_sentinel_output_kind::*;
 
-/// A connection to be opened.
+/// A connection that a sentinel asks the driver to open. {@members sentinel::Output::Connect}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_connect {
-    /// What it is called from now on.
     pub link: u64,
-    /// Where to.
+    /// The address of the instance. Connect to its `ip`, or to its `host` if `ip` is empty.
     pub address: quorate_sentinel_address,
-    /// What for.
     pub kind: quorate_sentinel_link_kind,
-    /// What is there.
     pub instance: quorate_sentinel_instance_kind,
 }
 
-/// A command to be sent.
+/// A command that a sentinel or a discovery asks the driver to send. {@members sentinel::Output::Send}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_send {
-    /// Over which connection.
     pub link: u64,
-    /// The command and its arguments, as they go over the wire.
+    /// The RESP-encoded command, ready to write.
     pub wire: quorate_bytes,
-    /// The same one by one: `count` of them; the first is the command's name.
+    /// The same command as separate arguments, starting with its name.
     pub args: *const quorate_bytes,
-    /// How many.
+    /// The number of elements in `args`.
     pub count: usize,
 }
 
-/// What must survive a restart.
+/// The configuration lines that a sentinel asks the driver to store durably. {@members sentinel::Output::Persist}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_persist {
-    /// What to answer with.
     pub ticket: u64,
-    /// The `sentinel` lines of a configuration file, without line ends, each ended by NUL: what quorate_sentinel_new takes.
+    /// {@core} Each is NUL-terminated. Pass them to quorate_sentinel_new after a restart.
     pub lines: *const *const c_char,
-    /// How many.
+    /// The number of elements in `lines`.
     pub count: usize,
 }
 
-/// An answer to a client.
+/// A reply or a Pub/Sub message for a client of the sentinel.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_answer {
-    /// Which client, as it was called in quorate_sentinel_command.
+    /// The ID of the client to send to, as passed to quorate_sentinel_command.
     pub client: u64,
-    /// The answer as it goes over the wire, in the protocol that the client chose.
+    /// The bytes to write, encoded in the client's RESP version.
     pub wire: quorate_bytes,
 }
 
-/// An event, as a real sentinel publishes it.
+/// An event as a real sentinel publishes it. {@members sentinel::Event}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_event {
-    /// What happened, which is the channel: "+sdown", "+switch-master".
+    /// The event's name, which is also its Pub/Sub channel, such as "+sdown" or "+switch-master".
     pub channel: *const c_char,
-    /// The payload, exactly as the server prints it.
     pub message: *const c_char,
-    /// The name of the group that it is about, or NULL.
+    /// The name of the master that the event concerns, or NULL if there is none.
     pub master: *const c_char,
-    /// How loud the server is about it.
     pub level: quorate_sentinel_level,
 }
 
-/// A program to be run.
+/// A script that a sentinel asks the driver to run. {@members sentinel::Output::RunScript}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_script {
-    /// What the run is called.
     pub script: u64,
-    /// The program.
     pub path: *const c_char,
-    /// Its arguments, without the program itself: `count` of them, and a NULL.
+    /// {@core} A NULL follows the last one.
     pub args: *const *const c_char,
-    /// How many.
+    /// The number of elements in `args`, without the final NULL.
     pub count: usize,
 }
 
-/// Why something happened, or did not. Only with `trace` of the settings.
+/// A diagnostic that explains a decision of a sentinel or a discovery. Emitted only if the setting `trace` is on.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_trace {
-    /// What happened, in snake case, such as "vote_kept" or "replica_passed_over". Ended by NUL.
+    /// The type of the diagnostic in snake case, such as "vote_kept" or "replica_passed_over". NUL-terminated.
     pub kind: *const c_char,
-    /// What goes with it, as a JSON object in one line, by name. Names of variants are in snake case. Ended by NUL.
+    /// The diagnostic's fields, as a NUL-terminated JSON object on one line. Enum values are in snake case.
     pub json: *const c_char,
 }
 
-/// What an output holds. The output's kind says which member.
+/// The payload of a sentinel's output. The output's `kind` selects the member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub union quorate_sentinel_output_as {
-    /// QUORATE_SENTINEL_OUTPUT_CONNECT
+    /// The payload of QUORATE_SENTINEL_OUTPUT_CONNECT.
     pub connect: quorate_sentinel_connect,
-    /// QUORATE_SENTINEL_OUTPUT_CLOSE: which link
+    /// For QUORATE_SENTINEL_OUTPUT_CLOSE: the ID of the connection to close.
     pub close: u64,
-    /// QUORATE_SENTINEL_OUTPUT_SEND
+    /// The payload of QUORATE_SENTINEL_OUTPUT_SEND.
     pub send: quorate_sentinel_send,
-    /// QUORATE_SENTINEL_OUTPUT_PERSIST
+    /// The payload of QUORATE_SENTINEL_OUTPUT_PERSIST.
     pub persist: quorate_sentinel_persist,
-    /// QUORATE_SENTINEL_OUTPUT_REPLY
+    /// The payload of QUORATE_SENTINEL_OUTPUT_REPLY.
     pub reply: quorate_sentinel_answer,
-    /// QUORATE_SENTINEL_OUTPUT_EVENT
+    /// The payload of QUORATE_SENTINEL_OUTPUT_EVENT.
     pub event: quorate_sentinel_event,
-    /// QUORATE_SENTINEL_OUTPUT_RUN_SCRIPT
+    /// The payload of QUORATE_SENTINEL_OUTPUT_RUN_SCRIPT.
     pub run_script: quorate_sentinel_script,
-    /// QUORATE_SENTINEL_OUTPUT_KILL_SCRIPT: which run
+    /// For QUORATE_SENTINEL_OUTPUT_KILL_SCRIPT: the ID of the run to kill.
     pub kill_script: u64,
-    /// QUORATE_SENTINEL_OUTPUT_RESOLVE: which name
+    /// For QUORATE_SENTINEL_OUTPUT_RESOLVE: the hostname to resolve.
     pub resolve: *const c_char,
-    /// QUORATE_SENTINEL_OUTPUT_EXIT
+    /// For QUORATE_SENTINEL_OUTPUT_EXIT: the exit code, which is 0 for `SHUTDOWN` and 99 for a simulated crash.
     pub exit_code: u8,
-    /// QUORATE_SENTINEL_OUTPUT_TRACE
+    /// The payload of QUORATE_SENTINEL_OUTPUT_TRACE.
     pub trace: quorate_sentinel_trace,
-    /// QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT: which client
+    /// For QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT: the ID of the client to disconnect.
     pub close_client: u64,
 }
 
-/// What the caller must do, or may want to know. Its views are valid until the next poll of the sentinel, or until it is freed.
-/// Texts are ended by NUL.
+/// An action that the driver must carry out for a sentinel, or a notification. Its views are valid until the next poll,
+/// or until the sentinel is freed. Strings are NUL-terminated.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_output {
-    /// What it is.
+    /// The kind of output, which selects the member of `as`.
     pub kind: quorate_sentinel_output_kind,
-    /// What it holds, by its kind.
+    /// The payload for this `kind`.
     pub r#as: quorate_sentinel_output_as,
 }
 
-/// What the views of one output point to.
+/// The storage behind the views of one output.
 #[derive(Default)]
 pub(super) struct Views {
     pub(super) texts: Texts,
@@ -252,12 +231,13 @@ impl Views {
     }
 }
 
-/// The output that was polled last.
+/// The storage behind the most recently polled output.
 #[derive(Default)]
 pub(super) struct Polled(Views);
 
 impl Polled {
-    /// Keeps an output, in place of the one before. `encoded` is the wire form of a reply.
+    /// Converts an output and stores its data, which invalidates the views of the previous one. `encoded` has the bytes
+    /// of a reply.
     pub(super) fn keep(&mut self, output: Output, encoded: Vec<u8>) -> quorate_sentinel_output {
         let views = &mut self.0;
         views.clear();
@@ -356,7 +336,7 @@ impl Polled {
                 let trace = views.trace(TraceJson::of(&trace));
                 (QUORATE_SENTINEL_OUTPUT_TRACE, quorate_sentinel_output_as { trace })
             }
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (
                 QUORATE_SENTINEL_OUTPUT_UNLISTED,
                 quorate_sentinel_output_as { close: 0 },

@@ -18,12 +18,12 @@ use crate::resp::reply::{one_reply, one_value};
 use crate::resp::value::quorate_resp_value;
 use crate::text::{Texts, c_text, read, read_optional};
 
-/// A Redis Sentinel, which takes the seat of a redis-sentinel process among real ones, event for event as Redis 7.0 does.
+/// A Redis Sentinel that can replace a redis-sentinel process among real ones, with the same events as Redis 7.0.
 ///
-/// It does no IO: time comes in as milliseconds with each input (of any clock; one that jumps is noticed, and leads to TILT),
-/// randomness as a seed, and storage as "persist this" followed by "it is persisted". Tell it what happened; after each call, do
-/// what its outputs say, in order. What follows a change that must be durable, such as a vote, is held back until
-/// quorate_sentinel_persisted, so it cannot be sent too early. The same inputs give the same outputs everywhere.
+/// It does no IO. Each `now` is in milliseconds of any clock; a jump is detected, and triggers TILT mode. Randomness
+/// comes from a seed. Pass in each input, then carry out the outputs in order. Outputs that depend on a durable change,
+/// such as a vote, are held back until quorate_sentinel_persisted. The same inputs give the same outputs on every
+/// platform.
 ///
 ///     quorate_sentinel_master_config master;
 ///     quorate_sentinel_config config;
@@ -33,9 +33,9 @@ use crate::text::{Texts, c_text, read, read_optional};
 ///     quorate_sentinel_config_init(&config, "0123456789012345678901234567890123456789", 42);
 ///     config.masters = &master;
 ///     config.master_count = 1;
-///     quorate_sentinel_new(&config, NULL, 0, now, &sentinel, NULL, 0);      // 1. make it, of what was persisted
-///     quorate_sentinel_tick(sentinel, now);                                 // 2. tell it what happened
-///     while (quorate_sentinel_poll(sentinel, &output) == QUORATE_OK) {      // 3. do what it says
+///     quorate_sentinel_new(&config, NULL, 0, now, &sentinel, NULL, 0);      // 1. create it, with any persisted lines
+///     quorate_sentinel_tick(sentinel, now);                                 // 2. pass inputs
+///     while (quorate_sentinel_poll(sentinel, &output) == QUORATE_OK) {      // 3. handle outputs
 ///         switch (output.kind) {
 ///         case QUORATE_SENTINEL_OUTPUT_CONNECT:
 ///             open_connection(output.as.connect.link, &output.as.connect.address);
@@ -52,15 +52,18 @@ use crate::text::{Texts, c_text, read, read_optional};
 ///         }
 ///     }
 ///
-/// Links name connections, and are never used again. Late news of a link that the sentinel closed is QUORATE_ERR_UNKNOWN_LINK, and
-/// is to be ignored. A refused input changes nothing. Inputs are copied where they are kept. What a function hands out is valid
-/// until the same function is called again on that sentinel, or until it is freed.
+/// A link is the ID of an outgoing connection, and is never reused. Late input for a link that the sentinel has closed
+/// returns QUORATE_ERR_UNKNOWN_LINK, which is harmless. A rejected input changes nothing. Inputs are copied as needed.
+/// A view is valid until the function that returned it is called again on the same sentinel, or the sentinel is freed.
+///
+/// A saved state includes an unacknowledged write and partly received replies. After a crash, do not restore one: pass
+/// the persisted lines to quorate_sentinel_new.
 pub struct quorate_sentinel(Machine<Framed<Sentinel>, Views>);
 machine!(quorate_sentinel(Framed<Sentinel>, Views), b"Qsentin\x01");
 lifecycle!(quorate_sentinel: free, clone, state, from_state, state_hash, error_code, error);
 coded!(Error);
 
-/// What the views of a sentinel point to.
+/// The storage behind the views that a sentinel returns.
 #[derive(Default)]
 pub(crate) struct Views {
     polled: Polled,
@@ -71,27 +74,27 @@ pub(crate) struct Views {
     lines: Vec<*const c_char>,
 }
 
-/// How a script ended.
+/// {@core sentinel::ScriptExit}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_sentinel_script_exit {
-    /// With a code: 0 is success, 1 asks for another try, anything else gives up.
+    /// A normal exit. The exit code 0 is success, 1 requests a retry, and any other code fails without a retry.
     QUORATE_SENTINEL_SCRIPT_CODE = 0,
-    /// By a signal. It is tried again.
+    /// Termination by a signal. The script is retried.
     QUORATE_SENTINEL_SCRIPT_SIGNAL = 1,
-    /// It could not be started. It is not tried again.
     QUORATE_SENTINEL_SCRIPT_NOT_STARTED = 2,
 }
 
-// ---- a sentinel's life
+// ---- construction
 
-/// Makes a sentinel that monitors what the settings name and what `count` lines say: those of a configuration file, or those
-/// that were persisted last. Where both know a master, what the lines say holds. It applies `sentinel`, `requirepass`, `user` and
-/// `maxclients`; see quorate_sentinel_driver_directives for the others. Everything is copied. Free it with quorate_sentinel_free.
+/// {@core sentinel::Sentinel::new}
 ///
-/// QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range, QUORATE_ERR_INVALID_LINE for a line that cannot be read;
-/// the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for
-/// text that is not UTF-8, or a number that is none of its enum.
+/// `lines` has `count` NUL-terminated strings. `now` is in milliseconds. All arguments are copied. Writes the handle to
+/// `sentinel`; free it with quorate_sentinel_free.
+///
+/// Returns QUORATE_ERR_INVALID_CONFIG for an invalid setting, or QUORATE_ERR_INVALID_LINE for an invalid line. Unless
+/// `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT
+/// for a string that is not UTF-8, or an unknown enum value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_new(
     config: *const quorate_sentinel_config,
@@ -112,8 +115,10 @@ pub unsafe extern "C" fn quorate_sentinel_new(
 
 // ---- outputs
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing, or when a write must be answered
-/// first; the views of the output before stay valid then.
+/// Writes the next output to `output`. Its views are valid until the next poll, or until the sentinel is freed.
+///
+/// Returns QUORATE_NOTHING if there is none, or if a write must be acknowledged first. `output` is then unchanged, and
+/// the views of the previous output stay valid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_poll(
     sentinel: *mut quorate_sentinel,
@@ -131,32 +136,35 @@ pub unsafe extern "C" fn quorate_sentinel_poll(
 
 // ---- inputs
 
-/// The clock reads `now`. To be called about every quorate_sentinel_tick_period milliseconds. Cost: linear in the instances,
-/// and low for those for which nothing is due.
+/// {@core sentinel::Sentinel::tick}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_tick(sentinel: *mut quorate_sentinel, now: i64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.tick(now)) })
 }
 
-/// The connection stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+/// {@core sentinel::Sentinel::connected}
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_connected(sentinel: *mut quorate_sentinel, link: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.connected(link)) })
 }
 
-/// The connection is gone, or did not come about. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+/// {@core sentinel::Sentinel::disconnected}
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_disconnected(sentinel: *mut quorate_sentinel, link: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.disconnected(link)) })
 }
 
-/// A reply came: a value that `decoder` gave out. Everything that comes over a link goes in here, messages of a subscription too.
+/// {@core sentinel::Sentinel::reply} `value` comes from `decoder`. `now` is in milliseconds.
 ///
-/// QUORATE_ERR_UNKNOWN_LINK, QUORATE_ERR_UNEXPECTED_REPLY for one that no command waits for, QUORATE_ERR_STALE for a value that is
-/// not of the decoder's latest poll.
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the link is not open, QUORATE_ERR_UNEXPECTED_REPLY if it has no pending command,
+/// or QUORATE_ERR_STALE if `value` is not from the decoder's latest poll.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_reply(
     sentinel: *mut quorate_sentinel,
@@ -173,9 +181,11 @@ pub unsafe extern "C" fn quorate_sentinel_reply(
     })
 }
 
-/// The same for a reply as the `len` bytes of its wire form.
+/// Processes one RESP-encoded reply or message, the `len` bytes at `data`, received on `link`. `now` is in
+/// milliseconds.
 ///
-/// QUORATE_ERR_INVALID_ARGUMENT unless they are one whole reply, or why they cannot be read; else as quorate_sentinel_reply.
+/// Returns the decoder's error if the bytes are not RESP, and QUORATE_ERR_INVALID_ARGUMENT if they are not exactly one
+/// reply. Other errors are those of quorate_sentinel_reply.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_reply_bytes(
     sentinel: *mut quorate_sentinel,
@@ -192,11 +202,11 @@ pub unsafe extern "C" fn quorate_sentinel_reply_bytes(
     })
 }
 
-/// Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
-/// The bytes are copied. A partly received reply is kept, and is part of the saved state.
+/// Processes the `len` bytes at `data`, received on `link`. Use this instead of decoding replies yourself. The bytes
+/// may arrive in chunks of any size; a partial reply is kept, and is part of the saved state. `now` is in milliseconds.
 ///
-/// Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_reply. After any error
-/// but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_disconnected.
+/// Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_reply. After any
+/// error but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_disconnected.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_received(
     sentinel: *mut quorate_sentinel,
@@ -213,7 +223,10 @@ pub unsafe extern "C" fn quorate_sentinel_received(
     })
 }
 
-/// A message came over a subscription, for drivers that take them apart themselves: its `len` bytes. QUORATE_ERR_UNKNOWN_LINK.
+/// {@core sentinel::Sentinel::message} This is for drivers that decode such messages themselves. The payload is the
+/// `len` bytes at `data`. `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the link is not open.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_message(
     sentinel: *mut quorate_sentinel,
@@ -230,8 +243,7 @@ pub unsafe extern "C" fn quorate_sentinel_message(
     })
 }
 
-/// Reports a new client and its `host:port`, for CLIENT LIST, CLIENT KILL and maxclients. Without this, a client is known from its
-/// first command.
+/// {@core sentinel::Sentinel::accepted} `address` is NUL-terminated. `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_accepted(
     sentinel: *mut quorate_sentinel,
@@ -246,7 +258,7 @@ pub unsafe extern "C" fn quorate_sentinel_accepted(
     })
 }
 
-/// Reports that one of the next command's quorate_sentinel_script_paths is no executable file. The command is then refused, as by Redis.
+/// {@core sentinel::Sentinel::script_missing} `path` is NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_script_missing(
     sentinel: *mut quorate_sentinel,
@@ -259,7 +271,7 @@ pub unsafe extern "C" fn quorate_sentinel_script_missing(
     })
 }
 
-/// Reports the processor time that the process has used, in microseconds. INFO has the section `cpu` only after this.
+/// Reports the CPU time that the process has used, in microseconds. `INFO` has a `cpu` section only after this call.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_cpu_used(
     sentinel: *mut quorate_sentinel,
@@ -270,8 +282,9 @@ pub unsafe extern "C" fn quorate_sentinel_cpu_used(
     boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.cpu_used(user_us, system_us)) })
 }
 
-/// A client sent a command, be it another sentinel: `count` arguments at `args`, the first of which is its name, as
-/// quorate_resp_request_decoder_poll gives them. QUORATE_SENTINEL_OUTPUT_REPLY answers. Clients are called as the caller likes.
+/// {@core sentinel::Sentinel::command} The client may be another sentinel. The caller chooses the ID `client`. `args`
+/// has `count` arguments, starting with the command's name, as quorate_resp_request_decoder_poll returns them. `now` is
+/// in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_command(
     sentinel: *mut quorate_sentinel,
@@ -287,7 +300,7 @@ pub unsafe extern "C" fn quorate_sentinel_command(
     })
 }
 
-/// A client is gone.
+/// {@core sentinel::Sentinel::client_closed}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_client_closed(
     sentinel: *mut quorate_sentinel,
@@ -297,7 +310,8 @@ pub unsafe extern "C" fn quorate_sentinel_client_closed(
     boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.client_closed(client)) })
 }
 
-/// A name was looked up: its IP address, or NULL if there is none.
+/// Reports the result of a QUORATE_SENTINEL_OUTPUT_RESOLVE. `ip` is the IP address of `host`, or NULL if the lookup
+/// failed. `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_resolved(
     sentinel: *mut quorate_sentinel,
@@ -312,8 +326,10 @@ pub unsafe extern "C" fn quorate_sentinel_resolved(
     })
 }
 
-/// A script ended as that quorate_sentinel_script_exit says; `number` is its exit code or signal. QUORATE_ERR_UNKNOWN_SCRIPT if it
-/// does not run.
+/// {@core sentinel::Sentinel::script_finished} `exit` is a quorate_sentinel_script_exit, and `number` is the exit code
+/// or the signal. `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_SCRIPT if the script is not running.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_script_finished(
     sentinel: *mut quorate_sentinel,
@@ -334,15 +350,18 @@ pub unsafe extern "C" fn quorate_sentinel_script_finished(
     })
 }
 
-/// The lines of that ticket are durable. QUORATE_ERR_UNKNOWN_TICKET if it was not given out, or was answered already.
+/// {@core sentinel::Sentinel::persisted}
+///
+/// Returns QUORATE_ERR_UNKNOWN_TICKET if `ticket` is not that of the write in flight.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_persisted(sentinel: *mut quorate_sentinel, ticket: u64) -> quorate_status {
     // SAFETY: the caller's contract, as the header says it.
     boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.persisted(ticket)) })
 }
 
-/// Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
-/// error; votes keep waiting. QUORATE_ERR_UNKNOWN_TICKET.
+/// {@core sentinel::Sentinel::persist_failed}
+///
+/// Returns QUORATE_ERR_UNKNOWN_TICKET if `ticket` is not that of the write in flight.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_persist_failed(
     sentinel: *mut quorate_sentinel,
@@ -352,9 +371,10 @@ pub unsafe extern "C" fn quorate_sentinel_persist_failed(
     boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.persist_failed(ticket)) })
 }
 
-// ---- questions
+// ---- queries
 
-/// The run id, ended by NUL. NULL on misuse.
+/// Returns the sentinel's NUL-terminated run ID, or NULL if the handle is NULL or invalid. The result is valid until
+/// this function is called again on the handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_id(sentinel: *mut quorate_sentinel) -> *const c_char {
     boundary::guard(|| {
@@ -369,21 +389,21 @@ pub unsafe extern "C" fn quorate_sentinel_id(sentinel: *mut quorate_sentinel) ->
     })
 }
 
-/// The epoch that all masters share. 0 on misuse.
+/// {@core sentinel::Sentinel::current_epoch} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_current_epoch(sentinel: *const quorate_sentinel) -> u64 {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { query(sentinel, |sentinel| sentinel.current_epoch()) })
 }
 
-/// Whether time is not believed at present, so that nothing is done. False on misuse.
+/// {@core sentinel::Sentinel::in_tilt} Returns false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_in_tilt(sentinel: *const quorate_sentinel) -> bool {
     // SAFETY: the caller's contract, as the header says it.
     boundary::guard(|| unsafe { query(sentinel, |sentinel| sentinel.in_tilt()) })
 }
 
-/// How long to wait for the next tick, in milliseconds: 52 to 100, drawn anew at each. 0 on misuse.
+/// {@core sentinel::Sentinel::tick_period} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_tick_period(sentinel: *const quorate_sentinel) -> u32 {
     boundary::guard(|| {
@@ -393,8 +413,10 @@ pub unsafe extern "C" fn quorate_sentinel_tick_period(sentinel: *const quorate_s
     })
 }
 
-/// Where the master of that name is, as SENTINEL GET-MASTER-ADDR-BY-NAME says it. QUORATE_NOTHING if none of that name is
-/// monitored.
+/// Writes the address of the master `name` to `address`, like `SENTINEL GET-MASTER-ADDR-BY-NAME`. The result is valid
+/// until this function is called again on the handle, or the handle is freed.
+///
+/// Returns QUORATE_NOTHING if that master is not monitored.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_master_address(
     sentinel: *mut quorate_sentinel,
@@ -412,8 +434,10 @@ pub unsafe extern "C" fn quorate_sentinel_master_address(
     })
 }
 
-/// All that the sentinel knows and believes, as a JSON object in one line, ended by NUL: its id, epoch and TILT, and the masters
-/// with their replicas and sentinels, flags, votes, epochs, how far a failover is, and times as they came in.
+/// Writes to `status` a description of the sentinel, as a NUL-terminated JSON object on one line. It has the run ID,
+/// the epoch, the TILT state and each master with its replicas and sentinels, including flags, votes, epochs and
+/// failover state. Times are on the caller's clock. The result is valid until this function is called again on the
+/// handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_status(
     sentinel: *mut quorate_sentinel,
@@ -428,7 +452,9 @@ pub unsafe extern "C" fn quorate_sentinel_status(
     })
 }
 
-/// What would be persisted now: `count` lines, each ended by NUL.
+/// Lists the state that must survive a restart, as NUL-terminated configuration lines. Writes the array to `lines` and
+/// its length to `count`. The result is valid until this function is called again on the handle, or the handle is
+/// freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_lines(
     sentinel: *mut quorate_sentinel,
@@ -445,4 +471,3 @@ pub unsafe extern "C" fn quorate_sentinel_lines(
     })
 }
 
-// ---- errors
