@@ -1,4 +1,4 @@
-//! Where a node listens for clients.
+//! Node addresses.
 
 use core::ffi::c_char;
 
@@ -7,13 +7,14 @@ use quorate::cluster::Address;
 use crate::error::quorate_status;
 use crate::text::{Texts, read};
 
-/// Where a node of a cluster listens for clients.
+/// A cluster node's host and client port. {@members cluster::Address}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_address {
-    /// An IP address or a name, without brackets. Ended by NUL; NULL in what comes out where no address is known.
+    /// The IP address or host name, NUL-terminated and without brackets. In a result, NULL means that there is no
+    /// address.
     pub host: *const c_char,
-    /// The port.
+    /// The TCP port.
     pub port: u16,
 }
 
@@ -34,9 +35,9 @@ impl quorate_cluster_address {
     }
 
     /// # Safety
-    /// As [`read`], for the host.
+    /// `host` is NULL or NUL-terminated.
     pub(super) unsafe fn to_core(self) -> Result<Address, quorate_status> {
-        // SAFETY: the caller's contract.
+        // SAFETY: the caller guarantees that `host` is NULL or NUL-terminated.
         Ok(Address::new(unsafe { read(self.host) }?, self.port))
     }
 }

@@ -1,4 +1,4 @@
-//! The cluster: slots, maps, keys of commands, routing, planning, and the node. File by file as the core has them.
+//! Redis Cluster: hash slots, slot maps, command keys, routing, resharding plans and the cluster node.
 
 #[cfg(feature = "cluster")]
 pub mod address;

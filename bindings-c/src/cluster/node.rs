@@ -1,4 +1,4 @@
-//! A node of a cluster, and the messages that nodes send each other.
+//! The cluster node and its bus messages.
 
 use core::ffi::c_char;
 
@@ -20,27 +20,28 @@ use crate::text::{Texts, read, write_error};
 
 coded!(Error, BusError);
 
-/// A node of a Redis Cluster: its failure detector, election, epochs and slots, which speak with those of real servers over the cluster
-/// bus. It executes no commands but CLUSTER, and moves no keys.
+/// A Redis Cluster node: failure detection, elections, epochs and slot ownership. It interoperates with real servers
+/// over the cluster bus. It executes only `CLUSTER` commands, and moves no keys.
 ///
-/// Time comes in as milliseconds of Unix time, randomness as a seed, and storage as "persist this" followed by "it is persisted". Tell
-/// it what happened; after each call, do what its outputs say, in order. What follows a change that must be durable, such as a vote, is
-/// held back until quorate_cluster_node_persisted.
+/// It does no IO. Each `now` is Unix time in milliseconds, and randomness comes from a seed. Pass in each input, then
+/// carry out the outputs in order. Outputs that depend on a durable change, such as a vote, are held back until
+/// quorate_cluster_node_persisted.
 ///
 ///     quorate_cluster_node_config_init(&config, id, 7000, seed);
-///     quorate_cluster_node_new(&config, now, &node, NULL, 0);                   // 1. make it
-///     quorate_cluster_node_tick(node, now);                                     // 2. tell it what happened, every 100 ms at least
-///     while (quorate_cluster_node_poll(node, &output) == QUORATE_OK) {          // 3. do what it says
+///     quorate_cluster_node_new(&config, now, &node, NULL, 0);                   // 1. create it
+///     quorate_cluster_node_tick(node, now);                                     // 2. pass inputs; tick every 100 ms
+///     while (quorate_cluster_node_poll(node, &output) == QUORATE_OK) {          // 3. handle outputs
 ///         if (output.kind == QUORATE_CLUSTER_NODE_SEND) write_to(output.as.send.link, &output.as.send.wire);
 ///     }
 ///
-/// Links name connections, and are never used again. Late news of one that the node closed is QUORATE_ERR_UNKNOWN_LINK, and is to be
-/// ignored. A refused input changes nothing.
+/// A link is the ID of a bus connection, and is never reused. Late input for a link that the node has closed returns
+/// QUORATE_ERR_UNKNOWN_LINK, which is harmless. A rejected input changes nothing, except for undecodable bus messages.
+/// After a crash, call quorate_cluster_node_restore instead of restoring a saved state.
 pub struct quorate_cluster_node(Machine<Node, Views>);
 machine!(quorate_cluster_node(Node, Views), b"Qclnode\x01");
 lifecycle!(quorate_cluster_node: free, clone, state, from_state, state_hash, error_code, error);
 
-/// What the views of a node point to.
+/// The storage behind the views that a node returns.
 #[derive(Default)]
 pub(crate) struct Views {
     polled: Polled,
@@ -48,12 +49,14 @@ pub(crate) struct Views {
     status: Texts,
 }
 
-// ---- a node's life
+// ---- construction and outputs
 
-/// Makes a node that knows nobody: a master without slots. Free it with quorate_cluster_node_free.
+/// {@core cluster::node::Node::new} `now` is Unix time in milliseconds. Writes the handle to `node`; free it with
+/// quorate_cluster_node_free.
 ///
-/// QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range; the reason is written to the `cap` bytes at `error`, ended by
-/// NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for text that is not UTF-8, or a number that is none of its enum.
+/// Returns QUORATE_ERR_INVALID_CONFIG if a setting is out of range. Unless `error` is NULL, the reason is then written
+/// to its `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8, or an
+/// unknown enum value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_new(
     config: *const quorate_cluster_node_config,
@@ -62,12 +65,16 @@ pub unsafe extern "C" fn quorate_cluster_node_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable with valid pointers, `node` is NULL or writable,
+    // and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe { make(node, (error, cap), || Ok(Node::new(required(config)?.to_core()?, now))) })
 }
 
-/// Makes a node of its file: the text of the last QUORATE_CLUSTER_NODE_PERSIST, ended by NUL. The name in it holds, whatever the settings
-/// say. As quorate_cluster_node_new; QUORATE_ERR_INVALID_LINE.
+/// {@core cluster::node::Node::restore} `text` is NUL-terminated. `now` is Unix time in milliseconds. Writes the handle
+/// to `node`; free it with quorate_cluster_node_free.
+///
+/// Returns QUORATE_ERR_INVALID_LINE if the file is invalid. Other errors and `error` are as in
+/// quorate_cluster_node_new.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_restore(
     config: *const quorate_cluster_node_config,
@@ -77,7 +84,8 @@ pub unsafe extern "C" fn quorate_cluster_node_restore(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable with valid pointers, `text` is NULL or
+    // NUL-terminated, `node` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(node, (error, cap), || {
             Ok(Node::restore(required(config)?.to_core()?, read(text)?, now))
@@ -85,13 +93,16 @@ pub unsafe extern "C" fn quorate_cluster_node_restore(
     })
 }
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing, or when a write must be answered first.
+/// Writes the next output to `output`. Its views are valid until the next poll, or until the node is freed.
+///
+/// Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none or a write still awaits
+/// quorate_cluster_node_persisted.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_poll(
     node: *mut quorate_cluster_node,
     output: *mut quorate_cluster_node_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(node, output, |node, views| {
             node.poll().map(|next| views.polled.keep(next))
@@ -101,14 +112,15 @@ pub unsafe extern "C" fn quorate_cluster_node_poll(
 
 // ---- inputs
 
-/// The clock reads `now`. To be called every 100 milliseconds.
+/// {@core cluster::node::Node::tick} `now` is Unix time in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_tick(node: *mut quorate_cluster_node, now: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { update(node, |node| node.tick(now)) })
 }
 
-/// Somebody connected to the bus, from the IP address `peer_ip`, to `own_ip` of this machine. `link` becomes what the connection is called.
+/// Registers an inbound bus connection from the IP address `peer_ip` to the local address `own_ip`, and writes its ID
+/// to `link`. `now` is Unix time in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_accept(
     node: *mut quorate_cluster_node,
@@ -117,54 +129,62 @@ pub unsafe extern "C" fn quorate_cluster_node_accept(
     now: u64,
     link: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, `peer_ip` and `own_ip` are NULL or
+    // NUL-terminated, and `link` is NULL or writable.
     boundary::status(|| unsafe {
         let (peer_ip, own_ip) = (read(peer_ip)?, read(own_ip)?);
         write_view(node, link, |node, _| Some(node.accept(peer_ip, own_ip, now)))
     })
 }
 
-/// cluster-announce-human-nodename: what other nodes call this one in their logs and files. QUORATE_ERR_INVALID_CONFIG for what a node's
-/// file cannot hold.
+/// {@core cluster::node::Node::set_human_name} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_INVALID_CONFIG if the name exceeds 255 bytes, or has characters other than letters, digits and
+/// `-._:/`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_set_human_name(
     node: *mut quorate_cluster_node,
     name: *const c_char,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `name` is NULL or NUL-terminated.
     boundary::status(|| unsafe {
         let name = read(name)?;
         try_update(node, |node| node.set_human_name(name, now))
     })
 }
 
-/// A connection that was asked for stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+/// {@core cluster::node::Node::connected} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the link was closed in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_connected(
     node: *mut quorate_cluster_node,
     link: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.connected(link, now)) })
 }
 
-/// A connection is gone, or did not come about. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+/// {@core cluster::node::Node::disconnected} `now` is Unix time in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the link was closed in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_disconnected(
     node: *mut quorate_cluster_node,
     link: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.disconnected(link, now)) })
 }
 
-/// `len` bytes came over a connection. Any split of them is taken alike.
+/// {@core cluster::node::Node::received} `data` has `len` bytes. `now` is Unix time in milliseconds.
 ///
-/// QUORATE_ERR_UNKNOWN_LINK; the errors of bytes that are no messages, from QUORATE_ERR_BAD_SIGNATURE to QUORATE_ERR_BAD_EXTENSION. Those
-/// around them were taken, unless the node closes the link.
+/// Returns QUORATE_ERR_UNKNOWN_LINK if the link is not open. For a message that cannot be decoded, returns one of the
+/// errors from QUORATE_ERR_BAD_SIGNATURE to QUORATE_ERR_BAD_EXTENSION. The other messages are still processed, unless
+/// the node closes the link.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_received(
     node: *mut quorate_cluster_node,
@@ -173,15 +193,18 @@ pub unsafe extern "C" fn quorate_cluster_node_received(
     len: usize,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `data` has `len` readable bytes.
     boundary::status(|| unsafe {
         let bytes = slice(data, len)?;
         try_update(node, |node| node.received(link, bytes, now))
     })
 }
 
-/// A client sent a command of the family CLUSTER: `count` arguments at `args`, the first of which is CLUSTER. `answer` may be given once
-/// the outputs are carried out; it is valid until the next command. Everything of Redis 7.0 is there but what is about keys themselves.
+/// Executes a `CLUSTER` command, and writes the reply to `answer`. `args` has `count` arguments, starting with
+/// "CLUSTER". `now` is Unix time in milliseconds. All subcommands of Redis 7.0 are supported, except `GETKEYSINSLOT`,
+/// which needs the keys.
+///
+/// Send the reply only after carrying out the outputs. It is valid until the next command, or until the node is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_command(
     node: *mut quorate_cluster_node,
@@ -190,7 +213,8 @@ pub unsafe extern "C" fn quorate_cluster_node_command(
     now: u64,
     answer: *mut quorate_resp_reply,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, `args` has `count` readable views, and `answer`
+    // is NULL or writable.
     boundary::status(|| unsafe {
         let args: Vec<&[u8]> = checked(args, count)?.iter().map(AsRef::as_ref).collect();
         write_view(node, answer, |node, views| {
@@ -199,8 +223,8 @@ pub unsafe extern "C" fn quorate_cluster_node_command(
     })
 }
 
-/// How far the replication of this node is, in bytes of its history, and how its connection to the master does: whether it stands
-/// (`connected` is not 0), and since when it does not, or when the master was last heard of.
+/// {@core cluster::node::Node::set_replication} If `connected` is non-zero, `at` is the time when data last arrived
+/// from the master. Otherwise it is the time when the link went down. `at` and `now` are Unix time in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_set_replication(
     node: *mut quorate_cluster_node,
@@ -214,23 +238,24 @@ pub unsafe extern "C" fn quorate_cluster_node_set_replication(
             0 => ReplicationLink::Down { since: at },
             _ => ReplicationLink::Connected { last_heard: at },
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         unsafe { update(node, |node| node.set_replication(offset, link, now)) }
     })
 }
 
-/// How many keys there are in a slot. Slots from 16,384 on have none.
+/// {@core cluster::node::Node::set_keys}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_set_keys(
     node: *mut quorate_cluster_node,
     slot: u16,
     keys: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { update(node, |node| node.set_keys(slot, keys)) })
 }
 
-/// Sends a message of PUBLISH to all nodes, or, if `sharded` is not 0, one of SPUBLISH to those of the same shard.
+/// Forwards a `PUBLISH` message to all nodes, or, if `sharded` is non-zero, an `SPUBLISH` message to the nodes of this
+/// shard. `now` is Unix time in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_publish(
     node: *mut quorate_cluster_node,
@@ -239,54 +264,58 @@ pub unsafe extern "C" fn quorate_cluster_node_publish(
     sharded: u8,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `channel` and `message` are readable views.
     boundary::status(|| unsafe {
         let (channel, message) = (slice(channel.data, channel.len)?, slice(message.data, message.len)?);
         update(node, |node| node.publish(channel, message, sharded != 0, now))
     })
 }
 
-/// The file of that ticket is on the disk. QUORATE_ERR_UNKNOWN_TICKET if it was not given out.
+/// {@core cluster::node::Node::persisted}
+///
+/// Returns QUORATE_ERR_UNKNOWN_TICKET if the ticket was never issued.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_persisted(
     node: *mut quorate_cluster_node,
     ticket: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(node, |node| node.persisted(ticket)) })
 }
 
-// ---- questions
+// ---- queries
 
-/// How a node stands. What it knows of others, quorate_cluster_node_map and CLUSTER NODES tell.
+/// A cluster node's own role, epochs and state. For its view of other nodes, use quorate_cluster_node_map or
+/// `CLUSTER NODES`.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_status {
-    /// Its name. Ended by NUL.
+    /// The node ID, NUL-terminated.
     pub id: *const c_char,
-    /// The name of its master. Ended by NUL; NULL if it is a master itself, or does not know it.
+    /// The NUL-terminated ID of this node's master, or NULL if it is a master or does not know its master.
     pub master: *const c_char,
-    /// The epoch that it knows of.
+    /// The cluster's current epoch, as far as this node knows.
     pub current_epoch: u64,
-    /// Its own config epoch.
+    /// This node's own config epoch.
     pub config_epoch: u64,
-    /// The epoch in which it last gave its vote.
+    /// The epoch in which this node last voted.
     pub last_vote_epoch: u64,
-    /// How many masters have slots, as it was last counted.
+    /// The number of masters with slots, as last counted (`cluster_size`).
     pub size: u32,
-    /// Whether it takes the cluster to be working.
+    /// The cluster state as this node sees it (`cluster_state`).
     pub state: quorate_cluster_state,
-    /// Whether it is a master.
+    /// Whether this node is a master.
     pub is_master: bool,
 }
 
-/// How the node stands. Its texts are valid until the same is asked again, or until the node is freed.
+/// Writes the node's role, epochs and cluster state to `status`. The result is valid until this function is called
+/// again on the handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_status(
     node: *mut quorate_cluster_node,
     status: *mut quorate_cluster_status,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `status` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(node, status, |node, views| {
             views.status.clear();
@@ -306,25 +335,25 @@ pub unsafe extern "C" fn quorate_cluster_node_status(
     })
 }
 
-/// How the node sees the cluster, as clients would be told. Free it with quorate_cluster_map_free. NULL on misuse.
+/// {@core cluster::node::Node::slot_map} Free it with quorate_cluster_map_free. Returns NULL if the handle is NULL or
+/// invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_node_map(node: *const quorate_cluster_node) -> *mut quorate_cluster_map {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `node` is NULL or a live handle.
         let map = unsafe { query(node, |node| Some(node.slot_map())) };
         map.map_or(core::ptr::null_mut(), |map| quorate_cluster_map::of(map).open())
     })
 }
 
-// ---- errors
 
 // ---- the bus
 
-/// Reads one whole message of the cluster bus, `len` bytes, and appends what it says to `buffer`, as a JSON object in one line: its
-/// "header" and its "body". For who watches a cluster.
+/// Decodes one complete cluster bus message, the `len` bytes at `data`, for tools that observe a cluster. Appends it to
+/// `buffer` as a JSON object on one line, with the fields "header" and "body".
 ///
-/// The errors from QUORATE_ERR_BAD_SIGNATURE to QUORATE_ERR_BAD_EXTENSION; the reason is written to the `cap` bytes at `error`, ended by
-/// NUL, unless that is NULL.
+/// For an invalid message, returns one of the errors from QUORATE_ERR_BAD_SIGNATURE to QUORATE_ERR_BAD_EXTENSION.
+/// Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_decode_message(
     data: *const u8,
@@ -334,10 +363,10 @@ pub unsafe extern "C" fn quorate_cluster_decode_message(
     cap: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `data` has `len` readable bytes, and `buffer` is NULL or a live handle.
         let (bytes, buffer) = unsafe { (slice(data, len)?, quorate_buffer::get_mut(buffer)?) };
         let message = Message::decode(bytes)
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `error` is NULL or has `cap` writable bytes.
             .map_err(|failed| unsafe { write_error(&failed, Coded::code(&failed), error, cap) })?;
         buffer.bytes.extend(json::text(&message).into_bytes());
         Ok(QUORATE_OK)

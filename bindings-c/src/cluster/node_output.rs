@@ -1,4 +1,4 @@
-//! What a node of a cluster says: a tagged struct, whose views stand in its handle.
+//! Cluster node outputs.
 
 use core::ffi::c_char;
 
@@ -8,13 +8,11 @@ use super::address::quorate_cluster_address;
 use crate::bytes::quorate_bytes;
 use crate::text::{Texts, TraceJson};
 
-/// Whether a node takes the cluster to be working.
+/// {@core cluster::node::ClusterState}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_state {
-    /// It answers CLUSTERDOWN.
     QUORATE_CLUSTER_FAIL = 0,
-    /// It serves its slots.
     QUORATE_CLUSTER_OK = 1,
 }
 
@@ -27,173 +25,160 @@ impl quorate_cluster_state {
     }
 }
 
-/// What an output of a node is, and which member of `as` it is in.
+/// The kind of a cluster node's output, which selects the member of its union `as`. {@members cluster::node::Output}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_node_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer core that this header does not list. Ignore it.
     QUORATE_CLUSTER_NODE_UNLISTED = 0,
-    /// `as.connect`: open a connection to the bus of a node, then call quorate_cluster_node_connected or
-    /// quorate_cluster_node_disconnected.
+    /// {@core} See `as.connect`.
     QUORATE_CLUSTER_NODE_CONNECT = 1,
-    /// `as.close`: close this connection. Nothing needs to be said of it again.
+    /// {@core} See `as.close`.
     QUORATE_CLUSTER_NODE_CLOSE = 2,
-    /// `as.send`: send a message.
+    /// {@core} See `as.send`.
     QUORATE_CLUSTER_NODE_SEND = 3,
-    /// `as.persist`: write the node's file in place of what was written before: it is what quorate_cluster_node_restore takes.
+    /// {@core} See `as.persist`.
     QUORATE_CLUSTER_NODE_PERSIST = 4,
-    /// `as.primary`: replicate that node from now on.
+    /// {@core} See `as.primary`.
     QUORATE_CLUSTER_NODE_BECOME_REPLICA_OF = 5,
-    /// Stop replicating, and keep the data.
     QUORATE_CLUSTER_NODE_BECOME_PRIMARY = 6,
-    /// `as.state`: the cluster works from now on, or is down, to this node.
+    /// {@core} See `as.state`.
     QUORATE_CLUSTER_NODE_STATE_CHANGED = 7,
-    /// `as.slots_lost`: other nodes own these slots now. Delete their keys.
+    /// {@core} See `as.slots_lost`.
     QUORATE_CLUSTER_NODE_SLOTS_LOST = 8,
-    /// Delete all keys: CLUSTER RESET of a replica.
     QUORATE_CLUSTER_NODE_DELETE_ALL_KEYS = 9,
-    /// `as.pause_until`: hold the clients' writes back until that time at the most, so that a replica can catch up.
+    /// {@core} See `as.pause_until`.
     QUORATE_CLUSTER_NODE_PAUSE_WRITES = 10,
-    /// Take the clients' writes again.
     QUORATE_CLUSTER_NODE_RESUME_WRITES = 11,
-    /// `as.published`: a message for the subscribers of a channel.
+    /// {@core} See `as.published`.
     QUORATE_CLUSTER_NODE_PUBLISHED = 12,
-    /// `as.module_message`: a message for a module.
+    /// {@core} See `as.module_message`.
     QUORATE_CLUSTER_NODE_MODULE_MESSAGE = 13,
-    /// `as.trace`: why something happened, or did not.
+    /// {@core} See `as.trace`.
     QUORATE_CLUSTER_NODE_TRACE = 14,
 }
 
 use quorate_cluster_node_output_kind::*;
 
-/// A connection to be opened.
+/// A request to connect to another node's cluster bus. {@members cluster::node::Output::Connect}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_connect {
-    /// What it is called from now on.
     pub link: u64,
-    /// Where to: an IP address, and the port of a bus.
+    /// The IP address and the cluster bus port to connect to.
     pub address: quorate_cluster_address,
 }
 
-/// A message to be sent.
+/// A cluster bus message to send. {@members cluster::node::Output::Send}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_send {
-    /// Over which connection.
     pub link: u64,
-    /// The message as it goes over the wire.
+    /// The encoded message, ready to write.
     pub wire: quorate_bytes,
 }
 
-/// What must survive a restart.
+/// A request to replace the node's `nodes.conf`. {@members cluster::node::Output::Persist}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_persist {
-    /// What to answer with.
     pub ticket: u64,
-    /// The whole file, as nodes.conf has it. Ended by NUL.
+    /// {@core} NUL-terminated.
     pub text: *const c_char,
-    /// Whether it has to be on the disk: then nothing else is given out until quorate_cluster_node_persisted. If not, nothing needs to
-    /// be answered.
     pub fsync: bool,
 }
 
-/// A primary to be replicated.
+/// The master that a node must start replicating.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_primary {
-    /// Its name. Ended by NUL.
+    /// The master's node ID, NUL-terminated.
     pub id: *const c_char,
-    /// Where it is for clients.
+    /// The master's IP address and client port.
     pub address: quorate_cluster_address,
 }
 
-/// Slots that are another's.
+/// Slots that a node has lost to other nodes, and whose keys it must delete.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_slots {
-    /// Which, in order.
+    /// The lost slots that hold keys, in ascending order.
     pub slots: *const u16,
-    /// How many.
+    /// The number of elements in `slots`.
     pub count: usize,
 }
 
-/// A message for subscribers.
+/// {@core cluster::node::Output::Published}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_published {
-    /// On which channel.
     pub channel: quorate_bytes,
-    /// What it says.
     pub message: quorate_bytes,
-    /// Whether it came by SPUBLISH.
     pub sharded: bool,
 }
 
-/// A message for a module.
+/// {@core cluster::node::Output::ModuleMessage}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_module_message {
-    /// The name of who sent it. Ended by NUL.
+    /// {@core} NUL-terminated.
     pub from: *const c_char,
-    /// Which module.
     pub module: u64,
-    /// What it says.
     pub payload: quorate_bytes,
-    /// What kind it is, as the module likes.
     pub kind: u8,
 }
 
-/// Why something happened, or did not. Only with `trace` of the settings.
+/// A diagnostic that explains a decision of a cluster node. Emitted only if the setting `trace` is on.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_trace {
-    /// What happened, in snake case, such as "vote_refused". Ended by NUL.
+    /// The type of the diagnostic in snake case, such as "vote_refused". NUL-terminated.
     pub kind: *const c_char,
-    /// What goes with it, as a JSON object in one line, by name. Ended by NUL.
+    /// The diagnostic's fields, as a NUL-terminated JSON object on one line.
     pub json: *const c_char,
 }
 
-/// What an output of a node holds. Its kind says which member.
+/// The payload of a cluster node's output. The output's `kind` selects the member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub union quorate_cluster_node_output_as {
-    /// QUORATE_CLUSTER_NODE_CONNECT
+    /// The payload of QUORATE_CLUSTER_NODE_CONNECT.
     pub connect: quorate_cluster_node_connect,
-    /// QUORATE_CLUSTER_NODE_CLOSE: which link
+    /// For QUORATE_CLUSTER_NODE_CLOSE: the ID of the connection to close.
     pub close: u64,
-    /// QUORATE_CLUSTER_NODE_SEND
+    /// The payload of QUORATE_CLUSTER_NODE_SEND.
     pub send: quorate_cluster_node_send,
-    /// QUORATE_CLUSTER_NODE_PERSIST
+    /// The payload of QUORATE_CLUSTER_NODE_PERSIST.
     pub persist: quorate_cluster_node_persist,
-    /// QUORATE_CLUSTER_NODE_BECOME_REPLICA_OF
+    /// The payload of QUORATE_CLUSTER_NODE_BECOME_REPLICA_OF.
     pub primary: quorate_cluster_node_primary,
-    /// QUORATE_CLUSTER_NODE_STATE_CHANGED
+    /// For QUORATE_CLUSTER_NODE_STATE_CHANGED: the new cluster state.
     pub state: quorate_cluster_state,
-    /// QUORATE_CLUSTER_NODE_SLOTS_LOST
+    /// The payload of QUORATE_CLUSTER_NODE_SLOTS_LOST.
     pub slots_lost: quorate_cluster_slots,
-    /// QUORATE_CLUSTER_NODE_PAUSE_WRITES: in milliseconds of Unix time
+    /// For QUORATE_CLUSTER_NODE_PAUSE_WRITES: the time at which the pause ends at the latest, in milliseconds of Unix
+    /// time.
     pub pause_until: u64,
-    /// QUORATE_CLUSTER_NODE_PUBLISHED
+    /// The payload of QUORATE_CLUSTER_NODE_PUBLISHED.
     pub published: quorate_cluster_node_published,
-    /// QUORATE_CLUSTER_NODE_MODULE_MESSAGE
+    /// The payload of QUORATE_CLUSTER_NODE_MODULE_MESSAGE.
     pub module_message: quorate_cluster_node_module_message,
-    /// QUORATE_CLUSTER_NODE_TRACE
+    /// The payload of QUORATE_CLUSTER_NODE_TRACE.
     pub trace: quorate_cluster_node_trace,
 }
 
-/// What the caller must do, or may want to know. Its views are valid until the next poll of the node, or until it is freed.
+/// An action that the driver must carry out for a cluster node, or a notification. Its views are valid until the next
+/// poll, or until the node is freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_output {
-    /// What it is.
+    /// The kind of output, which selects the member of `as`.
     pub kind: quorate_cluster_node_output_kind,
-    /// What it holds, by its kind.
+    /// The payload for this `kind`.
     pub r#as: quorate_cluster_node_output_as,
 }
 
-/// The output that was polled last.
+/// The storage behind the most recently polled output.
 #[derive(Default)]
 pub(crate) struct Polled {
     texts: Texts,
@@ -205,7 +190,7 @@ pub(crate) struct Polled {
 }
 
 impl Polled {
-    /// Keeps an output, in place of the one before.
+    /// Converts an output and stores its data, which invalidates the views of the previous one.
     pub(super) fn keep(&mut self, output: Output) -> quorate_cluster_node_output {
         use quorate_cluster_node_output_as as As;
 
@@ -216,7 +201,7 @@ impl Polled {
             port,
         };
         let nothing = As { close: 0 };
-        let (kind, of_kind) = match output {
+        let (kind, member) = match output {
             Output::Connect { link, ip, port } => {
                 let address = address(&ip, port, texts);
                 let connect = quorate_cluster_node_connect { link, address };
@@ -294,9 +279,9 @@ impl Polled {
                 };
                 (QUORATE_CLUSTER_NODE_TRACE, As { trace })
             }
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (QUORATE_CLUSTER_NODE_UNLISTED, nothing),
         };
-        quorate_cluster_node_output { kind, r#as: of_kind }
+        quorate_cluster_node_output { kind, r#as: member }
     }
 }

@@ -1,4 +1,4 @@
-//! Which nodes a command goes to, and what becomes of their replies.
+//! Routing a command to nodes, and merging their replies.
 
 use core::ffi::c_char;
 use core::ptr::null;
@@ -7,7 +7,7 @@ use quorate::cluster::{MergeError, Plan, PlanError, ReadPolicy, ReadRouter, Slot
 use quorate::resp::encode_command;
 
 use super::address::quorate_cluster_address;
-use super::map::{quorate_cluster_map, quorate_cluster_map_node, viewed};
+use super::map::{quorate_cluster_map, quorate_cluster_map_node, with_views};
 use crate::boundary;
 use crate::bytes::{checked, quorate_bytes, slice};
 use crate::error::*;
@@ -19,35 +19,30 @@ use crate::text::{Texts, read, write_error};
 
 coded!(PlanError, MergeError);
 
-/// Which node of a shard reads go to. Whoever reads from replicas may read what is out of date, and has to say READONLY to them once
-/// a connection.
+/// {@core cluster::ReadPolicy}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_read_policy {
-    /// The primary alone.
     QUORATE_CLUSTER_READ_PRIMARY = 0,
-    /// The replicas in turn; the primary if there is none.
     QUORATE_CLUSTER_READ_ROUND_ROBIN_REPLICAS = 1,
-    /// All nodes in turn.
     QUORATE_CLUSTER_READ_ROUND_ROBIN = 2,
-    /// Any replica; the primary if there is none.
     QUORATE_CLUSTER_READ_RANDOM_REPLICA = 3,
-    /// Any node.
     QUORATE_CLUSTER_READ_RANDOM = 4,
-    /// The node that answers soonest, of those that were measured; those that were not come first, so that they are.
     QUORATE_CLUSTER_READ_LOWEST_LATENCY = 5,
-    /// The replicas of a zone in turn, then those of others, then the primary.
+    /// Read from the replicas in the availability zone `zone` in turn. Fall back to the other replicas, then to the
+    /// primary.
     QUORATE_CLUSTER_READ_ZONE = 6,
-    /// The replicas of a zone in turn, then its primary, then the replicas of others, then the primary.
+    /// Read from the replicas in the availability zone `zone` in turn. Fall back to the primary if it is in the zone,
+    /// then to the other replicas, then to the primary.
     QUORATE_CLUSTER_READ_ZONE_WITH_PRIMARY = 7,
 }
 
-/// Reads a policy of the caller's; `zone` is looked at only where it matters.
+/// Converts a `quorate_cluster_read_policy` that was passed as an integer. Only the zone policies read `zone`.
 ///
 /// # Safety
-/// As [`read`], for the zone.
+/// For a zone policy, `zone` is NULL or NUL-terminated.
 pub(super) unsafe fn read_policy(policy: u32, zone: *const c_char) -> Result<ReadPolicy, quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: this runs only for a zone policy, for which the caller guarantees that `zone` is NULL or NUL-terminated.
     let zone = || unsafe { read(zone) }.map(String::from);
     Ok(match policy {
         0 => ReadPolicy::Primary,
@@ -62,13 +57,14 @@ pub(super) unsafe fn read_policy(policy: u32, zone: *const c_char) -> Result<Rea
     })
 }
 
-/// Chooses nodes for reads, by one policy. The same seed and questions give the same choices.
+/// {@core cluster::ReadRouter}
 pub struct quorate_cluster_read_router(Machine<ReadRouter, ()>);
 machine!(quorate_cluster_read_router(ReadRouter, ()), b"Qreadrt\x01");
 lifecycle!(quorate_cluster_read_router: free);
 
-/// Makes one that goes by that quorate_cluster_read_policy. `zone` is the name of a zone where the policy has one, and may else be
-/// NULL; `seed` decides what is random. Free it with quorate_cluster_read_router_free.
+/// {@core cluster::ReadRouter::new} `policy` is a quorate_cluster_read_policy. `zone` names the availability zone for
+/// the zone policies, and may otherwise be NULL. Writes the handle to `reads`; free it with
+/// quorate_cluster_read_router_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_read_router_new(
     policy: u32,
@@ -76,7 +72,7 @@ pub unsafe extern "C" fn quorate_cluster_read_router_new(
     seed: u64,
     reads: *mut *mut quorate_cluster_read_router,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `zone` is NULL or NUL-terminated, and `reads` is NULL or writable.
     boundary::status(|| unsafe {
         make(reads, (core::ptr::null_mut(), 0), || {
             Ok(Ok::<_, PlanError>(ReadRouter::new(read_policy(policy, zone)?, seed)))
@@ -84,21 +80,22 @@ pub unsafe extern "C" fn quorate_cluster_read_router_new(
     })
 }
 
-/// Takes in how long the node of that id took to answer, for QUORATE_CLUSTER_READ_LOWEST_LATENCY.
+/// {@core cluster::ReadRouter::measured} Only QUORATE_CLUSTER_READ_LOWEST_LATENCY uses it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_read_router_measured(
     reads: *mut quorate_cluster_read_router,
     id: *const c_char,
     microseconds: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `reads` is NULL or a live handle, and `id` is NULL or NUL-terminated.
     boundary::status(|| unsafe {
         let id = read(id)?;
         update(reads, |reads| reads.measured(id, microseconds))
     })
 }
 
-/// The node that the next read of a slot goes to, a view of `map`. NULL if nobody who serves it can be reached, or on misuse.
+/// Chooses the node for the next read of `slot`, and returns it as a view of `map`. Returns NULL if the slot is
+/// unassigned, no node of its shard has a known address, or an argument is invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_read_router_choose(
     reads: *mut quorate_cluster_read_router,
@@ -106,8 +103,8 @@ pub unsafe extern "C" fn quorate_cluster_read_router_choose(
     slot: u32,
 ) -> *const quorate_cluster_map_node {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
-        let (Ok(reads), Ok((map, views))) = (unsafe { (quorate_cluster_read_router::get_mut(reads), viewed(map)) })
+        // SAFETY: the header requires that `reads` and `map` are NULL or live handles.
+        let (Ok(reads), Ok((map, views))) = (unsafe { (quorate_cluster_read_router::get_mut(reads), with_views(map)) })
         else {
             return null();
         };
@@ -117,38 +114,35 @@ pub unsafe extern "C" fn quorate_cluster_read_router_choose(
     })
 }
 
-/// What one node gets of a command.
+/// {@core cluster::Part}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_part {
-    /// Which node.
+    /// The address of the node to send to.
     pub node: quorate_cluster_address,
-    /// The command as it goes over the wire, with the arguments of this part alone. In memory, that of the next part follows.
+    /// This part as a RESP-encoded command. The next part's bytes follow it directly in memory.
     pub wire: quorate_bytes,
-    /// Which arguments, by their places in the whole command, in order; its name is the first.
     pub arguments: *const u32,
-    /// How many.
+    /// The number of elements in `arguments`.
     pub argument_count: usize,
-    /// Which of the command's keys these are, counted from 0.
     pub keys: *const u32,
-    /// How many.
+    /// The number of elements in `keys`.
     pub key_count: usize,
-    /// The slot of its keys; -1 if it has none.
+    /// The hash slot of this part's keys, or -1 if it has none.
     pub slot: i32,
 }
 
-/// Where a command goes: its keys' slots, its tips and the map decide. What it hands out is valid until it is freed, but for merged
-/// replies.
+/// {@core cluster::Plan} Its parts are valid until it is freed.
 ///
 ///     quorate_cluster_plan_new(args, count, map, NULL, &plan, NULL, 0);             // MGET of three keys
 ///     quorate_cluster_plan_parts(plan, &parts, &part_count);
 ///     for (i = 0; i < part_count; i++) write_to(&parts[i].node, &parts[i].wire);
-///     quorate_cluster_plan_merge(plan, replies, part_count, &reply, NULL, 0);       // one reply, in the order of the keys
+///     quorate_cluster_plan_merge(plan, replies, part_count, &reply, NULL, 0);       // one reply, in key order
 pub struct quorate_cluster_plan(Machine<Planned, Kept>);
 machine!(quorate_cluster_plan(Planned, Kept), b"Qplanof\x01");
 lifecycle!(quorate_cluster_plan: free);
 
-/// A plan, and what its parts point to.
+/// A plan, with the storage behind the views of its parts.
 pub(crate) struct Planned {
     plan: Plan,
     parts: Vec<quorate_cluster_part>,
@@ -156,14 +150,14 @@ pub(crate) struct Planned {
     _wire: Vec<u8>,
 }
 
-/// Plans where a command of `count` arguments at `args` goes. Reads go where `reads` says, to primaries if it is NULL. Free the plan
-/// with quorate_cluster_plan_free.
+/// {@core cluster::plan}
 ///
-/// A command whose tips allow it is split by slot, even where one node serves several of them, because the server takes keys of one
-/// slot only. What is split is not atomic any more.
+/// `args` has `count` arguments, starting with the command's name. If `reads` is NULL, reads go to primaries. Writes
+/// the handle to `plan`; free it with quorate_cluster_plan_free.
 ///
-/// QUORATE_ERR_CROSS_SLOT if it cannot be split, QUORATE_ERR_SLOT_UNSERVED, QUORATE_ERR_NO_NODES, and as quorate_cluster_keys_of; the
-/// reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+/// Returns QUORATE_ERR_CROSS_SLOT if the command spans slots but cannot be split, QUORATE_ERR_SLOT_UNSERVED or
+/// QUORATE_ERR_NO_NODES if it has no node to go to, or an error of quorate_cluster_keys_of. Unless `error` is NULL, the
+/// reason is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_plan_new(
     args: *const quorate_bytes,
@@ -174,7 +168,8 @@ pub unsafe extern "C" fn quorate_cluster_plan_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `args` has `count` readable views, `map` and `reads` are NULL or live handles,
+    // `plan` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(plan, (error, cap), || {
             let (args, map) = (checked(args, count)?, &quorate_cluster_map::get(map)?.machine().inner);
@@ -196,7 +191,7 @@ impl Planned {
             encode_command(&part.argv(args), &mut wire);
             ends.push(wire.len());
         }
-        // Parts for one node stand together, so its address is written once.
+        // Parts for the same node are adjacent, so each address is stored once.
         let mut parts: Vec<quorate_cluster_part> = Vec::with_capacity(plan.parts.len());
         let (mut start, mut last) = (0, None);
         for (part, &end) in plan.parts.iter().zip(&ends) {
@@ -227,22 +222,25 @@ impl Planned {
     }
 }
 
-/// Who gets what: `count` parts. Those for one node stand together, and so do their bytes: they can leave in one write.
+/// Lists the parts of a plan. Writes the array, a view of `plan`, to `parts` and its length to `count`. Parts for the
+/// same node are adjacent, and so are their bytes, so they can be sent in one write.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_plan_parts(
     plan: *const quorate_cluster_plan,
     parts: *mut *const quorate_cluster_part,
     count: *mut usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `plan` is NULL or a live handle, and `parts` and `count` are NULL or writable.
     boundary::status(|| unsafe { put_list(parts, count, &quorate_cluster_plan::get(plan)?.machine().inner.parts) })
 }
 
-/// Makes one reply of those of the plan's parts, `count` of them in their order, each as the bytes of its wire form; `data` is NULL
-/// of a node that did not answer. The command's tips say how. The reply is valid until the next merge of that plan.
+/// Merges the replies to a plan's parts by the command's response policy, and writes the result to `reply`. `replies`
+/// has `count` RESP-encoded replies in the order of the parts, with `data` NULL for a node that did not reply. The
+/// result is valid until the next merge with this plan, or until the plan is freed.
 ///
-/// QUORATE_ERR_PARTS_FAILED if some parts failed (what the others did is done), QUORATE_ERR_WRONG_REPLY_COUNT,
-/// QUORATE_ERR_UNEXPECTED_REPLY; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+/// Returns QUORATE_ERR_PARTS_FAILED if some parts failed; the others took effect. Returns QUORATE_ERR_WRONG_REPLY_COUNT
+/// if `count` is not the number of parts, or QUORATE_ERR_UNEXPECTED_REPLY for a reply that the policy cannot combine.
+/// Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_plan_merge(
     plan: *mut quorate_cluster_plan,
@@ -253,22 +251,22 @@ pub unsafe extern "C" fn quorate_cluster_plan_merge(
     cap: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `plan` is NULL or a live handle, and `replies` has `count` readable views.
         let (plan, replies) = unsafe { (quorate_cluster_plan::get_mut(plan)?, slice(replies, count)?) };
         if reply.is_null() {
             return Err(QUORATE_ERR_NULL);
         }
         let read = |reply: &quorate_bytes| match reply.data.is_null() {
             true => Ok(None),
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that each reply's `data` has `len` readable bytes.
             false => one_reply(unsafe { slice(reply.data, reply.len) }?).map(Some),
         };
         let replies = replies.iter().map(read).collect::<Result<_, quorate_status>>()?;
         let plan = plan.machine_mut();
         let merged = merge(&plan.inner.plan, replies)
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `error` is NULL or has `cap` writable bytes.
             .map_err(|failed| unsafe { write_error(&failed, Coded::code(&failed), error, cap) })?;
-        // SAFETY: the caller's contract.
+        // SAFETY: `reply` is not NULL, so the header requires that it is writable.
         unsafe { put(reply, plan.views.keep(&merged)?) }?;
         Ok(QUORATE_OK)
     })

@@ -1,4 +1,4 @@
-//! What a cluster's administrator does, as steps: create a cluster, move slots, balance them, and fix it.
+//! Administration plans: creating, resharding, rebalancing and repairing a cluster.
 
 use core::ffi::c_char;
 use core::ptr::{null, null_mut};
@@ -22,80 +22,84 @@ use crate::text::{Texts, read};
 
 coded!(PlanningError);
 
-/// Steps of a plan, to be carried out in order; each is over when its reply is there. quorate_cluster_create, _reshard, _rebalance,
-/// _move_slot and _fix make them, as redis-cli --cluster would go about it.
+/// The steps of an administration plan, modelled on `redis-cli --cluster`. Run them in order, and wait for each to
+/// complete before starting the next. Plans come from quorate_cluster_create, quorate_cluster_reshard,
+/// quorate_cluster_rebalance, quorate_cluster_move_slot, quorate_cluster_migrate and quorate_cluster_fix.
 ///
 ///     quorate_cluster_reshard(map, 100, id, NULL, 0, &steps, NULL, 0);
 ///     while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK) puts(step.text);
 ///     quorate_cluster_steps_free(steps);
-pub struct quorate_cluster_steps(Machine<std::vec::IntoIter<Step>, Next>);
-machine!(quorate_cluster_steps(std::vec::IntoIter<Step>, Next), b"Qsteps\x00\x01");
+pub struct quorate_cluster_steps(Machine<std::vec::IntoIter<Step>, StepViews>);
+machine!(quorate_cluster_steps(std::vec::IntoIter<Step>, StepViews), b"Qsteps\x00\x01");
 lifecycle!(quorate_cluster_steps: free);
 
-/// What is to be done in a step.
+/// The kind of a plan's step, which selects the fields of quorate_cluster_step that apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_step_kind {
-    /// What a newer core knows and this header does not.
+    /// A step of a newer core that this header does not list. Stop the plan, because later steps depend on it.
     QUORATE_CLUSTER_STEP_UNLISTED = 0,
-    /// Send `wire` to `node`. The reply must be no error.
-    /// One error is harmless: "Please use SETSLOT only with ..." to SETSLOT ... NODE id, if the node is now a replica of that very id.
-    /// It gave away its last slot. From any other replica it means a failover, and going on deletes keys.
+    /// Send the command `wire` to `node`. The reply must not be an error.
+    ///
+    /// One error is harmless: `Please use SETSLOT only with ...` in reply to `SETSLOT ... NODE id`, if the node is now
+    /// a replica of that same `id`. It gave away its last slot. From any other replica the error means a failover, and
+    /// continuing deletes keys.
     QUORATE_CLUSTER_STEP_COMMAND = 1,
-    /// Move all keys of `slot` from `node` to `to`, in database 0: ask `node` for CLUSTER GETKEYSINSLOT slot 10, send it MIGRATE with them,
-    /// until it has none left.
-    /// BUSYKEY means that an earlier MIGRATE timed out and left a key on both nodes. Keep the copy that clients see. Ask the
-    /// sender EXISTS key. On 1, migrate that key with REPLACE. On MOVED, send it ASKING and DEL key.
+    /// {@core cluster::planning::Step::MigrateKeys}
+    ///
+    /// The step's `slot` moves from the source `node` to the target `to`.
     QUORATE_CLUSTER_STEP_MIGRATE_KEYS = 2,
-    /// Wait until all `nodes` tell the same of who serves which slot.
+    /// Wait until all of the step's `nodes` report the same owner for every slot.
     QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT = 3,
-    /// Wait until each of `nodes`, which are primaries, has heard which config epochs the others have, and no two have the same (CLUSTER
-    /// NODES, the seventh field). That takes at most about half of cluster-node-timeout. Without it a node may lose a slot that it has
-    /// just been given, and the keys with it.
+    /// {@core cluster::planning::Step::AwaitEpochs}
+    ///
+    /// The primaries are the step's `nodes`.
     QUORATE_CLUSTER_STEP_AWAIT_EPOCHS = 4,
-    /// Move all keys of `slot` from `node` to `to`, in as many databases as quorate_cluster_steps_databases says: SELECT each, from 0 on, on
-    /// a connection to `node`, then do there as in QUORATE_CLUSTER_STEP_MIGRATE_KEYS, with the database's number in MIGRATE. Only
-    /// quorate_cluster_steps_with_databases makes it.
+    /// Move all keys of `slot` from `node` to `to` in every database, starting at 0. quorate_cluster_steps_databases
+    /// returns their number. `SELECT` each database on a connection to `node`, then proceed as in
+    /// QUORATE_CLUSTER_STEP_MIGRATE_KEYS, passing the database number to `MIGRATE`. Only plans for several databases
+    /// have this step.
     QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES = 5,
-    /// Send `wire` to `node` again and again, until quorate_cluster_migration_over says of the reply that it is so. Only
-    /// quorate_cluster_migrate makes it.
+    /// Poll `node` with the command `wire` until quorate_cluster_migration_over reports success for the reply. Only
+    /// quorate_cluster_migrate produces this step.
     QUORATE_CLUSTER_STEP_AWAIT_MIGRATION = 6,
 }
 
 use quorate_cluster_step_kind::*;
 
-/// One step. Its views are valid until the next one is asked for, or until the steps are freed.
+/// One step of a plan. Its views are valid until the next call of quorate_cluster_steps_next, or until the steps are
+/// freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_step {
-    /// What is to be done, and which of the others say something.
+    /// The kind of step, which selects the fields that apply.
     pub kind: quorate_cluster_step_kind,
-    /// Who gets the command, or has the keys.
+    /// The node to send the command to, or the source of the keys.
     pub node: quorate_cluster_address,
-    /// Who gets the keys.
+    /// The target node, which receives the keys.
     pub to: quorate_cluster_address,
-    /// The command as it goes over the wire.
+    /// The RESP-encoded command to send.
     pub wire: quorate_bytes,
-    /// The nodes that are waited for.
+    /// The nodes to wait for.
     pub nodes: *const quorate_cluster_address,
-    /// How many.
+    /// The number of elements in `nodes`.
     pub node_count: usize,
-    /// The step in words, such as "10.0.0.1:6379 CLUSTER SETSLOT 5 STABLE". Ended by NUL.
+    /// A NUL-terminated description of the step, such as "10.0.0.1:6379 CLUSTER SETSLOT 5 STABLE".
     pub text: *const c_char,
-    /// Whose keys move.
+    /// The hash slot whose keys move.
     pub slot: u16,
 }
 
-/// What the views of the latest step point to.
+/// The storage behind the views of the latest step.
 #[derive(Default)]
-pub(crate) struct Next {
+pub(crate) struct StepViews {
     texts: Texts,
     nodes: Vec<quorate_cluster_address>,
     wire: Vec<u8>,
     databases: u32,
 }
 
-impl Next {
+impl StepViews {
     fn keep(&mut self, step: &Step) -> quorate_cluster_step {
         let texts = &mut self.texts;
         texts.clear();
@@ -109,7 +113,7 @@ impl Next {
                 (QUORATE_CLUSTER_STEP_COMMAND, Some(node), None, 0, &[][..], text)
             }
             Step::MigrateKeys { slot, from, to } => {
-                let text = format!("{from} gives its keys of slot {slot} to {to}");
+                let text = format!("{from} migrates the keys of slot {slot} to {to}");
                 (
                     QUORATE_CLUSTER_STEP_MIGRATE_KEYS,
                     Some(from),
@@ -134,7 +138,7 @@ impl Next {
                 to,
             } => {
                 self.databases = *databases;
-                let text = format!("{from} gives its keys of slot {slot} in {databases} databases to {to}");
+                let text = format!("{from} migrates the keys of slot {slot} in {databases} databases to {to}");
                 let kind = QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES;
                 (kind, Some(from), Some(to), *slot, &[][..], text)
             }
@@ -143,7 +147,7 @@ impl Next {
                 let text = format!("{node} has moved its slots");
                 (QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, Some(node), None, 0, &[][..], text)
             }
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (QUORATE_CLUSTER_STEP_UNLISTED, None, None, 0, &[][..], String::new()),
         };
         let node = quorate_cluster_address::of_some(node, texts);
@@ -165,30 +169,34 @@ impl Next {
     }
 }
 
-/// Gives the next step. QUORATE_END, and `step` is left alone, behind the last.
+/// Writes the next step of a plan to `step`. Its views are valid until the next call, or until the steps are freed.
+///
+/// Returns QUORATE_END, and leaves `step` unchanged, after the last step.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_steps_next(
     steps: *mut quorate_cluster_steps,
     step: *mut quorate_cluster_step,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `steps` is NULL or a live handle, and `step` is NULL or writable.
     boundary::status(|| unsafe {
         let status = write_view(steps, step, |steps, next| steps.next().map(|step| next.keep(&step)))?;
         Ok(if status == QUORATE_NOTHING { QUORATE_END } else { status })
     })
 }
 
-/// Fits the steps that are still to come to a cluster of so many databases: what CONFIG GET cluster-databases says, and 1 where that says
-/// nothing. Call it before the first quorate_cluster_steps_next.
+/// Adapts the remaining steps to the cluster's number of databases. `databases` is the value of
+/// `CONFIG GET cluster-databases`, or 1 if there is no such setting. Call this before the first
+/// quorate_cluster_steps_next.
 ///
-/// Without it a plan moves database 0, and the old owner refuses to give up a slot that has keys in another. Unless the number is 1, the old owner
-/// is told first, so the two nodes redirect clients to each other until the next step. For a repair, use quorate_cluster_fix_with_databases.
+/// Without it, a plan moves database 0, and the old owner refuses to give up a slot that has keys in another. Unless
+/// `databases` is 1, the old owner gets `SETSLOT NODE` first, so the two nodes redirect clients to each other until the
+/// next step. For a repair, use quorate_cluster_fix_with_databases.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_steps_with_databases(
     steps: *mut quorate_cluster_steps,
     databases: u32,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `steps` is NULL or a live handle.
     boundary::status(|| unsafe {
         update(steps, |steps| {
             *steps = planning::with_databases(steps.collect(), databases).into_iter();
@@ -196,12 +204,15 @@ pub unsafe extern "C" fn quorate_cluster_steps_with_databases(
     })
 }
 
-/// Adds two steps to each move of a slot, between its keys and the target's claim: a QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT of both nodes,
-/// and a command that fails unless the source still owns the slot. Without them, a failover of the source during the plan can delete the
-/// slot's keys. Call it on the steps of quorate_cluster_reshard, _rebalance or _move_slot, before the first quorate_cluster_steps_next.
+/// Adds two ownership checks to each slot move, between its keys and the target's claim. They are a
+/// QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT of both nodes, and a command that fails unless the source still owns the slot.
+/// Without them, a failover of the source during the plan can delete the slot's keys.
+///
+/// Call this on the steps of quorate_cluster_reshard, quorate_cluster_rebalance or quorate_cluster_move_slot, before
+/// the first quorate_cluster_steps_next.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_steps_with_owner_checks(steps: *mut quorate_cluster_steps) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `steps` is NULL or a live handle.
     boundary::status(|| unsafe {
         update(steps, |steps| {
             *steps = planning::with_owner_checks(steps.collect()).into_iter();
@@ -209,19 +220,22 @@ pub unsafe extern "C" fn quorate_cluster_steps_with_owner_checks(steps: *mut quo
     })
 }
 
-/// In how many databases the latest step moves keys; 0 if it is no QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, and on misuse.
+/// Returns the number of databases in which the latest step moves keys. Returns 0 if that step is not a
+/// QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, or if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_steps_databases(steps: *const quorate_cluster_steps) -> u32 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `steps` is NULL or a live handle.
     boundary::guard(|| unsafe { quorate_cluster_steps::get(steps) }.map_or(0, |steps| steps.machine().views.databases))
 }
 
-/// Plans a cluster of `count` new nodes, with so many replicas for each primary: hosts take turns in being given primaries, and
-/// replicas go to other hosts than their primary's, as far as there are some. `ids` are the nodes' names, as CLUSTER MYID says them;
-/// `seed` decides what is random. Free the steps with quorate_cluster_steps_free.
+/// {@core cluster::planning::create}
 ///
-/// QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE, QUORATE_ERR_INVALID_NODES; the reason is written to the `cap` bytes at `error`,
-/// ended by NUL, unless that is NULL. If the first node has a host name or sets cluster-port, use quorate_cluster_create_meeting_at.
+/// `nodes` has the addresses of `count` new nodes, and `ids` their node IDs from `CLUSTER MYID`. Writes the plan to
+/// `steps`; free it with quorate_cluster_steps_free. If the first node has a host name or sets `cluster-port`, use
+/// quorate_cluster_create_meeting_at.
+///
+/// Returns QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE or QUORATE_ERR_INVALID_NODES if the nodes cannot form
+/// a cluster. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_create(
     nodes: *const quorate_cluster_address,
@@ -233,7 +247,7 @@ pub unsafe extern "C" fn quorate_cluster_create(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: both functions have the same contract for these pointers.
+    // SAFETY: the header has the same requirements for the forwarded pointers, and `ip` may be NULL.
     boundary::status(|| {
         Ok(unsafe {
             quorate_cluster_create_meeting_at(nodes, ids, count, replicas, seed, null(), 0, steps, error, cap)
@@ -241,8 +255,9 @@ pub unsafe extern "C" fn quorate_cluster_create(
     })
 }
 
-/// As quorate_cluster_create. All nodes meet the first at `ip` and `bus_port`. `ip` is ended by NUL, and may be NULL if the first node's
-/// host is an IP address. `bus_port` may be 0 if the first node does not set cluster-port.
+/// Plans a cluster like quorate_cluster_create, with an explicit address for `CLUSTER MEET`. All nodes meet the first
+/// one at `ip` and `bus_port`. `ip` is NUL-terminated, and may be NULL if the first node's host is an IP address.
+/// `bus_port` may be 0 if the first node does not set `cluster-port`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
     nodes: *const quorate_cluster_address,
@@ -256,7 +271,9 @@ pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `nodes` has `count` readable elements with valid pointers, `ids` has `count` C
+    // strings, `ip` is NULL or NUL-terminated, `steps` is NULL or writable, and `error` is NULL or has `cap` writable
+    // bytes.
     boundary::status(|| unsafe {
         make(steps, (error, cap), || {
             let nodes = each(nodes, count, |node| node.to_core())?;
@@ -272,13 +289,14 @@ pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
     })
 }
 
-/// Plans how `slots` slots move to the primary of that id, while clients go on: each source gives in proportion to what it has, its
-/// lowest slots first. The sources are the primaries of `count` ids at `from`; all others if `count` is 0. Free the steps with
+/// Plans a live move of `slots` slots to the primary with the node ID `to`, as `redis-cli --cluster reshard` does.
+/// `from` has the IDs of `count` source primaries; if `count` is 0, all other primaries are sources. Each contributes
+/// in proportion to its slot count, lowest slots first. Writes the plan to `steps`; free it with
 /// quorate_cluster_steps_free.
 ///
-/// QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF, QUORATE_ERR_NO_SLOTS. A cluster that needs a repair first gives
-/// QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED. The reason is written to the `cap` bytes at
-/// `error`, ended by NUL, unless that is NULL.
+/// Returns QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF or QUORATE_ERR_NO_SLOTS for invalid arguments. Returns
+/// QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED if the cluster needs a repair
+/// first. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_reshard(
     map: *const quorate_cluster_map,
@@ -290,7 +308,8 @@ pub unsafe extern "C" fn quorate_cluster_reshard(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `map` is NULL or a live handle, `to` is NULL or NUL-terminated, `from` has
+    // `count` C strings, `steps` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(steps, (error, cap), || {
             let (map, to) = (&quorate_cluster_map::get(map)?.machine().inner, read(to)?);
@@ -300,9 +319,11 @@ pub unsafe extern "C" fn quorate_cluster_reshard(
     })
 }
 
-/// Plans how one slot moves to the primary of that id, while clients go on. Free the steps with quorate_cluster_steps_free.
+/// Plans a live move of `slot` to the primary with the node ID `to`. Writes the plan to `steps`; free it with
+/// quorate_cluster_steps_free.
 ///
-/// QUORATE_ERR_SLOT_UNASSIGNED, and as quorate_cluster_reshard.
+/// Returns QUORATE_ERR_SLOT_UNASSIGNED if the slot has no owner. Other errors and `error` are as in
+/// quorate_cluster_reshard.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_move_slot(
     map: *const quorate_cluster_map,
@@ -312,7 +333,8 @@ pub unsafe extern "C" fn quorate_cluster_move_slot(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `map` is NULL or a live handle, `to` is NULL or NUL-terminated, `steps` is NULL
+    // or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(steps, (error, cap), || {
             let (map, to) = (&quorate_cluster_map::get(map)?.machine().inner, read(to)?.to_owned());
@@ -323,20 +345,23 @@ pub unsafe extern "C" fn quorate_cluster_move_slot(
     })
 }
 
-/// How much a primary should have, beside others.
+/// The weight of one primary in a rebalance.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_weight {
-    /// Its id. Ended by NUL.
+    /// The primary's node ID, NUL-terminated.
     pub id: *const c_char,
-    /// Its weight; 1 is that of nodes that are not named. One of weight 0 gives all that it has.
+    /// The relative share of slots. An unlisted primary has weight 1. A primary with weight 0 gives up all its slots.
     pub weight: f32,
 }
 
-/// Plans which slots move so that each primary has its share. Nothing moves if everybody is within `threshold` percent: redis-cli takes
-/// 2. `use_empty` is 0 if primaries without slots get none. Free the steps with quorate_cluster_steps_free.
+/// Plans the slot moves that give each primary its weighted share, as `redis-cli --cluster rebalance` does. `weights`
+/// has `count` elements. Primaries without slots take part only if `use_empty` is non-zero. No slot moves unless some
+/// primary deviates from its share by more than `threshold` percent; redis-cli's default is 2, and with 0 nothing
+/// moves. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
 ///
-/// QUORATE_ERR_INVALID_WEIGHT, and as quorate_cluster_reshard.
+/// Returns QUORATE_ERR_INVALID_WEIGHT if a weight is negative or not finite, or all weights are 0. Other errors and
+/// `error` are as in quorate_cluster_reshard.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_rebalance(
     map: *const quorate_cluster_map,
@@ -348,7 +373,8 @@ pub unsafe extern "C" fn quorate_cluster_rebalance(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `map` is NULL or a live handle, `weights` has `count` readable elements with
+    // valid pointers, `steps` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(steps, (error, cap), || {
             let map = &quorate_cluster_map::get(map)?.machine().inner;
@@ -362,12 +388,15 @@ pub unsafe extern "C" fn quorate_cluster_rebalance(
     })
 }
 
-/// Plans how the slots from `first` to `last` move to the primary of that id as a whole, with all their keys in all databases: no client meets a
-/// slot that is half here and half there. `servers` says whose commands do it: QUORATE_CLUSTER_VALKEY since version 9, QUORATE_CLUSTER_REDIS since
-/// 8.4. The last steps send the new owner an EXISTS, which it answers with MOVED if the slots did not arrive. Free the steps with
-/// quorate_cluster_steps_free.
+/// Plans an atomic migration of the slots from `first` to `last`, inclusive, to the primary with the node ID `to`.
+/// Their keys move in all databases, and clients never see a partly moved slot. `servers` selects the commands:
+/// QUORATE_CLUSTER_VALKEY for Valkey 9 or later, or QUORATE_CLUSTER_REDIS for Redis 8.4 or later. Writes the plan to
+/// `steps`; free it with quorate_cluster_steps_free.
 ///
-/// QUORATE_ERR_NO_SLOTS if they are all there, and as quorate_cluster_reshard.
+/// The last steps send the new owner an `EXISTS`, which it answers with `MOVED` if the slots did not arrive.
+///
+/// Returns QUORATE_ERR_NO_SLOTS if the target already owns all the slots. Other errors and `error` are as in
+/// quorate_cluster_reshard.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_migrate(
     map: *const quorate_cluster_map,
@@ -379,7 +408,8 @@ pub unsafe extern "C" fn quorate_cluster_migrate(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `map` is NULL or a live handle, `to` is NULL or NUL-terminated, `steps` is NULL
+    // or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(steps, (error, cap), || {
             let (map, to) = (&quorate_cluster_map::get(map)?.machine().inner, read(to)?);
@@ -404,50 +434,56 @@ pub unsafe extern "C" fn quorate_cluster_migrate(
     })
 }
 
-/// Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over the wire: `over` becomes whether the node's latest migration has
-/// succeeded and none is in progress. Redis retries a failed import without limit, so that is not an end. QUORATE_ERR_MIGRATION_FAILED if the
-/// latest migration failed or was cancelled, or if the node lists none, as after a restart.
+/// Parses the RESP-encoded reply to a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, the `len` bytes at `reply`. Sets `over` to
+/// whether the node's latest migration has succeeded and none is in progress. Redis retries a failed import without
+/// limit, which counts as in progress, so give every wait a time limit.
+///
+/// Returns QUORATE_ERR_MIGRATION_FAILED if the latest migration failed or was cancelled, or if the node lists none, as
+/// after a restart.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_migration_over(
     reply: *const u8,
     len: usize,
     over: *mut bool,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `reply` has `len` readable bytes, and `over` is NULL or writable.
     boundary::status(|| unsafe {
-        let is = of_one_reply(slice(reply, len)?, |reply| planning::migration_over(&reply.to_value()))?;
-        put(over, is.map_err(|error| quorate_status::of_code(error.code()))?)?;
+        let result = of_one_reply(slice(reply, len)?, |reply| planning::migration_over(&reply.to_value()))?;
+        put(over, result.map_err(|error| quorate_status::of_code(error.code()))?)?;
         Ok(QUORATE_OK)
     })
 }
 
-/// What one primary says of its slots.
+/// {@core cluster::planning::NodeSlots}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_node_slots {
-    /// What it answered to CLUSTER NODES.
+    /// The map parsed from this primary's `CLUSTER NODES`.
     pub map: *const quorate_cluster_map,
-    /// What it answered to CLUSTER COUNTKEYSINSLOT, in all databases together: QUORATE_CLUSTER_SLOTS numbers, one for each slot. Those of slots
-    /// that are nobody's, open, or claimed twice matter, and those of keys on another node than the slot's owner.
+    /// The primary's key count for each of the QUORATE_CLUSTER_SLOTS slots (`CLUSTER COUNTKEYSINSLOT`, summed over all
+    /// databases). Counts matter only for slots that are unowned, open or doubly owned, and for keys on a node that
+    /// does not own their slot.
     pub keys: *const u64,
 }
 
-/// Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
-/// from what each of `count` primaries says of itself. No step loses a key. Free the steps with quorate_cluster_steps_free.
+/// {@summary cluster::planning::fix}
 ///
-/// QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could lose its keys.
-/// QUORATE_ERR_NODE_TWICE.
+/// `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
+///
+/// Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could
+/// lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_fix(
     nodes: *const quorate_cluster_node_slots,
     count: usize,
     steps: *mut *mut quorate_cluster_steps,
 ) -> quorate_status {
-    // SAFETY: both functions have the same contract for these pointers.
+    // SAFETY: the header has the same requirements for `nodes` and `steps` in both functions.
     boundary::status(|| Ok(unsafe { quorate_cluster_fix_with_databases(nodes, count, 0, steps) }))
 }
 
-/// As quorate_cluster_fix, for a cluster with that many databases; see quorate_cluster_steps_with_databases.
+/// Plans a repair like quorate_cluster_fix, for a cluster with `databases` databases (0 if unknown). See
+/// quorate_cluster_steps_with_databases.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
     nodes: *const quorate_cluster_node_slots,
@@ -455,12 +491,15 @@ pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
     databases: u32,
     steps: *mut *mut quorate_cluster_steps,
 ) -> quorate_status {
-    // SAFETY: both functions have the same contract for these pointers.
+    // SAFETY: the header has the same requirements for `nodes` and `steps` in both functions, and `error` may be NULL.
     boundary::status(|| Ok(unsafe { quorate_cluster_try_fix(nodes, count, databases, 0, steps, null_mut(), 0) }))
 }
 
-/// As quorate_cluster_fix_with_databases. With `force`, the keys of missing primaries are given up. The reason for a refusal is written to
-/// the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+/// Plans a repair like quorate_cluster_fix_with_databases, with an option to force it. If `force` is non-zero, the plan
+/// gives up the keys of missing primaries.
+///
+/// Returns the errors of quorate_cluster_fix. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+/// NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_try_fix(
     nodes: *const quorate_cluster_node_slots,
@@ -471,7 +510,8 @@ pub unsafe extern "C" fn quorate_cluster_try_fix(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `nodes` has `count` readable elements with valid pointers, `steps` is NULL or
+    // writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(steps, (error, cap), || {
             let surveyed = each(nodes, count, |node| {

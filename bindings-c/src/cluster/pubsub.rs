@@ -1,4 +1,4 @@
-//! Sharded pub/sub across a cluster that changes.
+//! Sharded pub/sub subscriptions that follow their slots.
 
 use quorate::cluster::{ShardSubscriptions, SubscriptionOutput};
 use quorate::resp::encode_command;
@@ -16,8 +16,7 @@ use crate::resp::reply::one_value;
 use crate::resp::value::quorate_resp_value;
 use crate::text::Texts;
 
-/// Keeps subscriptions to sharded channels where their slots are. It opens no connection: tell it what happened, and do what its
-/// outputs say.
+/// {@summary cluster::ShardSubscriptions} It does no IO: pass in each input, then carry out the outputs in order.
 pub struct quorate_cluster_subscriptions(Machine<ShardSubscriptions, Polled>);
 machine!(
     quorate_cluster_subscriptions(ShardSubscriptions, Polled),
@@ -25,47 +24,47 @@ machine!(
 );
 lifecycle!(quorate_cluster_subscriptions: free, state, from_state);
 
-/// What an output of subscriptions is.
+/// The kind of an output of sharded subscriptions. {@members cluster::SubscriptionOutput}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_subscription_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer core that this header does not list. Ignore it.
     QUORATE_CLUSTER_SUBSCRIPTION_UNLISTED = 0,
-    /// Send `wire`, an SSUBSCRIBE with these channels, all of one slot, to `node`.
+    /// Send `wire` to `node`. It is an `SSUBSCRIBE` for `channels`, which are all of one slot.
     QUORATE_CLUSTER_SUBSCRIPTION_SUBSCRIBE = 1,
-    /// Send `wire`, a SUNSUBSCRIBE with these channels, to `node`.
+    /// Send `wire` to `node`. It is an `SUNSUBSCRIBE` for `channels`, which are all of one slot.
     QUORATE_CLUSTER_SUBSCRIPTION_UNSUBSCRIBE = 2,
-    /// Ask for a new map, and hand it to quorate_cluster_subscriptions_topology.
     QUORATE_CLUSTER_SUBSCRIPTION_REFRESH = 3,
-    /// `payload` came on the one channel.
+    /// {@core} See `channels[0]` and `payload`.
     QUORATE_CLUSTER_SUBSCRIPTION_MESSAGE = 4,
-    /// From here to its next RESUBSCRIBED, messages on the one channel may be missed: its slot moved, or the connection was lost.
+    /// {@core} The channel is `channels[0]`.
     QUORATE_CLUSTER_SUBSCRIPTION_INTERRUPTED = 5,
-    /// Messages on the one channel come again, or for the first time.
+    /// {@core} The channel is `channels[0]`.
     QUORATE_CLUSTER_SUBSCRIPTION_RESUBSCRIBED = 6,
 }
 
 use quorate_cluster_subscription_kind::*;
 
-/// What the caller must do, or may want to know. Its views are valid until the next poll of the subscriptions, or until they are freed.
+/// An action that the caller must carry out for sharded subscriptions, or a notification. Its views are valid until the
+/// next poll, or until the subscriptions are freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_subscription_output {
-    /// What it is, and which of the others say something.
+    /// The kind of output, which selects the fields that apply.
     pub kind: quorate_cluster_subscription_kind,
-    /// Which node.
+    /// The address of the node to send `wire` to.
     pub node: quorate_cluster_address,
-    /// Which channels.
+    /// The names of the channels that the output concerns.
     pub channels: *const quorate_bytes,
-    /// How many.
+    /// The number of elements in `channels`.
     pub count: usize,
-    /// A command as it goes over the wire.
+    /// The RESP-encoded `SSUBSCRIBE` or `SUNSUBSCRIBE` command to send.
     pub wire: quorate_bytes,
-    /// What a message says.
+    /// The payload of a message.
     pub payload: quorate_bytes,
 }
 
-/// The output that was polled last.
+/// The storage behind the most recently polled output, and behind the list of confirmed channels.
 #[derive(Default)]
 pub(crate) struct Polled {
     texts: Texts,
@@ -73,9 +72,9 @@ pub(crate) struct Polled {
     channels: Vec<quorate_bytes>,
     wire: Vec<u8>,
     payload: Vec<u8>,
-    /// Copies, so that they can be handed back in to end them.
-    standing_names: Vec<Vec<u8>>,
-    standing: Vec<quorate_bytes>,
+    /// Copies of the confirmed channels' names, so that the caller can pass them back in to unsubscribe.
+    confirmed_names: Vec<Vec<u8>>,
+    confirmed: Vec<quorate_bytes>,
 }
 
 impl Polled {
@@ -100,7 +99,7 @@ impl Polled {
             }
             SubscriptionOutput::Interrupted { channel } => (QUORATE_CLUSTER_SUBSCRIPTION_INTERRUPTED, one(channel)),
             SubscriptionOutput::Resubscribed { channel } => (QUORATE_CLUSTER_SUBSCRIPTION_RESUBSCRIBED, one(channel)),
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (QUORATE_CLUSTER_SUBSCRIPTION_UNLISTED, (None, Vec::new())),
         };
         self.names = names;
@@ -123,69 +122,74 @@ impl Polled {
     }
 }
 
-/// No subscriptions, and no map. Free them with quorate_cluster_subscriptions_free.
+/// {@core cluster::ShardSubscriptions::new} Free it with quorate_cluster_subscriptions_free.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_cluster_subscriptions_new() -> *mut quorate_cluster_subscriptions {
     boundary::guard(|| quorate_cluster_subscriptions::of(ShardSubscriptions::new()).open())
 }
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+/// Writes the next output to `output`. Its views are valid until the next poll, or until the subscriptions are freed.
+///
+/// Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_poll(
     subscriptions: *mut quorate_cluster_subscriptions,
     output: *mut quorate_cluster_subscription_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `subscriptions` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
-        write_view(subscriptions, output, |all, polled| {
-            all.poll().map(|next| polled.keep(next))
+        write_view(subscriptions, output, |tracker, polled| {
+            tracker.poll().map(|next| polled.keep(next))
         })
     })
 }
 
-/// Subscribes to `count` channels. Those that are subscribed to already stay so.
+/// Subscribes to the `count` channels at `channels`. Existing subscriptions are unaffected.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_subscribe(
     subscriptions: *mut quorate_cluster_subscriptions,
     channels: *const quorate_bytes,
     count: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `subscriptions` is NULL or a live handle, and `channels` has `count` readable
+    // views.
     boundary::status(|| unsafe {
         let channels = checked(channels, count)?;
-        update(subscriptions, |all| all.subscribe(channels))
+        update(subscriptions, |tracker| tracker.subscribe(channels))
     })
 }
 
-/// Ends the subscriptions to `count` channels.
+/// Unsubscribes from the `count` channels at `channels`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_unsubscribe(
     subscriptions: *mut quorate_cluster_subscriptions,
     channels: *const quorate_bytes,
     count: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `subscriptions` is NULL or a live handle, and `channels` has `count` readable
+    // views.
     boundary::status(|| unsafe {
         let channels = checked(channels, count)?;
-        update(subscriptions, |all| all.unsubscribe(channels))
+        update(subscriptions, |tracker| tracker.unsubscribe(channels))
     })
 }
 
-/// Takes a new map, which is copied: what is subscribed to at the wrong node goes to the right one.
+/// {@core cluster::ShardSubscriptions::topology} The map is copied.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_topology(
     subscriptions: *mut quorate_cluster_subscriptions,
     map: *const quorate_cluster_map,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `subscriptions` and `map` are NULL or live handles.
     boundary::status(|| unsafe {
         let map = &quorate_cluster_map::get(map)?.machine().inner;
-        update(subscriptions, |all| all.topology(map))
+        update(subscriptions, |tracker| tracker.topology(map))
     })
 }
 
-/// A push came from a node, or, in RESP2, an array: a value that `decoder` gave out. What is not about sharded channels is not looked
-/// at. QUORATE_ERR_STALE for a value that is not of the decoder's latest poll.
+/// {@core cluster::ShardSubscriptions::push} `value` comes from `decoder`.
+///
+/// Returns QUORATE_ERR_STALE if `value` is not from the decoder's latest poll.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_push(
     subscriptions: *mut quorate_cluster_subscriptions,
@@ -193,14 +197,15 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_push(
     decoder: *const quorate_resp_decoder,
     value: *const quorate_resp_value,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `subscriptions` and `decoder` are NULL or live handles, `node.host` is NULL or
+    // NUL-terminated, and `value` is NULL or readable.
     boundary::status(|| unsafe {
         let (node, push) = (node.to_core()?, one_value(decoder, value)?);
-        update(subscriptions, |all| all.push(&node, &push))
+        update(subscriptions, |tracker| tracker.push(&node, &push))
     })
 }
 
-/// A node refused SSUBSCRIBE for `count` channels (MOVED, CLUSTERDOWN): they are asked for again when there is a new map.
+/// {@core cluster::ShardSubscriptions::refused} `channels` has `count` elements.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_refused(
     subscriptions: *mut quorate_cluster_subscriptions,
@@ -208,28 +213,30 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_refused(
     channels: *const quorate_bytes,
     count: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `subscriptions` is NULL or a live handle, `node.host` is NULL or NUL-terminated,
+    // and `channels` has `count` readable views.
     boundary::status(|| unsafe {
         let (node, channels) = (node.to_core()?, checked(channels, count)?);
-        update(subscriptions, |all| all.refused(&node, channels))
+        update(subscriptions, |tracker| tracker.refused(&node, channels))
     })
 }
 
-/// The connection to a node was lost, and its subscriptions with it.
+/// {@core cluster::ShardSubscriptions::lost}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_lost(
     subscriptions: *mut quorate_cluster_subscriptions,
     node: quorate_cluster_address,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `subscriptions` is NULL or a live handle, and `node.host` is NULL or
+    // NUL-terminated.
     boundary::status(|| unsafe {
         let node = node.to_core()?;
-        update(subscriptions, |all| all.lost(&node))
+        update(subscriptions, |tracker| tracker.lost(&node))
     })
 }
 
-/// The channels that messages come from now: `count` of them. They are valid until the same is asked again, or until the subscriptions
-/// are freed.
+/// Lists the channels whose subscriptions are currently confirmed. Writes the array to `channels` and its length to
+/// `count`. The result is valid until this function is called again on the handle, or the handle is freed.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_subscriptions_standing(
     subscriptions: *mut quorate_cluster_subscriptions,
@@ -237,16 +244,16 @@ pub unsafe extern "C" fn quorate_cluster_subscriptions_standing(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `subscriptions` is NULL or a live handle.
         let Machine { inner, views, .. } =
             unsafe { quorate_cluster_subscriptions::get_mut(subscriptions) }?.machine_mut();
-        views.standing_names = inner.standing().map(<[u8]>::to_vec).collect();
-        views.standing = views
-            .standing_names
+        views.confirmed_names = inner.standing().map(<[u8]>::to_vec).collect();
+        views.confirmed = views
+            .confirmed_names
             .iter()
             .map(|name| quorate_bytes::of(name))
             .collect();
-        // SAFETY: the caller's contract.
-        unsafe { put_list(channels, count, &views.standing) }
+        // SAFETY: the header requires that `channels` and `count` are NULL or writable.
+        unsafe { put_list(channels, count, &views.confirmed) }
     })
 }

@@ -1,4 +1,4 @@
-//! The errors by which a node sends a client elsewhere, and those by which it asks for patience.
+//! Redirects, and other error replies that affect routing.
 
 use core::ffi::c_char;
 
@@ -10,57 +10,49 @@ use crate::error::*;
 use crate::handle::put;
 use crate::text::read_optional;
 
-/// Room for the name of every host, with its NUL.
+/// The size of a buffer that fits any host name, including its NUL.
 pub const QUORATE_CLUSTER_HOST_SIZE: usize = 256;
 
-/// What an error means for the command that it answers.
+/// The kind of an error reply that affects routing. {@members cluster::Redirect}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_redirect_kind {
-    /// What a newer core knows and this header does not.
+    /// A redirect of a newer core that this header does not list.
     QUORATE_CLUSTER_REDIRECT_UNLISTED = 0,
-    /// MOVED: the slot belongs to another node, from now on. The map is out of date.
     QUORATE_CLUSTER_REDIRECT_MOVED = 1,
-    /// ASK: this command alone goes to another node, right behind ASKING. The map stays as it is.
     QUORATE_CLUSTER_REDIRECT_ASK = 2,
-    /// TRYAGAIN: the slot is on its way, and the keys are not all on one side. The same again, later.
     QUORATE_CLUSTER_REDIRECT_TRY_AGAIN = 3,
-    /// CLUSTERDOWN: the cluster, or the slot, is not served. The same again, later.
     QUORATE_CLUSTER_REDIRECT_CLUSTER_DOWN = 4,
-    /// MASTERDOWN: a replica that has lost its primary and serves no stale data. The same again, later.
     QUORATE_CLUSTER_REDIRECT_MASTER_DOWN = 5,
-    /// LOADING: the node reads its data from the disk.
     QUORATE_CLUSTER_REDIRECT_LOADING = 6,
-    /// READONLY: a write came to a replica. The map is out of date.
     QUORATE_CLUSTER_REDIRECT_READ_ONLY = 7,
-    /// CROSSSLOT: the keys belong to several slots. Trying again is of no use.
     QUORATE_CLUSTER_REDIRECT_CROSS_SLOT = 8,
-    /// UNBLOCKED: the node became a replica while the command waited there. Nothing was taken: the same again, elsewhere.
     QUORATE_CLUSTER_REDIRECT_UNBLOCKED = 9,
-    /// REDIRECT, of Valkey outside of clusters: a replica names its primary, in `host` and `port`.
     QUORATE_CLUSTER_REDIRECT_REDIRECT = 10,
 }
 
 use quorate_cluster_redirect_kind::*;
 
-/// An error that is about where a command should go, or when.
+/// {@core cluster::Redirect}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_redirect {
-    /// What it means.
+    /// The kind of error, which selects the fields that apply.
     pub kind: quorate_cluster_redirect_kind,
-    /// Of MOVED and ASK: which slot.
+    /// For `MOVED` and `ASK`, the hash slot; otherwise 0.
     pub slot: u16,
-    /// Of MOVED and ASK: the port of who has it.
+    /// For `MOVED`, `ASK` and `REDIRECT`, the port of the node to use; otherwise 0.
     pub port: u16,
-    /// Of MOVED and ASK: the host of who has it. Ended by NUL.
+    /// For `MOVED`, `ASK` and `REDIRECT`, the NUL-terminated host of the node to use; otherwise "".
     pub host: [c_char; QUORATE_CLUSTER_HOST_SIZE],
 }
 
-/// Reads the `len` bytes of an error, without the `-` and the line's end. QUORATE_NOTHING, and `redirect` is left alone, for any
-/// other error, and for one whose slot or address cannot be used: a server that does not know the other's name says `?`.
+/// Parses an error reply that affects routing, and writes it to `redirect`. The `len` bytes at `error` are its text,
+/// without the leading `-` and the line ending. `asked` is the host of the node that replied, and replaces an empty
+/// host in the reply. If `asked` is NULL, such a host stays "".
 ///
-/// `asked` is the host of the node that gave it, which is meant where the error names none. If it is NULL, `host` is "" then.
+/// Returns QUORATE_NOTHING, and leaves `redirect` unchanged, for any other error. It does the same if the slot or
+/// address is unusable, such as the `?` that a server sends for an unknown host name.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_redirect_parse(
     error: *const u8,
@@ -69,7 +61,7 @@ pub unsafe extern "C" fn quorate_cluster_redirect_parse(
     redirect: *mut quorate_cluster_redirect,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `error` has `len` readable bytes, and `asked` is NULL or NUL-terminated.
         let (error, asked) = unsafe { (slice(error, len)?, read_optional(asked)?) };
         if redirect.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -97,7 +89,7 @@ pub unsafe extern "C" fn quorate_cluster_redirect_parse(
             host: [0; QUORATE_CLUSTER_HOST_SIZE],
         };
         if let Some((slot, address)) = target {
-            // No name in a network has more than 253 bytes.
+            // A DNS name has at most 253 bytes.
             if address.host.len() >= read.host.len() {
                 return Ok(QUORATE_NOTHING);
             }
@@ -106,7 +98,7 @@ pub unsafe extern "C" fn quorate_cluster_redirect_parse(
                 *to = from as c_char;
             }
         }
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `redirect` is NULL or writable.
         unsafe { put(redirect, read) }?;
         Ok(QUORATE_OK)
     })

@@ -1,4 +1,4 @@
-//! The client of a cluster as a machine: commands in, sends and refreshes out, replies in, answers out.
+//! The router: a cluster client without IO.
 
 use core::ffi::c_char;
 
@@ -23,19 +23,19 @@ use crate::resp::value::quorate_resp_value;
 
 coded!(RouteError);
 
-/// The client of a Redis Cluster without its sockets: it knows where commands go, follows redirects, tries again, asks for maps, and
-/// never does a write twice that may have been done.
+/// A Redis Cluster client without IO. It routes commands, follows redirects, retries and refreshes the slot map. By
+/// default it never resends a write that may have been executed.
 ///
-/// Give it commands, do what its outputs say, and tell it what came of it. Call quorate_cluster_router_tick at
-/// quorate_cluster_router_next_tick. Times are milliseconds of any clock that does not go back.
+/// Submit commands, carry out the outputs in order, and report the results. Call quorate_cluster_router_tick at the
+/// time from quorate_cluster_router_next_tick. Times are in milliseconds of a monotonic clock.
 ///
 ///     quorate_cluster_address seed = {"10.0.0.1", 6379};
 ///     quorate_cluster_router_config_init(&config, &seed, 1);
 ///     quorate_cluster_router_new(&config, &router, NULL, 0);
-///     quorate_cluster_router_submit(router, args, count, now, &request);             // 1. a command
-///     while (quorate_cluster_router_poll(router, &output) == QUORATE_OK) {           // 2. do what it says
+///     quorate_cluster_router_submit(router, args, count, now, &request);             // 1. submit a command
+///     while (quorate_cluster_router_poll(router, &output) == QUORATE_OK) {           // 2. handle outputs
 ///         switch (output.kind) {
-///         case QUORATE_CLUSTER_ROUTER_SEND:                                          // 3. and tell it what came of it
+///         case QUORATE_CLUSTER_ROUTER_SEND:                                          // 3. report the results with
 ///             write_to(&output.as.send.node, &output.as.send.wire);                  //    quorate_cluster_router_reply
 ///             break;
 ///         case QUORATE_CLUSTER_ROUTER_REFRESH:
@@ -49,17 +49,18 @@ coded!(RouteError);
 ///         }
 ///     }
 ///
-/// A refused input changes nothing. Inputs are copied.
+/// A rejected input changes nothing. Inputs are copied.
 pub struct quorate_cluster_router(Machine<Router, Polled>);
 machine!(quorate_cluster_router(Router, Polled), b"Qrouter\x01");
 lifecycle!(quorate_cluster_router: free, clone, state, from_state, state_hash, error_code, error);
 
-// ---- a router's life
+// ---- construction and outputs
 
-/// Makes a router that knows nothing but its seeds. Free it with quorate_cluster_router_free.
+/// {@core cluster::Router::new} Writes the handle to `router`; free it with quorate_cluster_router_free.
 ///
-/// QUORATE_ERR_NO_SEEDS; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
-/// QUORATE_ERR_INVALID_ARGUMENT for text that is not UTF-8, or a number that is none of its enum.
+/// Returns QUORATE_ERR_NO_SEEDS if `config` has no seeds. Unless `error` is NULL, the reason is then written to its
+/// `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8, or an unknown enum
+/// value.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_new(
     config: *const quorate_cluster_router_config,
@@ -67,17 +68,20 @@ pub unsafe extern "C" fn quorate_cluster_router_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable with valid pointers, `router` is NULL or writable,
+    // and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe { make(router, (error, cap), || Ok(Router::new(required(config)?.to_core()?))) })
 }
 
-/// The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+/// Writes the next output to `output`. Its views are valid until the next poll, or until the router is freed.
+///
+/// Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_poll(
     router: *mut quorate_cluster_router,
     output: *mut quorate_cluster_router_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(router, output, |router, polled| {
             router.poll().map(|next| polled.keep(next))
@@ -87,14 +91,15 @@ pub unsafe extern "C" fn quorate_cluster_router_poll(
 
 // ---- inputs
 
-/// Takes a command of `count` arguments at `args`. `request`, unless it is NULL, becomes the number that its
-/// QUORATE_CLUSTER_ROUTER_DONE will have.
+/// Submits a command. `args` has `count` arguments, starting with the command's name. `now` is in milliseconds. Unless
+/// `request` is NULL, it receives the request ID that QUORATE_CLUSTER_ROUTER_DONE will carry.
 ///
-/// QUORATE_ERR_UNKNOWN_COMMAND, QUORATE_ERR_WRONG_ARITY, QUORATE_ERR_INVALID_ARGUMENTS, QUORATE_ERR_CROSS_SLOT: no map can make it
-/// right. QUORATE_ERR_CHANGES_CONNECTION: it changes the connection that it goes over, as MULTI and SUBSCRIBE do, and others share that.
+/// `SCAN` covers the whole cluster, node by node. Start with cursor 0, continue with the cursor of each reply, and stop
+/// when it is 0. Keys whose slots move during the scan may be missed.
 ///
-/// SCAN goes through the whole cluster, node after node: begin with the cursor 0, go on with that of each reply, and end when that is 0. Keys
-/// whose slots move meanwhile may be missed.
+/// Returns QUORATE_ERR_UNKNOWN_COMMAND, QUORATE_ERR_WRONG_ARITY, QUORATE_ERR_INVALID_ARGUMENTS or
+/// QUORATE_ERR_CROSS_SLOT if no slot map could make the command valid. Returns QUORATE_ERR_CHANGES_CONNECTION if it
+/// would change the state of a shared connection, as `MULTI` and `SUBSCRIBE` do.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_submit(
     router: *mut quorate_cluster_router,
@@ -103,15 +108,20 @@ pub unsafe extern "C" fn quorate_cluster_router_submit(
     now: u64,
     request: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle, `args` has `count` readable views, and
+    // `request` is NULL or writable.
     boundary::status(|| unsafe {
         let args = checked(args, count)?;
         submit(router, request, |router| router.submit(args, now))
     })
 }
 
-/// Takes a command that goes to whoever serves `slot`, whatever it is: one of a module, or of a later version than the table of
-/// commands, which quorate_cluster_router_submit refuses. It is taken for one that writes. QUORATE_ERR_UNKNOWN_SLOT.
+/// Submits any command to the owner of `slot`. Use it for commands that quorate_cluster_router_submit rejects as
+/// unknown, such as those of modules or newer servers. The command is treated as a write. `args`, `now` and `request`
+/// are as in that function.
+///
+/// Returns QUORATE_ERR_UNKNOWN_SLOT if `slot` is above 16383, or QUORATE_ERR_CHANGES_CONNECTION if the command would
+/// change the state of a shared connection.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_submit_to_slot(
     router: *mut quorate_cluster_router,
@@ -121,7 +131,8 @@ pub unsafe extern "C" fn quorate_cluster_router_submit_to_slot(
     now: u64,
     request: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle, `args` has `count` readable views, and
+    // `request` is NULL or writable.
     boundary::status(|| unsafe {
         let args = checked(args, count)?;
         let slot = u16::try_from(slot).map_err(|_| QUORATE_ERR_UNKNOWN_SLOT)?;
@@ -129,8 +140,10 @@ pub unsafe extern "C" fn quorate_cluster_router_submit_to_slot(
     })
 }
 
-/// Takes the `count` commands of a transaction, without MULTI and EXEC, whose keys must be of one slot. The reply is that of EXEC: a
-/// null if a key that was watched changed. If the slot moved, all of it is sent again. Errors as of quorate_cluster_router_submit.
+/// Submits a transaction of `count` commands, without `MULTI` and `EXEC`. Their keys must hash to one slot. The reply
+/// is that of `EXEC`. If the slot has moved, the whole transaction is resent.
+///
+/// `now`, `request` and the errors are as in quorate_cluster_router_submit.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_submit_transaction(
     router: *mut quorate_cluster_router,
@@ -139,40 +152,45 @@ pub unsafe extern "C" fn quorate_cluster_router_submit_transaction(
     now: u64,
     request: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle, `commands` has `count` readable elements with
+    // valid pointers, and `request` is NULL or writable.
     boundary::status(|| unsafe {
         let commands = words(commands, count)?;
         submit(router, request, |router| router.submit_transaction(&commands, now))
     })
 }
 
-/// Gives a request a deadline, in place of any that it had. What is not served by then ends with QUORATE_ERR_TIMED_OUT, and nothing of it was
-/// done, unless `retry_writes` let it be tried again; a write that is under way then ends with QUORATE_ERR_UNKNOWN_OUTCOME.
-/// QUORATE_ERR_UNKNOWN_REQUEST for one that is over.
+/// Sets or replaces a request's deadline `at`, as a time in milliseconds. A request that is not served by then fails
+/// with QUORATE_ERR_TIMED_OUT and had no effect, unless `retry_writes` allowed it to be resent. A write that is in
+/// flight at the deadline fails with QUORATE_ERR_UNKNOWN_OUTCOME.
+///
+/// Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_deadline(
     router: *mut quorate_cluster_router,
     request: u64,
     at: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(router, |router| router.deadline(request, at)) })
 }
 
-/// Nobody waits for a request any more. What was not sent yet never is, and there is no QUORATE_CLUSTER_ROUTER_DONE.
-/// QUORATE_ERR_UNKNOWN_REQUEST for one that is over.
+/// {@core cluster::Router::cancel}
+///
+/// Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_cancel(
     router: *mut quorate_cluster_router,
     request: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(router, |router| router.cancel(request)) })
 }
 
-/// Takes a reply to the send `id`: a value that `decoder` gave out. Replies to one send come in order.
+/// {@core cluster::Router::reply} `value` comes from `decoder`. `now` is in milliseconds.
 ///
-/// QUORATE_ERR_UNKNOWN_SEND, QUORATE_ERR_STALE for a value that is not of the decoder's latest poll.
+/// Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight, or QUORATE_ERR_STALE if `value` is not from the
+/// decoder's latest poll.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_reply(
     router: *mut quorate_cluster_router,
@@ -181,16 +199,19 @@ pub unsafe extern "C" fn quorate_cluster_router_reply(
     value: *const quorate_resp_value,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` and `decoder` are NULL or live handles, and `value` is NULL or
+    // readable.
     boundary::status(|| unsafe {
         let reply = one_value(decoder, value)?;
         try_update(router, |router| router.reply(id, reply, now))
     })
 }
 
-/// The same for a reply as the `len` bytes of its wire form.
+/// Processes one RESP-encoded reply to the send `id`, the `len` bytes at `data`. Pass a send's replies in order. `now`
+/// is in milliseconds.
 ///
-/// QUORATE_ERR_INVALID_ARGUMENT unless they are one whole reply, or why they cannot be read; QUORATE_ERR_UNKNOWN_SEND.
+/// Returns the decoder's error if the bytes are not RESP, QUORATE_ERR_INVALID_ARGUMENT if they are not exactly one
+/// reply, or QUORATE_ERR_UNKNOWN_SEND if the send is not in flight.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_reply_bytes(
     router: *mut quorate_cluster_router,
@@ -199,15 +220,16 @@ pub unsafe extern "C" fn quorate_cluster_router_reply_bytes(
     len: usize,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle, and `data` has `len` readable bytes.
     boundary::status(|| unsafe {
         let reply = one_reply(slice(data, len)?)?;
         try_update(router, |router| router.reply(id, reply, now))
     })
 }
 
-/// The connection of the send `id` could not be made, or was lost before all replies came. `sent` is 0 only if none of its bytes can
-/// have reached the node. QUORATE_ERR_UNKNOWN_SEND.
+/// {@core cluster::Router::lost} Pass 0 only if none can have. `now` is in milliseconds.
+///
+/// Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_lost(
     router: *mut quorate_cluster_router,
@@ -215,109 +237,108 @@ pub unsafe extern "C" fn quorate_cluster_router_lost(
     sent: u8,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(router, |router| router.lost(id, sent != 0, now)) })
 }
 
-/// Takes a new map, which is copied.
+/// {@core cluster::Router::topology} The map is copied. `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_topology(
     router: *mut quorate_cluster_router,
     map: *const quorate_cluster_map,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` and `map` are NULL or live handles.
     boundary::status(|| unsafe {
         let map = quorate_cluster_map::get(map)?.machine().inner.clone();
         update(router, |router| router.topology(map, now))
     })
 }
 
-/// Nobody gave a map. It is asked for again after a while; what waits for it is told when it has waited too often.
+/// {@core cluster::Router::topology_failed} `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_topology_failed(
     router: *mut quorate_cluster_router,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::status(|| unsafe { update(router, |router| router.topology_failed(now)) })
 }
 
-/// The clock reads `now`.
+/// {@core cluster::Router::tick}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_tick(router: *mut quorate_cluster_router, now: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::status(|| unsafe { update(router, |router| router.tick(now)) })
 }
 
-/// How many milliseconds a node that owes replies may be silent. Then it counts as hanging: its reads go elsewhere, the outcome of its writes is
-/// unknown, and what comes after them waits until it answers or another takes its place. A command that waits by itself, as BLPOP does, has its
-/// own time on top. 0 for as long as it likes. Default 10,000.
+/// {@core cluster::Router::set_answer_timeout_ms}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_set_answer_timeout(
     router: *mut quorate_cluster_router,
     milliseconds: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::status(|| unsafe { update(router, |router| router.set_answer_timeout_ms(milliseconds)) })
 }
 
-/// Has it ask nodes what neither the table of commands nor the map says: what the commands of modules are, before they are sent, and which zones nodes are
-/// in, if reads go by them. Without this such commands are refused.
+/// {@core cluster::Router::learn}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_learn(router: *mut quorate_cluster_router) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::status(|| unsafe { update(router, Router::learn) })
 }
 
-/// Takes in how long a node took to answer, for QUORATE_CLUSTER_READ_LOWEST_LATENCY.
+/// {@core cluster::Router::measured}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_measured(
     router: *mut quorate_cluster_router,
     node: quorate_cluster_address,
     microseconds: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle, and `node.host` is NULL or NUL-terminated.
     boundary::status(|| unsafe {
         let node = node.to_core()?;
         update(router, |router| router.measured(&node, microseconds))
     })
 }
 
-// ---- questions
+// ---- queries
 
-/// Whether the send `id` waits for something that others do, as BLPOP and XREAD BLOCK may, and so wants a connection of its own. False on misuse.
+/// {@core cluster::Router::is_blocking} `id` is the send ID. Returns false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_is_blocking(router: *const quorate_cluster_router, id: u64) -> bool {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::guard(|| unsafe { query(router, |router| router.is_blocking(id)) })
 }
 
-/// When quorate_cluster_router_tick has something to do, if nothing else comes before. QUORATE_NOTHING if it never has.
+/// Writes to `at` the time in milliseconds at which to call quorate_cluster_router_tick next. Any input may change it.
+///
+/// Returns QUORATE_NOTHING if no timer is set.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_next_tick(
     router: *const quorate_cluster_router,
     at: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle, and `at` is NULL or writable.
     boundary::status(|| unsafe { write_answer(router, at, Router::next_tick_ms) })
 }
 
-/// A copy of the map, as far as it is known. Free it with quorate_cluster_map_free. NULL on misuse.
+/// Returns a copy of the current slot map, which is empty until the first one arrives. Free it with
+/// quorate_cluster_map_free. Returns NULL if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_map(router: *const quorate_cluster_router) -> *mut quorate_cluster_map {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `router` is NULL or a live handle.
         let map = unsafe { query(router, |router| Some(router.map().clone())) };
         map.map_or(core::ptr::null_mut(), |map| quorate_cluster_map::of(map).open())
     })
 }
 
-/// How many requests are not over. 0 on misuse.
+/// {@core cluster::Router::pending} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_pending(router: *const quorate_cluster_router) -> usize {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::guard(|| unsafe { query(router, Router::pending) })
 }
 
-// ---- errors

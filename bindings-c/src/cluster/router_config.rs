@@ -1,4 +1,4 @@
-//! What a router is made with.
+//! Router settings.
 
 use core::ffi::c_char;
 
@@ -11,44 +11,34 @@ use crate::bytes::each;
 use crate::error::*;
 use crate::handle::put;
 
-/// Settings of a router, to be filled by quorate_cluster_router_config_init before single ones are changed. Times are milliseconds. How long
-/// nodes may be silent is set by quorate_cluster_router_set_answer_timeout.
+/// {@core cluster::RouterConfig} Call quorate_cluster_router_config_init first, then change individual fields.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_router_config {
-    /// Where the first map is asked for. At least one.
     pub seeds: *const quorate_cluster_address,
-    /// How many.
+    /// The number of elements in `seeds`.
     pub seed_count: usize,
-    /// The name of a zone, where `reads` has one. Ended by NUL. Default NULL.
+    /// The NUL-terminated availability zone, if `reads` is a zone policy. Default NULL.
     pub zone: *const c_char,
-    /// The first wait before a command is tried again; each is up to twice as long as the one before. Default 8.
     pub backoff_ms: u64,
-    /// The most that it doubles to. Default 512.
     pub max_backoff_ms: u64,
-    /// The least time between two questions for the map, unless there is none. Default 1,000.
     pub refresh_every_ms: u64,
-    /// How long a node that could not be reached is passed over where another will do. Default 15,000.
     pub avoid_for_ms: u64,
-    /// What is random.
     pub seed: u64,
-    /// Where reads go: a quorate_cluster_read_policy. Default QUORATE_CLUSTER_READ_PRIMARY.
+    /// {@core} The value is a quorate_cluster_read_policy.
     pub reads: u32,
-    /// How often a command is sent elsewhere before it is given up. Default 16.
     pub max_redirects: u32,
-    /// How often a command is tried again for another reason before it is given up. Default 100: some 36 seconds, for a cluster replaces a
-    /// primary after 15 at the earliest (cluster-node-timeout).
     pub max_retries: u32,
-    /// Whether a write is sent again that may have been done already, because the connection was lost behind it. 0 for no, which is the
-    /// default: its fate is unknown, and the caller is told so.
+    /// Whether to resend a write whose connection was lost after it was sent, although it may already have been
+    /// executed. Any non-zero value is true. Default 0: the request fails with QUORATE_ERR_UNKNOWN_OUTCOME.
     pub retry_writes: u8,
 }
 
 impl quorate_cluster_router_config {
     /// # Safety
-    /// As [`each`] and [`crate::text::read`], for its arrays and texts.
+    /// Each string is NULL or NUL-terminated, and `seeds` has `seed_count` readable elements with such strings.
     pub(super) unsafe fn to_core(self) -> Result<RouterConfig, quorate_status> {
-        // SAFETY: the caller's contract, for all of them.
+        // SAFETY: the caller guarantees that the strings are NULL or NUL-terminated, and that `seeds` is readable.
         unsafe {
             Ok(RouterConfig {
                 seeds: each(self.seeds, self.seed_count, |seed| seed.to_core())?,
@@ -66,8 +56,8 @@ impl quorate_cluster_router_config {
     }
 }
 
-/// Fills in the defaults, for a cluster of which `count` nodes at `seeds` are known. They are not copied before
-/// quorate_cluster_router_new.
+/// Fills `config` with the defaults and the `count` seed nodes at `seeds`. They are not copied, so they must stay valid
+/// until quorate_cluster_router_new has returned.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_config_init(
     config: *mut quorate_cluster_router_config,
@@ -90,7 +80,7 @@ pub unsafe extern "C" fn quorate_cluster_router_config_init(
             max_retries: core.max_retries,
             retry_writes: core.retry_writes.into(),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, filled) }?;
         Ok(QUORATE_OK)
     })
@@ -101,9 +91,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_defaults_are_those_of_the_core() {
+    fn defaults_match_the_core() {
         let mut config = core::mem::MaybeUninit::uninit();
-        // SAFETY: the place is writable, and filled with what is read then.
+        // SAFETY: `config` is writable, and is initialized before it is read.
         let config = unsafe {
             quorate_cluster_router_config_init(config.as_mut_ptr(), core::ptr::null(), 0);
             config.assume_init().to_core().unwrap()

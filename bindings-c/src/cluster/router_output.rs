@@ -1,4 +1,4 @@
-//! What a router says: a tagged struct, whose views stand in its handle.
+//! Router outputs.
 
 use core::ffi::c_char;
 use core::ptr::null;
@@ -13,110 +13,103 @@ use crate::error::*;
 use crate::resp::reply::{Kept, quorate_resp_reply};
 use crate::text::Texts;
 
-/// What an output of a router is, and which member of `as` it is in.
+/// The kind of a router's output, which selects the member of its union `as`. {@members cluster::RouterOutput}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_router_output_kind {
-    /// What a newer core says and this header does not know.
+    /// An output of a newer core that this header does not list. Ignore it.
     QUORATE_CLUSTER_ROUTER_UNLISTED = 0,
-    /// `as.send`: write these bytes to a node in one go, and hand each reply to quorate_cluster_router_reply; or call
-    /// quorate_cluster_router_lost.
+    /// {@core} See `as.send`.
     QUORATE_CLUSTER_ROUTER_SEND = 1,
-    /// `as.refresh`: ask one of these nodes for CLUSTER SLOTS, SHARDS or NODES, and hand the map to
-    /// quorate_cluster_router_topology; or call quorate_cluster_router_topology_failed.
+    /// {@core} See `as.refresh`.
     QUORATE_CLUSTER_ROUTER_REFRESH = 2,
-    /// `as.done`: a request is over.
+    /// {@core} See `as.done`.
     QUORATE_CLUSTER_ROUTER_DONE = 3,
-    /// `as.changed`: the map changed.
+    /// The slot map changed. See `as.changed`.
     QUORATE_CLUSTER_ROUTER_CHANGED = 4,
-    /// `as.send.node`, and nothing else of it: the connections to that node lead to a server that is another by now, for behind a name or a
-    /// proxy only a new one reaches the new server. What is sent there from now on goes over new ones. The old ones are closed once all that
-    /// is under way on them is answered.
+    /// {@core} Only `as.send.node` is set.
     QUORATE_CLUSTER_ROUTER_RECONNECT = 5,
-    /// `as.send.id`, and nothing else of it: nobody waits for that send any more, and its connection is of no use. Close it, and call
-    /// quorate_cluster_router_lost for all that is under way on it.
+    /// {@core} Only `as.send.id` is set.
     QUORATE_CLUSTER_ROUTER_CLOSE = 6,
 }
 
 use quorate_cluster_router_output_kind::*;
 
-/// Commands to be sent. If quorate_cluster_router_is_blocking says so, over a connection of their own.
+/// Commands to write to a node. Use a dedicated connection if quorate_cluster_router_is_blocking returns true for `id`.
+/// {@members cluster::RouterOutput::Send}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_send {
-    /// What to answer with.
     pub id: u64,
-    /// Who gets it.
     pub node: quorate_cluster_address,
-    /// The commands as they go over the wire.
+    /// {@core bytes}
     pub wire: quorate_bytes,
-    /// How many replies come.
     pub replies: u32,
-    /// Whether the connection must have said READONLY: the node is a replica.
     pub readonly: bool,
 }
 
-/// A question for the map.
+/// A request to fetch the slot map. {@members cluster::RouterOutput::Refresh}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_refresh {
-    /// Whom to ask, best first.
     pub nodes: *const quorate_cluster_address,
-    /// How many.
+    /// The number of elements in `nodes`.
     pub count: usize,
 }
 
-/// A request that is over.
+/// The result of a completed request. {@members cluster::RouterOutput::Done}
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_done {
-    /// Which.
     pub request: u64,
-    /// What the nodes replied, errors of theirs too. If there is no reply, the error that was answered last, or a null if nobody
-    /// answered.
+    /// The reply, which may be a server error. If `status` is an error, this is the error reply or unexpected reply
+    /// that caused it, or a RESP null if there is none.
     pub reply: quorate_resp_reply,
-    /// Why there is no reply, in words. Ended by NUL; NULL if there is one.
+    /// The NUL-terminated reason why the request failed, or NULL if there is a reply.
     pub message: *const c_char,
-    /// QUORATE_OK if there is a reply. QUORATE_ERR_UNKNOWN_OUTCOME if the connection was lost behind a write, which may have been done;
-    /// QUORATE_ERR_TIMED_OUT if its deadline came first, and nothing was done; QUORATE_ERR_TOO_MANY_REDIRECTS, QUORATE_ERR_TOO_MANY_RETRIES; else as quorate_cluster_plan_new and quorate_cluster_plan_merge.
+    /// QUORATE_OK if there is a reply. QUORATE_ERR_UNKNOWN_OUTCOME if the connection was lost after a write was sent,
+    /// which may have been executed. QUORATE_ERR_TIMED_OUT if the deadline passed and the request had no effect.
+    /// Otherwise QUORATE_ERR_TOO_MANY_REDIRECTS, QUORATE_ERR_TOO_MANY_RETRIES, or an error of quorate_cluster_plan_new
+    /// or quorate_cluster_plan_merge.
     pub status: quorate_status,
 }
 
-/// A map that changed.
+/// A change of a router's slot map.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_changed {
-    /// What changed, as quorate_cluster_map_diff has it. Ended by NUL.
+    /// The changes, as a NUL-terminated JSON array in the format of quorate_cluster_map_diff.
     pub json: *const c_char,
-    /// How many changes that are.
+    /// The number of changes in the array.
     pub count: usize,
 }
 
-/// What an output of a router holds. Its kind says which member.
+/// The payload of a router's output. The output's `kind` selects the member.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub union quorate_cluster_router_output_as {
-    /// QUORATE_CLUSTER_ROUTER_SEND, QUORATE_CLUSTER_ROUTER_RECONNECT, QUORATE_CLUSTER_ROUTER_CLOSE
+    /// The payload of QUORATE_CLUSTER_ROUTER_SEND, QUORATE_CLUSTER_ROUTER_RECONNECT and QUORATE_CLUSTER_ROUTER_CLOSE.
     pub send: quorate_cluster_send,
-    /// QUORATE_CLUSTER_ROUTER_REFRESH
+    /// The payload of QUORATE_CLUSTER_ROUTER_REFRESH.
     pub refresh: quorate_cluster_refresh,
-    /// QUORATE_CLUSTER_ROUTER_DONE
+    /// The payload of QUORATE_CLUSTER_ROUTER_DONE.
     pub done: quorate_cluster_done,
-    /// QUORATE_CLUSTER_ROUTER_CHANGED
+    /// The payload of QUORATE_CLUSTER_ROUTER_CHANGED.
     pub changed: quorate_cluster_changed,
 }
 
-/// What the caller must do, or may want to know. Its views are valid until the next poll of the router, or until it is freed.
+/// An action that the caller must carry out for a router, or a notification. Its views are valid until the next poll,
+/// or until the router is freed.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_router_output {
-    /// What it is.
+    /// The kind of output, which selects the member of `as`.
     pub kind: quorate_cluster_router_output_kind,
-    /// What it holds, by its kind.
+    /// The payload for this `kind`.
     pub r#as: quorate_cluster_router_output_as,
 }
 
-/// The output that was polled last.
+/// The storage behind the most recently polled output.
 #[derive(Default)]
 pub(crate) struct Polled {
     texts: Texts,
@@ -126,12 +119,12 @@ pub(crate) struct Polled {
 }
 
 impl Polled {
-    /// Keeps an output, in place of the one before.
+    /// Converts an output and stores its data, which invalidates the views of the previous one.
     pub(super) fn keep(&mut self, output: RouterOutput) -> quorate_cluster_router_output {
         use quorate_cluster_router_output_as as As;
 
         self.texts.clear();
-        let (kind, of_kind) = match output {
+        let (kind, member) = match output {
             RouterOutput::Send {
                 id,
                 node,
@@ -158,7 +151,7 @@ impl Polled {
             }
             RouterOutput::Done { request, reply } => match self.done(request, reply) {
                 Ok(done) => (QUORATE_CLUSTER_ROUTER_DONE, As { done }),
-                // Only a caller who has freed the decoder that the replies lie in comes here.
+                // Reached only if the caller has freed the decoder that holds the replies.
                 Err(_) => (QUORATE_CLUSTER_ROUTER_UNLISTED, As { send: NONE }),
             },
             RouterOutput::Changed(changes) => {
@@ -177,10 +170,10 @@ impl Polled {
                 let send = quorate_cluster_send { id, ..NONE };
                 (QUORATE_CLUSTER_ROUTER_CLOSE, As { send })
             }
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (QUORATE_CLUSTER_ROUTER_UNLISTED, As { send: NONE }),
         };
-        quorate_cluster_router_output { kind, r#as: of_kind }
+        quorate_cluster_router_output { kind, r#as: member }
     }
 
     fn done(&mut self, request: u64, reply: Result<Value, RouteError>) -> Result<quorate_cluster_done, quorate_status> {
@@ -190,7 +183,7 @@ impl Polled {
             Err(error) => {
                 status = quorate_status::of_code(error.code());
                 message = self.texts.keep(&error.to_string());
-                self.reply.keep(answered(error).unwrap_or(&Value::Null))
+                self.reply.keep(failure_reply(error).unwrap_or(&Value::Null))
             }
         };
         let reply = kept.or_else(|refused| {
@@ -214,12 +207,12 @@ const NONE: quorate_cluster_send = quorate_cluster_send {
     readonly: false,
 };
 
-/// What a node answered last to a request that has no reply.
+/// Returns the node's reply that caused a request to fail, if there is one.
 #[expect(
     clippy::wildcard_enum_match_arm,
     reason = "other errors need only their code and message"
 )]
-fn answered(error: &RouteError) -> Option<&Value> {
+fn failure_reply(error: &RouteError) -> Option<&Value> {
     match error {
         RouteError::TooManyRetries { last, .. } => last.as_ref(),
         RouteError::Merge(MergeError::Failed { failed, .. }) => failed.iter().find_map(|part| part.error.as_ref()),

@@ -1,4 +1,4 @@
-//! What a node does with a command that comes to it: serve it, or say where it should go.
+//! A node's decision to serve, redirect or reject a command.
 
 use core::ffi::c_char;
 
@@ -10,91 +10,73 @@ use crate::bytes::text;
 use crate::error::*;
 use crate::handle::put;
 
-/// Whose a slot is, to a node.
+/// {@core cluster::Owner}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_owner {
-    /// Nobody's.
     QUORATE_CLUSTER_OWNER_NOBODY = 0,
-    /// The node's own.
     QUORATE_CLUSTER_OWNER_ME = 1,
-    /// The node's primary's: the node is a replica.
+    /// This node is a replica, and its primary owns the slot.
     QUORATE_CLUSTER_OWNER_MY_PRIMARY = 2,
-    /// Another's.
+    /// Another node owns the slot.
     QUORATE_CLUSTER_OWNER_OTHER = 3,
 }
 
 use quorate_cluster_owner::*;
 
-/// What a node is asked, what it knows of the slot, and how it stands. What is left 0 does not hold.
+/// {@core cluster::Asked} Zero-initialize it, then set the fields that apply.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_cluster_asked {
-    /// Whose the slot is: a quorate_cluster_owner.
+    /// The owner of the slot, as a quorate_cluster_owner.
     pub owner: u32,
-    /// Where the primary, or the other, is. Else it is not looked at.
+    /// The owner's address, for QUORATE_CLUSTER_OWNER_MY_PRIMARY and QUORATE_CLUSTER_OWNER_OTHER. Otherwise ignored.
     pub owner_address: quorate_cluster_address,
-    /// Where the slot is going, if the node gives it away; else its host is NULL.
+    /// {@core cluster::SlotServing::migrating_to} Otherwise its `host` is NULL.
     pub migrating_to: quorate_cluster_address,
-    /// How many keys the command has, or all commands of a transaction.
     pub keys: u32,
-    /// How many of them differ from each other; 0 for all.
+    /// {@core} 0 means the same as `keys`.
     pub distinct_keys: u32,
-    /// How many of them the node does not hold.
     pub missing_keys: u32,
-    /// Whether the node is taking the slot over.
+    /// {@core cluster::SlotServing::importing}
     pub importing: bool,
-    /// Whether the keys belong to several slots.
     pub several_slots: bool,
-    /// Whether the command writes.
     pub write: bool,
-    /// Whether it is about sharded pub/sub.
     pub pubsub_shard: bool,
-    /// Whether it is MIGRATE.
     pub migrate: bool,
-    /// Whether ASKING came right before it.
     pub asking: bool,
-    /// Whether the connection said READONLY.
     pub readonly: bool,
-    /// Whether the node takes the cluster to be down.
     pub cluster_down: bool,
-    /// cluster-allow-reads-when-down: a server's default is no.
     pub allow_reads_when_down: bool,
-    /// cluster-allow-pubsubshard-when-down: a server's default is yes.
     pub allow_pubsub_when_down: bool,
 }
 
-/// What a node does with a command.
+/// {@summary cluster::Decision}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_decision {
-    /// What a newer core knows and this header does not.
+    /// A decision of a newer core that this header does not list.
     QUORATE_CLUSTER_DECISION_UNLISTED = 0,
-    /// It serves it.
     QUORATE_CLUSTER_DECISION_SERVE = 1,
-    /// The slot is another's: `owner_address` has it.
+    /// {@core} Redirect to `owner_address`.
     QUORATE_CLUSTER_DECISION_MOVED = 2,
-    /// The keys went to where the slot is going: to `migrating_to`.
+    /// {@core} Redirect to `migrating_to`.
     QUORATE_CLUSTER_DECISION_ASK = 3,
-    /// Some keys are here and some are not.
     QUORATE_CLUSTER_DECISION_TRY_AGAIN = 4,
-    /// The keys belong to several slots.
     QUORATE_CLUSTER_DECISION_CROSS_SLOT = 5,
-    /// The slot is nobody's.
     QUORATE_CLUSTER_DECISION_SLOT_UNSERVED = 6,
-    /// The cluster is down.
     QUORATE_CLUSTER_DECISION_CLUSTER_DOWN = 7,
-    /// The cluster is down, and takes reads alone.
     QUORATE_CLUSTER_DECISION_CLUSTER_DOWN_READ_ONLY = 8,
 }
 
 use quorate_cluster_decision::*;
 
-/// What a node does with a command whose first key belongs to `slot`, as the server's getNodeByQuery decides it. The error that it
-/// answers, without the `-` and the line's end, is written to `reply`: at most `cap` bytes, ended by NUL; "OK" if it serves it. A
-/// server that answers no errors hands in NULL and 0.
+/// {@summary cluster::decide} It follows the server's `getNodeByQuery`, and writes the result to `decision`.
 ///
-/// QUORATE_ERR_UNKNOWN_SLOT, QUORATE_ERR_INVALID_ARGUMENT for an owner that there is not.
+/// Writes the error reply to `reply`, without the leading `-` and the line ending, or "OK" if the node serves the
+/// command. That text has at most `cap` bytes, and is NUL-terminated. Pass NULL and 0 if you do not need it.
+///
+/// Returns QUORATE_ERR_UNKNOWN_SLOT if `slot` is above 16383, or QUORATE_ERR_INVALID_ARGUMENT for an unknown `owner`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_decide(
     slot: u32,
@@ -106,9 +88,9 @@ pub unsafe extern "C" fn quorate_cluster_decide(
     boundary::status(|| {
         let slot = u16::try_from(slot).ok().filter(|slot| *slot < quorate::cluster::SLOTS);
         let slot = slot.ok_or(QUORATE_ERR_UNKNOWN_SLOT)?;
-        // SAFETY: NULL, or readable by the caller's contract.
+        // SAFETY: the header requires that `asked` is NULL or points to a readable struct.
         let asked = unsafe { asked.as_ref() }.ok_or(QUORATE_ERR_NULL)?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that the hosts in `asked` are NULL or NUL-terminated.
         let (serving, asked) = unsafe { to_core(asked) }?;
         let decided = decide(slot, &serving, &asked);
         let kind = match &decided {
@@ -120,10 +102,10 @@ pub unsafe extern "C" fn quorate_cluster_decide(
             Decision::SlotUnserved => QUORATE_CLUSTER_DECISION_SLOT_UNSERVED,
             Decision::ClusterDown => QUORATE_CLUSTER_DECISION_CLUSTER_DOWN,
             Decision::ClusterDownReadOnly => QUORATE_CLUSTER_DECISION_CLUSTER_DOWN_READ_ONLY,
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => QUORATE_CLUSTER_DECISION_UNLISTED,
         };
-        // SAFETY: the caller's contract, for both.
+        // SAFETY: the header requires that `decision` is NULL or writable, and that `reply` has `cap` writable bytes.
         unsafe {
             put(decision, kind)?;
             text(&decided, reply, cap);
@@ -133,9 +115,9 @@ pub unsafe extern "C" fn quorate_cluster_decide(
 }
 
 /// # Safety
-/// The texts are NULL or ended by NUL.
+/// The hosts in `asked` are NULL or NUL-terminated.
 unsafe fn to_core(asked: &quorate_cluster_asked) -> Result<(SlotServing, Asked), quorate_status> {
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that the host is NULL or NUL-terminated.
     let address = |address: quorate_cluster_address| unsafe { address.to_core() };
     let owners = [
         QUORATE_CLUSTER_OWNER_NOBODY,

@@ -1,4 +1,4 @@
-//! From what servers say of a cluster to a map: read, patched, compared, merged.
+//! Parsing, updating, comparing and merging slot maps.
 
 use core::ffi::c_char;
 
@@ -18,31 +18,26 @@ use crate::text::write_error;
 
 coded!(TopologyError, NoPlurality);
 
-/// What a MOVED changed.
+/// {@core cluster::Moved}
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_moved {
-    /// There is no such slot, or the map is full. Nothing changed.
     QUORATE_CLUSTER_MOVED_IGNORED = 0,
-    /// Nothing: the map says so already.
     QUORATE_CLUSTER_MOVED_KNOWN = 1,
-    /// A replica of the slot's shard is its primary now: a failover, so all slots of the shard went along.
     QUORATE_CLUSTER_MOVED_FAILOVER = 2,
-    /// The slot belongs to another shard that is known: a migration.
     QUORATE_CLUSTER_MOVED_MIGRATED = 3,
-    /// The slot belongs to a node that was another shard's replica. It makes a shard of its own.
     QUORATE_CLUSTER_MOVED_REPLICA_LEFT = 4,
-    /// The slot belongs to a node that was not known. It makes a shard of its own.
     QUORATE_CLUSTER_MOVED_NEW_NODE = 5,
 }
 
-/// Reads the `len` bytes of the answer to CLUSTER SLOTS, as they came over the wire; of a value that a decoder gave out,
-/// quorate_resp_value_wire says them. `asked` is the node that gave it, which it may leave out. Free the map with
-/// quorate_cluster_map_free.
+/// {@core cluster::SlotMap::from_slots}
 ///
-/// QUORATE_ERR_REFUSED if the answer is an error, QUORATE_ERR_UNEXPECTED_ANSWER, QUORATE_ERR_SLOT_CLAIMED_TWICE,
-/// QUORATE_ERR_TOO_MANY_NODES; the reason, with its place, is written to the `cap` bytes at `error`, ended by NUL, unless that is
-/// NULL. QUORATE_ERR_INVALID_ARGUMENT unless the bytes are one whole reply.
+/// `reply` has the `len` bytes of the RESP-encoded reply; for a decoded value, get them with quorate_resp_value_wire.
+/// Writes the handle to `map`; free it with quorate_cluster_map_free.
+///
+/// Returns QUORATE_ERR_REFUSED for an error reply, and QUORATE_ERR_UNEXPECTED_ANSWER, QUORATE_ERR_SLOT_CLAIMED_TWICE or
+/// QUORATE_ERR_TOO_MANY_NODES for an invalid one. Unless `error` is NULL, the reason and its location are then written
+/// to its `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT unless the bytes are exactly one reply.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_map_from_slots(
     reply: *const u8,
@@ -52,7 +47,8 @@ pub unsafe extern "C" fn quorate_cluster_map_from_slots(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `reply` has `len` readable bytes, `asked.host` is NULL or NUL-terminated, `map`
+    // is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(map, (error, cap), || {
             let asked = asked.to_core()?;
@@ -61,7 +57,10 @@ pub unsafe extern "C" fn quorate_cluster_map_from_slots(
     })
 }
 
-/// The same for the answer to CLUSTER SHARDS, which Redis 7.0 has. Failed nodes and shards without slots are in it.
+/// {@core cluster::SlotMap::from_shards}
+///
+/// The other arguments and the errors are as in quorate_cluster_map_from_slots. Free the map with
+/// quorate_cluster_map_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_map_from_shards(
     reply: *const u8,
@@ -71,7 +70,8 @@ pub unsafe extern "C" fn quorate_cluster_map_from_shards(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `reply` has `len` readable bytes, `asked.host` is NULL or NUL-terminated, `map`
+    // is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(map, (error, cap), || {
             let asked = asked.to_core()?;
@@ -80,8 +80,11 @@ pub unsafe extern "C" fn quorate_cluster_map_from_shards(
     })
 }
 
-/// The same for the `len` bytes of text that CLUSTER NODES is answered with, and that nodes keep in nodes.conf: the string itself,
-/// not its wire form. It alone tells config epochs, by which maps are merged.
+/// {@core cluster::SlotMap::from_nodes}
+///
+/// `text` has the `len` bytes of the text itself, not RESP-encoded. Only this format has config epochs, which
+/// quorate_cluster_map_merge needs. The other arguments and the errors are as in quorate_cluster_map_from_slots. Free
+/// the map with quorate_cluster_map_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_map_from_nodes(
     text: *const u8,
@@ -91,7 +94,8 @@ pub unsafe extern "C" fn quorate_cluster_map_from_nodes(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `text` has `len` readable bytes, `asked.host` is NULL or NUL-terminated, `map`
+    // is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(map, (error, cap), || {
             Ok(SlotMap::from_nodes(slice(text, len)?, &asked.to_core()?))
@@ -99,8 +103,8 @@ pub unsafe extern "C" fn quorate_cluster_map_from_nodes(
     })
 }
 
-/// Takes in that `slot` is served at `address`, as a MOVED says, as far as one slot tells about the others. `moved`, unless it is
-/// NULL, becomes what that changed. What the map handed out is gone.
+/// Applies a `MOVED` redirect of `slot` to `address`. A failover also moves the shard's other slots. Unless `moved` is
+/// NULL, it receives the kind of change. This invalidates all views of the map.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_map_apply_moved(
     map: *mut quorate_cluster_map,
@@ -109,7 +113,8 @@ pub unsafe extern "C" fn quorate_cluster_map_apply_moved(
     moved: *mut quorate_cluster_moved,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
+        // SAFETY: the header requires that `map` is NULL or a live handle, and `address.host` is NULL or
+        // NUL-terminated.
         let (map, address) = unsafe { (quorate_cluster_map::get_mut(map)?, address.to_core()?) };
         let map = map.machine_mut();
         map.views.take();
@@ -123,16 +128,20 @@ pub unsafe extern "C" fn quorate_cluster_map_apply_moved(
             _ => quorate_cluster_moved::QUORATE_CLUSTER_MOVED_IGNORED,
         };
         if !moved.is_null() {
-            // SAFETY: the caller's contract.
+            // SAFETY: the header requires that `moved` is NULL or writable.
             unsafe { put(moved, outcome) }?;
         }
         Ok(QUORATE_OK)
     })
 }
 
-/// Appends to `buffer` what changed since `old`, as a JSON array in one line. Each change has a `kind`: "slots", with the `slots` from
-/// `start` to `end`, whose they were (`from`) and are (`to`), and `why` ("failover", "migration", "assigned", "unassigned"); "joined" and
-/// "left", with a `node`; "role", "health" and "address", with what the node has now.
+/// Appends to `buffer` the changes from `old` to `map`, as a JSON array on one line. Each change has a `kind`:
+///
+/// - "slots": the `slots` from `start` to `end` passed from the owner `from` to `to`. `why` is "failover", "migration",
+///   "assigned" or "unassigned".
+/// - "joined" or "left": the `node` was added or removed.
+/// - "role" or "health": the `node` has a new `role` or `health`.
+/// - "address": the address of the `node` changed from `from` to `to`.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_map_diff(
     map: *const quorate_cluster_map,
@@ -140,7 +149,7 @@ pub unsafe extern "C" fn quorate_cluster_map_diff(
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for all.
+        // SAFETY: the header requires that `map`, `old` and `buffer` are NULL or live handles.
         let (map, old, buffer) = unsafe {
             (
                 quorate_cluster_map::get(map)?,
@@ -154,7 +163,7 @@ pub unsafe extern "C" fn quorate_cluster_map_diff(
     })
 }
 
-/// Changes as a JSON array in one line, with the names that JavaScript has for them.
+/// Formats changes as a JSON array on one line, with the same names as in JavaScript.
 pub(super) fn changes_text(changes: &[Change]) -> String {
     let shown = changes.iter().map(|change| match change {
         Change::Slots { slots, from, to, why } => {
@@ -165,30 +174,31 @@ pub(super) fn changes_text(changes: &[Change]) -> String {
         Change::Role { node, role } => json!({"kind": "role", "node": node, "role": json::value(role)}),
         Change::Health { node, health } => json!({"kind": "health", "node": node, "health": json::value(health)}),
         Change::Address { node, from, to } => json!({"kind": "address", "node": node, "from": from, "to": to}),
-        // The core's enum may grow; the binding is built with the core it was written for.
+        // The core's enum is non-exhaustive, but the binding is always built with a matching core.
         other => json::value(other),
     });
     json::text(&shown.collect::<Vec<_>>())
 }
 
-/// Copies the maps of the caller.
+/// Copies an array of maps.
 ///
 /// # Safety
-/// As [`slice`], and as [`Handle::get`] for each.
+/// `maps` has `count` readable pointers, each NULL or a live handle.
 unsafe fn read_maps(maps: *const *const quorate_cluster_map, count: usize) -> Result<Vec<SlotMap>, quorate_status> {
-    // SAFETY: the caller's contract, for all.
+    // SAFETY: the caller guarantees that `maps` has `count` readable pointers.
     let maps = unsafe { slice(maps, count) }?.iter();
-    // SAFETY: the caller's contract.
+    // SAFETY: the caller guarantees that each map is NULL or a live handle.
     maps.map(|&map| unsafe { quorate_cluster_map::get(map) }.map(|map| map.machine().inner.clone()))
         .collect()
 }
 
-/// Merges what several nodes say, slot by slot, as nodes themselves do: a slot belongs to whoever claims it at the highest config
-/// epoch, which only quorate_cluster_map_from_nodes tells. How many nodes say something is of no account. Free the merged map with
-/// quorate_cluster_map_free.
+/// {@core cluster::SlotMap::merge}
 ///
-/// `disputed` and `outdated`, unless they are NULL, become how many slots two nodes claim at one epoch (the cluster settles it by
-/// itself), and of how many an older map said something else.
+/// The views are the `count` maps at `maps`. Writes the handle to `merged`; free it with quorate_cluster_map_free.
+///
+/// Unless it is NULL, `disputed` receives the number of slots that two nodes claim with the same epoch, which the
+/// cluster resolves itself. Likewise, `outdated` receives the number for which a map names a different owner with a
+/// lower epoch.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_map_merge(
     maps: *const *const quorate_cluster_map,
@@ -198,7 +208,7 @@ pub unsafe extern "C" fn quorate_cluster_map_merge(
     outdated: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `maps` has `count` handles, each NULL or live.
         let maps = unsafe { read_maps(maps, count) }?;
         if merged.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -206,22 +216,25 @@ pub unsafe extern "C" fn quorate_cluster_map_merge(
         let found = SlotMap::merge(&maps);
         for (out, slots) in [(disputed, found.disputed), (outdated, found.outdated)] {
             if !out.is_null() {
-                // SAFETY: the caller's contract.
+                // SAFETY: the header requires that `disputed` and `outdated` are NULL or writable.
                 unsafe { put(out, slots.len()) }?;
             }
         }
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `merged` is NULL or writable.
         unsafe { put(merged, quorate_cluster_map::of(found.map).open()) }?;
         Ok(QUORATE_OK)
     })
 }
 
-/// Which of several maps clients of Valkey GLIDE's kind would take: the one that came most often, if it came in a fifth of the
-/// answers. It looks at no epoch; quorate_cluster_map_merge does. `last_try` is 0 if asking again is possible, so that a tie is an
-/// error. `chosen` becomes its place.
+/// Chooses one of the `count` maps at `maps` by plurality vote, as clients such as Valkey GLIDE do, and writes its
+/// index to `chosen`. The most frequent map wins if it makes up at least a fifth of them. Unlike
+/// quorate_cluster_map_merge, this ignores epochs.
 ///
-/// QUORATE_ERR_NO_VIEWS, QUORATE_ERR_VIEWS_TIED, QUORATE_ERR_VIEWS_TOO_RARE; the reason is written to the `cap` bytes at `error`,
-/// ended by NUL, unless that is NULL.
+/// In a tie, the map that covers the most slots wins if there are fewer than three maps or `last_try` is non-zero.
+/// Otherwise a tie is an error, and the caller should query the nodes again.
+///
+/// Returns QUORATE_ERR_NO_VIEWS, QUORATE_ERR_VIEWS_TIED or QUORATE_ERR_VIEWS_TOO_RARE if no map wins. Unless `error` is
+/// NULL, the reason is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_map_plurality(
     maps: *const *const quorate_cluster_map,
@@ -232,13 +245,13 @@ pub unsafe extern "C" fn quorate_cluster_map_plurality(
     cap: usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `maps` has `count` handles, each NULL or live.
         let maps = unsafe { read_maps(maps, count) }?;
-        let place = SlotMap::plurality(&maps, last_try != 0)
-            // SAFETY: the caller's contract.
+        let index = SlotMap::plurality(&maps, last_try != 0)
+            // SAFETY: the header requires that `error` is NULL or has `cap` writable bytes.
             .map_err(|failed| unsafe { write_error(&failed, Coded::code(&failed), error, cap) })?;
-        // SAFETY: the caller's contract.
-        unsafe { put(chosen, place) }?;
+        // SAFETY: the header requires that `chosen` is NULL or writable.
+        unsafe { put(chosen, index) }?;
         Ok(QUORATE_OK)
     })
 }

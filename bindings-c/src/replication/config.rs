@@ -107,7 +107,7 @@ pub unsafe extern "C" fn quorate_replication_config_init(
             serve_stale: core.serve_stale.into(),
             trace: core.trace.into(),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, filled) }?;
         Ok(QUORATE_OK)
     })
@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_defaults_are_those_of_the_core() {
+    fn defaults_match_the_core() {
         let mut config = core::mem::MaybeUninit::uninit();
         // SAFETY: `config` is writable, and is initialized before it is read.
         let config = unsafe {

@@ -71,8 +71,11 @@ pub struct quorate_replication_loss {
     pub writes: u64,
     pub first_offset: u64,
     pub last_offset: u64,
+    /// {@core first_ack_ms}
     pub first_ack: u64,
+    /// {@core last_ack_ms}
     pub last_ack: u64,
+    /// {@core lost_at_ms}
     pub lost_at: u64,
     /// The data loss window: the milliseconds between the acknowledgements of the first and the last lost write.
     pub window: u64,
@@ -107,7 +110,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_acknowledged(
     offset: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ledger` is NULL or a live handle, and `id` is NULL or NUL-terminated.
     boundary::status(|| unsafe {
         let id = read_id(id)?;
         try_update(ledger, |ledger| ledger.acknowledged(write, server, id, offset, now))
@@ -124,7 +127,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_at(
     history: *const quorate_replication_history,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ledger` is NULL or a live handle, and `history` is NULL or readable.
     boundary::status(|| unsafe {
         let history = required(history)?.to_core()?;
         update(ledger, |ledger| ledger.at(server, &history, now))
@@ -142,7 +145,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_changed(
     cause: u32,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ledger` is NULL or a live handle, and `history` is NULL or readable.
     boundary::status(|| unsafe {
         let (history, cause) = (required(history)?.to_core()?, cause_of(cause)?);
         update(ledger, |ledger| ledger.changed(server, &history, cause, now))
@@ -156,7 +159,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_gone(
     server: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ledger` is NULL or a live handle.
     boundary::status(|| unsafe { update(ledger, |ledger| ledger.gone(server, now)) })
 }
 
@@ -171,7 +174,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_status(
     write: u64,
     status: *mut quorate_replication_write_status,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ledger` is NULL or a live handle, and `status` is NULL or writable.
     boundary::status(|| unsafe {
         write_answer(ledger, status, |ledger| {
             let (state, servers, at) = match ledger.status(write)? {
@@ -192,7 +195,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_counts(
     ledger: *const quorate_replication_ledger,
     counts: *mut quorate_replication_counts,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ledger` is NULL or a live handle, and `counts` is NULL or writable.
     boundary::status(|| unsafe {
         write_answer(ledger, counts, |ledger| {
             let found = ledger.counts();
@@ -215,7 +218,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_losses(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `ledger` is NULL or a live handle.
         let ledger = unsafe { quorate_replication_ledger::get_mut(ledger) }?.machine_mut();
         let found = ledger.inner.losses().iter();
         ledger.views.losses = found
@@ -232,7 +235,8 @@ pub unsafe extern "C" fn quorate_replication_ledger_losses(
                 history: digits(loss.history),
             })
             .collect();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `ledger` is NULL or a live handle, and `losses` and `count` are NULL or
+        // writable.
         unsafe { put_list(losses, count, &ledger.views.losses) }
     })
 }
@@ -246,10 +250,11 @@ pub unsafe extern "C" fn quorate_replication_ledger_lost(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `ledger` is NULL or a live handle.
         let ledger = unsafe { quorate_replication_ledger::get_mut(ledger) }?.machine_mut();
         ledger.views.lost = ledger.inner.lost().collect();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `ledger` is NULL or a live handle, and `writes` and `count` are NULL or
+        // writable.
         unsafe { put_list(writes, count, &ledger.views.lost) }
     })
 }
@@ -264,7 +269,8 @@ pub unsafe extern "C" fn quorate_replication_ledger_copies(
     offset: u64,
     copies: *mut u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `ledger` is NULL or a live handle, `id` is NULL or NUL-terminated, and `copies`
+    // is NULL or writable.
     boundary::status(|| unsafe {
         let id = read_id(id)?;
         write_answer(ledger, copies, |ledger| Some(ledger.copies(id, offset)))

@@ -4,5 +4,5 @@ pub mod config;
 pub mod history;
 pub mod ledger;
 pub mod output;
-pub mod questions;
+pub mod queries;
 pub mod server;

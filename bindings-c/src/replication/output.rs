@@ -198,7 +198,7 @@ impl Polled {
 
         self.texts.clear();
         let nothing = As { close: 0 };
-        let (kind, of_kind) = match output {
+        let (kind, member) = match output {
             Output::Send { replica, bytes } => {
                 let data = self.bytes(bytes);
                 let send = quorate_replication_send { to: replica, data };
@@ -291,6 +291,6 @@ impl Polled {
             // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (QUORATE_REPLICATION_OUTPUT_UNLISTED, nothing),
         };
-        quorate_replication_output { kind, r#as: of_kind }
+        quorate_replication_output { kind, r#as: member }
     }
 }

@@ -89,7 +89,8 @@ pub unsafe extern "C" fn quorate_replication_server_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable with valid pointers, `server` is NULL or writable,
+    // and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(server, (error, cap), || {
             Ok(Server::new(required(config)?.to_core()?, now))
@@ -119,7 +120,8 @@ pub unsafe extern "C" fn quorate_replication_server_restore(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable with valid pointers, `id` and `host` are NULL or
+    // NUL-terminated, `server` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(server, (error, cap), || {
             let stored = Stored {
@@ -144,7 +146,7 @@ pub unsafe extern "C" fn quorate_replication_server_poll(
     server: *mut quorate_replication_server,
     output: *mut quorate_replication_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(server, output, |server, views| {
             server.poll().map(|next| views.polled.keep(next))
@@ -161,7 +163,7 @@ pub unsafe extern "C" fn quorate_replication_server_tick(
     server: *mut quorate_replication_server,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { update(server, |server| server.tick(now)) })
 }
 
@@ -175,9 +177,10 @@ pub unsafe extern "C" fn quorate_replication_server_configure(
     now: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `config` is NULL or readable with valid pointers.
         let config = unsafe { required(config)?.to_core() }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `server` is NULL or a live handle, and `config` is NULL or readable with
+        // valid pointers.
         unsafe { try_update(server, |server| server.configure(config, now)) }
     })
 }
@@ -194,9 +197,9 @@ pub unsafe extern "C" fn quorate_replication_server_accept(
     now: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `ip` is NULL or NUL-terminated.
         let ip = unsafe { read(ip) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `server` is NULL or a live handle, and `ip` is NULL or NUL-terminated.
         unsafe { try_update(server, |server| server.accept(replica, ip, now)) }
     })
 }
@@ -216,10 +219,10 @@ pub unsafe extern "C" fn quorate_replication_server_request(
     now: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `args` has `count` readable views.
         let args = unsafe { checked(args, count) }?;
         let args: Vec<&[u8]> = args.iter().map(AsRef::as_ref).collect();
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `server` is NULL or a live handle, and `args` has `count` readable views.
         unsafe { try_update(server, |server| server.request(replica, &args, now)) }
     })
 }
@@ -236,7 +239,7 @@ pub unsafe extern "C" fn quorate_replication_server_failover(
     count: usize,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle, and `args` has `count` readable views.
     boundary::status(|| unsafe {
         let args: Vec<&[u8]> = checked(args, count)?.iter().map(AsRef::as_ref).collect();
         try_update(server, |server| server.failover(&args, now))
@@ -252,7 +255,7 @@ pub unsafe extern "C" fn quorate_replication_server_replica_closed(
     replica: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(server, |server| server.replica_closed(replica, now)) })
 }
 
@@ -265,7 +268,7 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_taken(
     ok: u8,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(server, |server| server.snapshot_taken(ok != 0, now)) })
 }
 
@@ -280,7 +283,7 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_sent(
     ok: u8,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(server, |server| server.snapshot_sent(replica, ok != 0, now)) })
 }
 
@@ -300,7 +303,7 @@ pub unsafe extern "C" fn quorate_replication_server_wait(
     timeout: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(server, |server| server.wait(client, offset, replicas, timeout, now)) })
 }
 
@@ -312,7 +315,7 @@ pub unsafe extern "C" fn quorate_replication_server_cancel_wait(
     server: *mut quorate_replication_server,
     client: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(server, |server| server.cancel_wait(client)) })
 }
 
@@ -326,7 +329,7 @@ pub unsafe extern "C" fn quorate_replication_server_connected(
     attempt: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(server, |server| server.connected(attempt, now)) })
 }
 
@@ -339,7 +342,7 @@ pub unsafe extern "C" fn quorate_replication_server_closed(
     attempt: u64,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(server, |server| server.closed(attempt, now)) })
 }
 
@@ -356,9 +359,9 @@ pub unsafe extern "C" fn quorate_replication_server_received(
     now: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let bytes = unsafe { slice(data, len) }?;
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `server` is NULL or a live handle.
         unsafe { try_update(server, |server| server.received(attempt, bytes, now)) }
     })
 }
@@ -372,7 +375,7 @@ pub unsafe extern "C" fn quorate_replication_server_snapshot_loaded(
     ok: u8,
     now: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(server, |server| server.snapshot_loaded(ok != 0, now)) })
 }
 
@@ -390,9 +393,9 @@ pub unsafe extern "C" fn quorate_replication_server_replicate_from(
     now: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it, for both.
-        let (owner, host) = unsafe { (quorate_replication_server::get_mut(server)?, read(host)?) };
-        let changed = owner.machine_mut().inner.replicate_from(host, port, now);
+        // SAFETY: the header requires that `server` is NULL or a live handle, and `host` is NULL or NUL-terminated.
+        let (handle, host) = unsafe { (quorate_replication_server::get_mut(server)?, read(host)?) };
+        let changed = handle.machine_mut().inner.replicate_from(host, port, now);
         Ok(if changed { QUORATE_OK } else { QUORATE_NOTHING })
     })
 }
@@ -409,9 +412,9 @@ pub unsafe extern "C" fn quorate_replication_server_promote(
     now: u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let owner = unsafe { quorate_replication_server::get_mut(server) }?;
-        let changed = owner.machine_mut().inner.promote(now);
+        // SAFETY: the header requires that `server` is NULL or a live handle.
+        let handle = unsafe { quorate_replication_server::get_mut(server) }?;
+        let changed = handle.machine_mut().inner.promote(now);
         Ok(if changed { QUORATE_OK } else { QUORATE_NOTHING })
     })
 }
@@ -431,7 +434,7 @@ pub unsafe extern "C" fn quorate_replication_server_check(
             1 => Access::Write,
             _ => return Err(QUORATE_ERR_INVALID_ARGUMENT),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `server` is NULL or a live handle.
         unsafe { try_update(server, |server| server.check(access).map_err(Error::Refused)) }
     })
 }
@@ -455,14 +458,14 @@ pub unsafe extern "C" fn quorate_replication_server_write(
     offset: *mut u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `args` has `count` readable views.
         let args = unsafe { checked(args, count) }?;
         let args: Vec<&[u8]> = args.iter().map(AsRef::as_ref).collect();
-        // SAFETY: the caller's contract.
-        let behind = unsafe { call(server, |server| server.write(database, &args, now)) }?;
+        // SAFETY: the header requires that `server` is NULL or a live handle, and `args` has `count` readable views.
+        let new_offset = unsafe { call(server, |server| server.write(database, &args, now)) }?;
         if !offset.is_null() {
-            // SAFETY: the caller's contract.
-            unsafe { put(offset, behind) }?;
+            // SAFETY: the header requires that `offset` is NULL or writable.
+            unsafe { put(offset, new_offset) }?;
         }
         Ok(QUORATE_OK)
     })
@@ -481,13 +484,13 @@ pub unsafe extern "C" fn quorate_replication_server_propagate(
     offset: *mut u64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
-        let (owner, args) = unsafe { (quorate_replication_server::get_mut(server)?, checked(args, count)?) };
+        // SAFETY: the header requires that `server` is NULL or a live handle, and `args` has `count` readable views.
+        let (handle, args) = unsafe { (quorate_replication_server::get_mut(server)?, checked(args, count)?) };
         let args: Vec<&[u8]> = args.iter().map(AsRef::as_ref).collect();
-        let behind = owner.machine_mut().inner.propagate(database, &args, now);
+        let new_offset = handle.machine_mut().inner.propagate(database, &args, now);
         if !offset.is_null() {
-            // SAFETY: the caller's contract.
-            unsafe { put(offset, behind) }?;
+            // SAFETY: the header requires that `offset` is NULL or writable.
+            unsafe { put(offset, new_offset) }?;
         }
         Ok(QUORATE_OK)
     })
@@ -499,6 +502,6 @@ pub unsafe extern "C" fn quorate_replication_server_set_stream_database(
     server: *mut quorate_replication_server,
     database: u32,
 ) -> quorate_status {
-    // SAFETY: the handle is NULL or live, as the header requires.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::status(|| unsafe { update(server, |server| server.set_stream_database(database)) })
 }

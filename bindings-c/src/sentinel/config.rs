@@ -267,7 +267,7 @@ pub unsafe extern "C" fn quorate_sentinel_config_init(
             deny_scripts_reconfig: core.deny_scripts_reconfig.into(),
             trace: core.trace.into(),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, filled) }?;
         Ok(QUORATE_OK)
     })
@@ -301,7 +301,7 @@ pub unsafe extern "C" fn quorate_sentinel_master_config_init(
             parallel_syncs: core.parallel_syncs,
             port,
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, filled) }?;
         Ok(QUORATE_OK)
     })
@@ -312,7 +312,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_defaults_are_those_of_the_core() {
+    fn defaults_match_the_core() {
         let mut config = core::mem::MaybeUninit::uninit();
         let id = c"0123456789012345678901234567890123456789";
         // SAFETY: `config` is writable, and is initialized before it is read.

@@ -93,7 +93,8 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable with valid pointers, `discovery` is NULL or
+    // writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(discovery, (error, cap), || {
             Ok(Discovery::new(required(config)?.to_core()?).map(Framed::new))
@@ -109,7 +110,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_poll(
     discovery: *mut quorate_sentinel_discovery,
     output: *mut quorate_sentinel_discovery_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `discovery` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(discovery, output, |discovery, views| {
             discovery.poll().map(|next| views.polled.keep(next))
@@ -138,7 +139,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_request(
             3 => ReadPreference::Any,
             _ => return Err(QUORATE_ERR_INVALID_ARGUMENT),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle, and `request` is NULL or writable.
         unsafe { submit(discovery, request, |discovery| discovery.request(preference, now)) }
     })
 }
@@ -152,7 +153,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_cancel(
     request: u64,
     now: i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `discovery` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.cancel(request, now)) })
 }
 
@@ -165,7 +166,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_connected(
     link: u64,
     now: i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `discovery` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.connected(link, now)) })
 }
 
@@ -178,7 +179,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_disconnected(
     link: u64,
     now: i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `discovery` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(discovery, |discovery| discovery.disconnected(link, now)) })
 }
 
@@ -195,9 +196,9 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_reply(
     now: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle, and `value` is NULL or readable.
         let value = unsafe { one_value(decoder, value) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle, and `value` is NULL or readable.
         unsafe { try_update(discovery, |discovery| discovery.reply(link, &value, now)) }
     })
 }
@@ -215,9 +216,9 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_reply_bytes(
     now: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let value = one_reply(unsafe { slice(data, len) }?)?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle.
         unsafe { try_update(discovery, |discovery| discovery.reply(link, &value, now)) }
     })
 }
@@ -237,9 +238,9 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_received(
     now: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: `data` is NULL or points to `len` readable bytes, as the header requires.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let bytes = unsafe { slice(data, len) }?;
-        // SAFETY: the handle is NULL or live, and no other thread uses it, as the header requires.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle.
         unsafe { try_update(discovery, |discovery| discovery.received(link, bytes, now)) }
     })
 }
@@ -258,9 +259,10 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_message(
     now: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `channel` is NULL or NUL-terminated, and `data` has `len` readable bytes.
         let (channel, payload) = unsafe { (read(channel)?, slice(data, len)?) };
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle, and `channel` is NULL or
+        // NUL-terminated.
         unsafe { try_update(discovery, |discovery| discovery.message(link, channel, payload, now)) }
     })
 }
@@ -282,13 +284,13 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_refused(
     useless: *mut bool,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let error = unsafe { slice(data, len) }?;
-        // SAFETY: the caller's contract.
-        let given_up = unsafe { call(discovery, |discovery| discovery.refused(link, error, now)) }?;
+        // SAFETY: the header requires that `discovery` is NULL or a live handle.
+        let is_unusable = unsafe { call(discovery, |discovery| discovery.refused(link, error, now)) }?;
         if !useless.is_null() {
-            // SAFETY: the caller's contract.
-            unsafe { put(useless, given_up) }?;
+            // SAFETY: the header requires that `useless` is NULL or writable.
+            unsafe { put(useless, is_unusable) }?;
         }
         Ok(QUORATE_OK)
     })
@@ -300,7 +302,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_tick(
     discovery: *mut quorate_sentinel_discovery,
     now: i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `discovery` is NULL or a live handle.
     boundary::status(|| unsafe { update(discovery, |discovery| discovery.tick(now)) })
 }
 
@@ -314,7 +316,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_next_tick(
     discovery: *const quorate_sentinel_discovery,
     at: *mut i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `discovery` is NULL or a live handle, and `at` is NULL or writable.
     boundary::status(|| unsafe { write_answer(discovery, at, |discovery| discovery.next_tick_ms()) })
 }
 
@@ -328,7 +330,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_primary(
     discovery: *mut quorate_sentinel_discovery,
     address: *mut quorate_sentinel_address,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `discovery` is NULL or a live handle, and `address` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(discovery, address, |discovery, views| {
             let primary = discovery.primary()?;
@@ -347,7 +349,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_sentinels(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle.
         let Machine { inner, views, .. } = unsafe { quorate_sentinel_discovery::get_mut(discovery) }?.machine_mut();
         let texts = &mut views.sentinel_texts;
         texts.clear();
@@ -355,7 +357,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_sentinels(
         views.sentinels = known
             .map(|address| quorate_sentinel_address::of(address, texts))
             .collect();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `sentinels` and `count` are NULL or writable.
         unsafe { put_list(sentinels, count, &views.sentinels) }
     })
 }
@@ -369,7 +371,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_handed_out(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle.
         let Machine { inner, views, .. } = unsafe { quorate_sentinel_discovery::get_mut(discovery) }?.machine_mut();
         let texts = &mut views.link_texts;
         texts.clear();
@@ -381,7 +383,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_handed_out(
                 role: quorate_sentinel_node_role::of(role),
             })
             .collect();
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `links` and `count` are NULL or writable.
         unsafe { put_list(links, count, &views.links) }
     })
 }

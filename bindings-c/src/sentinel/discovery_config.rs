@@ -77,7 +77,7 @@ pub struct quorate_sentinel_discovery_config {
 }
 
 /// Converts a count to `usize`. Saturating is harmless, because such a count can never be reached.
-fn places(count: u64) -> usize {
+fn saturate(count: u64) -> usize {
     usize::try_from(count).unwrap_or(usize::MAX)
 }
 
@@ -97,11 +97,11 @@ impl quorate_sentinel_discovery_config {
                 backoff_ms: self.backoff_ms,
                 max_backoff_ms: self.max_backoff_ms,
                 check_every_ms: some(self.check_every_ms),
-                listeners: places(self.listeners),
-                min_other_sentinels: places(self.min_other_sentinels),
+                listeners: saturate(self.listeners),
+                min_other_sentinels: saturate(self.min_other_sentinels),
                 learn_sentinels: self.learn_sentinels != 0,
-                max_sentinels: places(self.max_sentinels),
-                max_requests: places(self.max_requests),
+                max_sentinels: saturate(self.max_sentinels),
+                max_requests: saturate(self.max_requests),
                 stale: match self.stale {
                     0 => Stale::LastResort,
                     1 => Stale::Never,
@@ -154,7 +154,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_config_init(
             learn_sentinels: core.learn_sentinels.into(),
             trace: core.trace.into(),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `config` is NULL or writable.
         unsafe { put(config, filled) }?;
         Ok(QUORATE_OK)
     })
@@ -165,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_defaults_are_those_of_the_core() {
+    fn defaults_match_the_core() {
         let mut config = core::mem::MaybeUninit::uninit();
         // SAFETY: `config` is writable, and is initialized before it is read.
         let config = unsafe {

@@ -165,7 +165,7 @@ impl Polled {
 
         let views = &mut self.0;
         views.clear();
-        let (kind, of_kind) = match output {
+        let (kind, member) = match output {
             Output::Connect { link, address, purpose } => {
                 let connect = quorate_sentinel_discovery_connect {
                     link,
@@ -234,6 +234,6 @@ impl Polled {
             // The core's enum is non-exhaustive, but the binding is always built with a matching core.
             _ => (QUORATE_SENTINEL_DISCOVERY_UNLISTED, As { close: 0 }),
         };
-        quorate_sentinel_discovery_output { kind, r#as: of_kind }
+        quorate_sentinel_discovery_output { kind, r#as: member }
     }
 }

@@ -28,7 +28,8 @@ pub unsafe extern "C" fn quorate_sentinel_driver_directives(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the pointers are NULL or valid for their lengths, as the header requires.
+    // SAFETY: the header requires that `lines` has `count` C strings, `buffer` is NULL or a live handle, and `error` is
+    // NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         let directives = sentinel::driver_directives(&read_lines(lines, count)?);
         let directives = directives.map_err(|failed| write_error(&failed, failed.code(), error, cap))?;
@@ -52,7 +53,8 @@ pub unsafe extern "C" fn quorate_sentinel_rewrite_config(
     persisted_count: usize,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
-    // SAFETY: the pointers are NULL or valid for their lengths, as the header requires.
+    // SAFETY: the header requires that `file` has `file_count` C strings, `persisted` has `persisted_count` C strings,
+    // and `buffer` is NULL or a live handle.
     boundary::status(|| unsafe {
         let lines = sentinel::rewrite_config(&read_lines(file, file_count)?, &read_lines(persisted, persisted_count)?);
         append(quorate_buffer::get_mut(buffer)?, lines, b'\n');
@@ -69,7 +71,7 @@ pub unsafe extern "C" fn quorate_sentinel_script_paths(
     count: usize,
     buffer: *mut quorate_buffer,
 ) -> quorate_status {
-    // SAFETY: the pointers are NULL or valid for their lengths, as the header requires.
+    // SAFETY: the header requires that `args` has `count` readable views, and `buffer` is NULL or a live handle.
     boundary::status(|| unsafe {
         let args: Vec<&[u8]> = checked(args, count)?.iter().map(AsRef::as_ref).collect();
         let paths = sentinel::script_paths(&args);

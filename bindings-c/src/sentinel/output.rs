@@ -14,6 +14,7 @@ use crate::text::{Texts, TraceJson};
 #[repr(C)]
 pub enum quorate_sentinel_link_kind {
     QUORATE_SENTINEL_LINK_COMMAND = 0,
+    /// {@core PubSub}
     QUORATE_SENTINEL_LINK_PUBSUB = 1,
 }
 
@@ -48,9 +49,9 @@ pub enum quorate_sentinel_output_kind {
     QUORATE_SENTINEL_OUTPUT_CLOSE = 2,
     /// {@core} See `as.send`.
     QUORATE_SENTINEL_OUTPUT_SEND = 3,
-    /// See `as.persist`. {@core}
+    /// {@summary} See `as.persist`.
     QUORATE_SENTINEL_OUTPUT_PERSIST = 4,
-    /// A reply or a Pub/Sub message to send to a client. See `as.reply`. {@members}
+    /// A reply or a Pub/Sub message to send to a client. See `as.reply`.
     QUORATE_SENTINEL_OUTPUT_REPLY = 5,
     /// {@core} See `as.event`.
     QUORATE_SENTINEL_OUTPUT_EVENT = 6,
@@ -241,7 +242,7 @@ impl Polled {
     pub(super) fn keep(&mut self, output: Output, encoded: Vec<u8>) -> quorate_sentinel_output {
         let views = &mut self.0;
         views.clear();
-        let (kind, of_kind) = match output {
+        let (kind, member) = match output {
             Output::Connect {
                 link,
                 address,
@@ -342,6 +343,6 @@ impl Polled {
                 quorate_sentinel_output_as { close: 0 },
             ),
         };
-        quorate_sentinel_output { kind, r#as: of_kind }
+        quorate_sentinel_output { kind, r#as: member }
     }
 }

@@ -105,7 +105,8 @@ pub unsafe extern "C" fn quorate_sentinel_new(
     error: *mut c_char,
     cap: usize,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `config` is NULL or readable with valid pointers, `lines` has `count` C strings,
+    // `sentinel` is NULL or writable, and `error` is NULL or has `cap` writable bytes.
     boundary::status(|| unsafe {
         make(sentinel, (error, cap), || {
             Ok(Sentinel::new(required(config)?.to_core()?, &read_lines(lines, count)?, now).map(Framed::new))
@@ -124,7 +125,7 @@ pub unsafe extern "C" fn quorate_sentinel_poll(
     sentinel: *mut quorate_sentinel,
     output: *mut quorate_sentinel_output,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(sentinel, output, |sentinel, views| {
             sentinel
@@ -139,7 +140,7 @@ pub unsafe extern "C" fn quorate_sentinel_poll(
 /// {@core sentinel::Sentinel::tick}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_tick(sentinel: *mut quorate_sentinel, now: i64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.tick(now)) })
 }
 
@@ -148,7 +149,7 @@ pub unsafe extern "C" fn quorate_sentinel_tick(sentinel: *mut quorate_sentinel, 
 /// Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_connected(sentinel: *mut quorate_sentinel, link: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.connected(link)) })
 }
 
@@ -157,7 +158,7 @@ pub unsafe extern "C" fn quorate_sentinel_connected(sentinel: *mut quorate_senti
 /// Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_disconnected(sentinel: *mut quorate_sentinel, link: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.disconnected(link)) })
 }
 
@@ -174,9 +175,9 @@ pub unsafe extern "C" fn quorate_sentinel_reply(
     now: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `decoder` is NULL or a live handle, and `value` is NULL or readable.
         let value = unsafe { one_value(decoder, value) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle, and `value` is NULL or readable.
         unsafe { try_update(sentinel, |sentinel| sentinel.reply(link, &value, now)) }
     })
 }
@@ -195,9 +196,9 @@ pub unsafe extern "C" fn quorate_sentinel_reply_bytes(
     now: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let value = one_reply(unsafe { slice(data, len) }?)?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle.
         unsafe { try_update(sentinel, |sentinel| sentinel.reply(link, &value, now)) }
     })
 }
@@ -216,9 +217,9 @@ pub unsafe extern "C" fn quorate_sentinel_received(
     now: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: `data` is NULL or points to `len` readable bytes, as the header requires.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let bytes = unsafe { slice(data, len) }?;
-        // SAFETY: the handle is NULL or live, and no other thread uses it, as the header requires.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle.
         unsafe { try_update(sentinel, |sentinel| sentinel.received(link, bytes, now)) }
     })
 }
@@ -236,9 +237,9 @@ pub unsafe extern "C" fn quorate_sentinel_message(
     now: i64,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `data` has `len` readable bytes.
         let payload = unsafe { slice(data, len) }?;
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle.
         unsafe { try_update(sentinel, |sentinel| sentinel.message(link, payload, now)) }
     })
 }
@@ -251,7 +252,7 @@ pub unsafe extern "C" fn quorate_sentinel_accepted(
     address: *const c_char,
     now: i64,
 ) -> quorate_status {
-    // SAFETY: the handle is NULL or live, and texts end with NUL, as the header requires.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle, and `address` is NULL or NUL-terminated.
     boundary::status(|| unsafe {
         let address = read(address)?;
         update(sentinel, |sentinel| sentinel.accepted(client, address, now))
@@ -264,7 +265,7 @@ pub unsafe extern "C" fn quorate_sentinel_script_missing(
     sentinel: *mut quorate_sentinel,
     path: *const c_char,
 ) -> quorate_status {
-    // SAFETY: the handle is NULL or live, and texts end with NUL, as the header requires.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle, and `path` is NULL or NUL-terminated.
     boundary::status(|| unsafe {
         let path = read(path)?;
         update(sentinel, |sentinel| sentinel.script_missing(path))
@@ -278,7 +279,7 @@ pub unsafe extern "C" fn quorate_sentinel_cpu_used(
     user_us: u64,
     system_us: u64,
 ) -> quorate_status {
-    // SAFETY: the handle is NULL or live, as the header requires.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.cpu_used(user_us, system_us)) })
 }
 
@@ -293,7 +294,7 @@ pub unsafe extern "C" fn quorate_sentinel_command(
     count: usize,
     now: i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle, and `args` has `count` readable views.
     boundary::status(|| unsafe {
         let args: Vec<&[u8]> = checked(args, count)?.iter().map(AsRef::as_ref).collect();
         update(sentinel, |sentinel| sentinel.command(client, &args, now))
@@ -306,7 +307,7 @@ pub unsafe extern "C" fn quorate_sentinel_client_closed(
     sentinel: *mut quorate_sentinel,
     client: u64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::status(|| unsafe { update(sentinel, |sentinel| sentinel.client_closed(client)) })
 }
 
@@ -319,7 +320,8 @@ pub unsafe extern "C" fn quorate_sentinel_resolved(
     ip: *const c_char,
     now: i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle, and `host` and `ip` are NULL or
+    // NUL-terminated.
     boundary::status(|| unsafe {
         let (host, ip) = (read(host)?, read_optional(ip)?);
         update(sentinel, |sentinel| sentinel.resolved(host, ip, now))
@@ -345,7 +347,7 @@ pub unsafe extern "C" fn quorate_sentinel_script_finished(
             2 => ScriptExit::NotStarted,
             _ => return Err(QUORATE_ERR_INVALID_ARGUMENT),
         };
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle.
         unsafe { try_update(sentinel, |sentinel| sentinel.script_finished(script, exit, now)) }
     })
 }
@@ -355,7 +357,7 @@ pub unsafe extern "C" fn quorate_sentinel_script_finished(
 /// Returns QUORATE_ERR_UNKNOWN_TICKET if `ticket` is not that of the write in flight.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_persisted(sentinel: *mut quorate_sentinel, ticket: u64) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.persisted(ticket)) })
 }
 
@@ -367,7 +369,7 @@ pub unsafe extern "C" fn quorate_sentinel_persist_failed(
     sentinel: *mut quorate_sentinel,
     ticket: u64,
 ) -> quorate_status {
-    // SAFETY: the handle is NULL or live, as the header requires.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::status(|| unsafe { try_update(sentinel, |sentinel| sentinel.persist_failed(ticket)) })
 }
 
@@ -378,7 +380,7 @@ pub unsafe extern "C" fn quorate_sentinel_persist_failed(
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_id(sentinel: *mut quorate_sentinel) -> *const c_char {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle.
         match unsafe { quorate_sentinel::get_mut(sentinel) }.map(MachineHandle::machine_mut) {
             Ok(Machine { inner, views, .. }) => {
                 views.id = c_text(inner.id().into());
@@ -392,14 +394,14 @@ pub unsafe extern "C" fn quorate_sentinel_id(sentinel: *mut quorate_sentinel) ->
 /// {@core sentinel::Sentinel::current_epoch} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_current_epoch(sentinel: *const quorate_sentinel) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::guard(|| unsafe { query(sentinel, |sentinel| sentinel.current_epoch()) })
 }
 
 /// {@core sentinel::Sentinel::in_tilt} Returns false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_in_tilt(sentinel: *const quorate_sentinel) -> bool {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle.
     boundary::guard(|| unsafe { query(sentinel, |sentinel| sentinel.in_tilt()) })
 }
 
@@ -407,7 +409,7 @@ pub unsafe extern "C" fn quorate_sentinel_in_tilt(sentinel: *const quorate_senti
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sentinel_tick_period(sentinel: *const quorate_sentinel) -> u32 {
     boundary::guard(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle.
         let period = unsafe { query(sentinel, |sentinel| sentinel.tick_period()) };
         u32::try_from(period).unwrap_or_default()
     })
@@ -423,7 +425,8 @@ pub unsafe extern "C" fn quorate_sentinel_master_address(
     name: *const c_char,
     address: *mut quorate_sentinel_address,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle, `name` is NULL or NUL-terminated, and
+    // `address` is NULL or writable.
     boundary::status(|| unsafe {
         let name = read(name)?;
         write_view(sentinel, address, |sentinel, views| {
@@ -443,7 +446,7 @@ pub unsafe extern "C" fn quorate_sentinel_status(
     sentinel: *mut quorate_sentinel,
     status: *mut *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `sentinel` is NULL or a live handle, and `status` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(sentinel, status, |sentinel, views| {
             views.status = c_text(crate::json::value(&sentinel.status()).to_string());
@@ -462,11 +465,11 @@ pub unsafe extern "C" fn quorate_sentinel_lines(
     count: *mut usize,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle.
         let Machine { inner, views, .. } = unsafe { quorate_sentinel::get_mut(sentinel) }?.machine_mut();
         views.line_texts.clear();
         views.lines = views.line_texts.keep_all(&inner.lines());
-        // SAFETY: the caller's contract.
+        // SAFETY: the header requires that `lines` and `count` are NULL or writable.
         unsafe { put_list(lines, count, &views.lines) }
     })
 }

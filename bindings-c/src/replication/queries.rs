@@ -36,42 +36,42 @@ use quorate_replication_link_state::*;
 /// {@core replication::Server::is_primary} Returns false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_is_primary(server: *const quorate_replication_server) -> bool {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::guard(|| unsafe { query(server, |server| server.is_primary()) })
 }
 
 /// Returns whether a `FAILOVER` is in progress, or false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_is_failing_over(server: *const quorate_replication_server) -> bool {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::guard(|| unsafe { query(server, |server| server.is_failing_over()) })
 }
 
 /// {@core replication::Server::stream_database} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_stream_database(server: *const quorate_replication_server) -> u32 {
-    // SAFETY: the handle is NULL or live, as the header requires.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::guard(|| unsafe { query(server, |server| server.stream_database()) })
 }
 
 /// {@core replication::Server::link_is_up} Returns false if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_is_up(server: *const quorate_replication_server) -> bool {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::guard(|| unsafe { query(server, |server| server.link_is_up()) })
 }
 
 /// {@core replication::Server::next_tick_ms} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_next_tick(server: *const quorate_replication_server) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::guard(|| unsafe { query(server, |server| server.next_tick_ms()) })
 }
 
 /// {@core replication::Server::good_replicas} Returns 0 if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_good_replicas(server: *const quorate_replication_server) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::guard(|| unsafe { query(server, |server| server.good_replicas()) })
 }
 
@@ -81,14 +81,14 @@ pub unsafe extern "C" fn quorate_replication_server_count_acknowledged(
     server: *const quorate_replication_server,
     offset: u64,
 ) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::guard(|| unsafe { query(server, |server| server.count_acknowledged(offset)) })
 }
 
 /// {@core replication::Server::link_attempt} Returns 0 if there is none, or if the handle is NULL or invalid.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_replication_server_link_attempt(server: *const quorate_replication_server) -> u64 {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle.
     boundary::guard(|| unsafe { query(server, |server| server.link_attempt().unwrap_or(0)) })
 }
 
@@ -98,7 +98,7 @@ pub unsafe extern "C" fn quorate_replication_server_link_state(
     server: *const quorate_replication_server,
     state: *mut quorate_replication_link_state,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle, and `state` is NULL or writable.
     boundary::status(|| unsafe {
         write_answer(server, state, |server| {
             Some(match server.link_state() {
@@ -126,7 +126,7 @@ pub unsafe extern "C" fn quorate_replication_server_link_down(
     server: *const quorate_replication_server,
     seconds: *mut i64,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle, and `seconds` is NULL or writable.
     boundary::status(|| unsafe { write_answer(server, seconds, |server| server.link_down_s()) })
 }
 
@@ -141,7 +141,7 @@ pub unsafe extern "C" fn quorate_replication_server_primary(
     port: *mut u16,
 ) -> quorate_status {
     boundary::status(|| {
-        // SAFETY: the caller's contract, as the header says it.
+        // SAFETY: the header requires that `server` is NULL or a live handle.
         let server = unsafe { quorate_replication_server::get_mut(server) }?.machine_mut();
         if host.is_null() || port.is_null() {
             return Err(QUORATE_ERR_NULL);
@@ -150,7 +150,8 @@ pub unsafe extern "C" fn quorate_replication_server_primary(
             return Ok(QUORATE_NOTHING);
         };
         server.views.host = c_text(primary.host.clone());
-        // SAFETY: the caller's contract, for both.
+        // SAFETY: the header requires that `server` is NULL or a live handle, and `host` and `port` are NULL or
+        // writable.
         unsafe {
             put(port, primary.port)?;
             put(host, server.views.host.as_ptr())?;
@@ -166,7 +167,7 @@ pub unsafe extern "C" fn quorate_replication_server_history(
     server: *const quorate_replication_server,
     history: *mut quorate_replication_history,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle, and `history` is NULL or writable.
     boundary::status(|| unsafe {
         write_answer(server, history, |server| {
             Some(quorate_replication_history::of(server.history()))
@@ -181,7 +182,7 @@ pub unsafe extern "C" fn quorate_replication_server_role(
     server: *mut quorate_replication_server,
     role: *mut quorate_bytes,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle, and `role` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(server, role, |server, views| {
             views.role = server.role().encode();
@@ -198,7 +199,7 @@ pub unsafe extern "C" fn quorate_replication_server_info(
     server: *mut quorate_replication_server,
     info: *mut *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle, and `info` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(server, info, |server, views| {
             views.info = c_text(server.info());
@@ -218,7 +219,7 @@ pub unsafe extern "C" fn quorate_replication_server_status(
     server: *mut quorate_replication_server,
     status: *mut *const c_char,
 ) -> quorate_status {
-    // SAFETY: the caller's contract, as the header says it.
+    // SAFETY: the header requires that `server` is NULL or a live handle, and `status` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(server, status, |server, views| {
             let backlog = server
