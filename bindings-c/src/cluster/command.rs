@@ -10,20 +10,32 @@ use crate::machine::coded;
 
 coded!(KeysError);
 
-/// {@core cluster::KeyAccess} The values are bits in the `access` of a quorate_cluster_key.
+/// A key specification flag, which describes how a command accesses a key. Named as in the reply to `COMMAND`. The
+/// values are bits in the `access` of a quorate_cluster_key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(C)]
 pub enum quorate_cluster_key_access {
+    /// The key is only read (`RO`).
     QUORATE_CLUSTER_KEY_READ_ONLY = 1,
+    /// The key is read and written (`RW`).
     QUORATE_CLUSTER_KEY_READ_WRITE = 2,
+    /// The key is overwritten, regardless of its value (`OW`).
     QUORATE_CLUSTER_KEY_OVERWRITE = 4,
+    /// The key is removed (`RM`).
     QUORATE_CLUSTER_KEY_REMOVE = 8,
+    /// The key's value is returned or copied.
     QUORATE_CLUSTER_KEY_ACCESS = 16,
+    /// The key's value is updated, and the new value may be returned.
     QUORATE_CLUSTER_KEY_UPDATE = 32,
+    /// Data is added to the key's value, regardless of its contents.
     QUORATE_CLUSTER_KEY_INSERT = 64,
+    /// Data is deleted from the key's value.
     QUORATE_CLUSTER_KEY_DELETE = 128,
+    /// The argument is not a key but is hashed like one, such as a sharded pub/sub channel.
     QUORATE_CLUSTER_KEY_NOT_KEY = 256,
+    /// The key specification may not find all keys.
     QUORATE_CLUSTER_KEY_INCOMPLETE = 512,
+    /// The kind of access depends on other arguments.
     QUORATE_CLUSTER_KEY_VARIABLE_FLAGS = 1024,
 }
 
@@ -32,6 +44,7 @@ pub enum quorate_cluster_key_access {
 #[repr(C)]
 pub struct quorate_cluster_key {
     pub index: u32,
+    /// How the key is accessed, as a bit set of quorate_cluster_key_access.
     pub access: u32,
 }
 

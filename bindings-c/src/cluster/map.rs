@@ -226,7 +226,9 @@ impl Views {
 ///
 /// # Safety
 /// `map` is NULL or a live handle that is not changed or freed during `'a`.
-pub(super) unsafe fn with_views<'a>(map: *const quorate_cluster_map) -> Result<(&'a SlotMap, &'a Views), quorate_status> {
+pub(super) unsafe fn with_views<'a>(
+    map: *const quorate_cluster_map,
+) -> Result<(&'a SlotMap, &'a Views), quorate_status> {
     // SAFETY: the caller guarantees that `map` is NULL or a live handle.
     let machine = unsafe { quorate_cluster_map::get(map) }?.machine();
     Ok((&machine.inner, machine.views.get_or_init(|| Views::of(&machine.inner))))

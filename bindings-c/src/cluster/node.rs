@@ -346,7 +346,6 @@ pub unsafe extern "C" fn quorate_cluster_node_map(node: *const quorate_cluster_n
     })
 }
 
-
 // ---- the bus
 
 /// Decodes one complete cluster bus message, the `len` bytes at `data`, for tools that observe a cluster. Appends it to

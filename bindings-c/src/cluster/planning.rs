@@ -30,7 +30,10 @@ coded!(PlanningError);
 ///     while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK) puts(step.text);
 ///     quorate_cluster_steps_free(steps);
 pub struct quorate_cluster_steps(Machine<std::vec::IntoIter<Step>, StepViews>);
-machine!(quorate_cluster_steps(std::vec::IntoIter<Step>, StepViews), b"Qsteps\x00\x01");
+machine!(
+    quorate_cluster_steps(std::vec::IntoIter<Step>, StepViews),
+    b"Qsteps\x00\x01"
+);
 lifecycle!(quorate_cluster_steps: free);
 
 /// The kind of a plan's step, which selects the fields of quorate_cluster_step that apply.
@@ -51,9 +54,8 @@ pub enum quorate_cluster_step_kind {
     QUORATE_CLUSTER_STEP_MIGRATE_KEYS = 2,
     /// Wait until all of the step's `nodes` report the same owner for every slot.
     QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT = 3,
-    /// {@core cluster::planning::Step::AwaitEpochs}
-    ///
-    /// The primaries are the step's `nodes`.
+    /// {@summary cluster::planning::Step::AwaitEpochs} The primaries are the step's `nodes`. Without this wait, a node
+    /// may lose a slot that it has just been given, and its keys.
     QUORATE_CLUSTER_STEP_AWAIT_EPOCHS = 4,
     /// Move all keys of `slot` from `node` to `to` in every database, starting at 0. quorate_cluster_steps_databases
     /// returns their number. `SELECT` each database on a connection to `node`, then proceed as in

@@ -32,17 +32,17 @@ coded!(RouteError);
 ///     quorate_cluster_address seed = {"10.0.0.1", 6379};
 ///     quorate_cluster_router_config_init(&config, &seed, 1);
 ///     quorate_cluster_router_new(&config, &router, NULL, 0);
-///     quorate_cluster_router_submit(router, args, count, now, &request);             // 1. submit a command
-///     while (quorate_cluster_router_poll(router, &output) == QUORATE_OK) {           // 2. handle outputs
+///     quorate_cluster_router_submit(router, args, count, now, &request);         // 1. submit a command
+///     while (quorate_cluster_router_poll(router, &output) == QUORATE_OK) {       // 2. handle outputs
 ///         switch (output.kind) {
-///         case QUORATE_CLUSTER_ROUTER_SEND:                                          // 3. report the results with
-///             write_to(&output.as.send.node, &output.as.send.wire);                  //    quorate_cluster_router_reply
+///         case QUORATE_CLUSTER_ROUTER_SEND:                                      // 3. report the results with
+///             write_to(&output.as.send.node, &output.as.send.wire);              //    quorate_cluster_router_reply
 ///             break;
 ///         case QUORATE_CLUSTER_ROUTER_REFRESH:
-///             ask_for_map(output.as.refresh.nodes, output.as.refresh.count);         //    quorate_cluster_router_topology
+///             ask_for_map(output.as.refresh.nodes, output.as.refresh.count);     //    quorate_cluster_router_topology
 ///             break;
 ///         case QUORATE_CLUSTER_ROUTER_DONE:
-///             write_answer(output.as.done.request, &output.as.done.reply);
+///             complete(output.as.done.request, &output.as.done.reply);
 ///             break;
 ///         default:
 ///             break;
@@ -227,7 +227,7 @@ pub unsafe extern "C" fn quorate_cluster_router_reply_bytes(
     })
 }
 
-/// {@core cluster::Router::lost} Pass 0 only if none can have. `now` is in milliseconds.
+/// {@core cluster::Router::lost} Pass 0 only if it is certain that none did. `now` is in milliseconds.
 ///
 /// Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight.
 #[unsafe(no_mangle)]
@@ -341,4 +341,3 @@ pub unsafe extern "C" fn quorate_cluster_router_pending(router: *const quorate_c
     // SAFETY: the header requires that `router` is NULL or a live handle.
     boundary::guard(|| unsafe { query(router, Router::pending) })
 }
-

@@ -192,9 +192,10 @@ unsafe fn read_maps(maps: *const *const quorate_cluster_map, count: usize) -> Re
         .collect()
 }
 
-/// {@core cluster::SlotMap::merge}
-///
-/// The views are the `count` maps at `maps`. Writes the handle to `merged`; free it with quorate_cluster_map_free.
+/// Merges the `count` maps at `maps` slot by slot, as the nodes themselves do. A slot belongs to the node that claims
+/// it with the highest config epoch; the number of maps that agree is irrelevant. Only quorate_cluster_map_from_nodes
+/// provides epochs, and a missing one counts as 0. Writes the handle to `merged`; free it with
+/// quorate_cluster_map_free.
 ///
 /// Unless it is NULL, `disputed` receives the number of slots that two nodes claim with the same epoch, which the
 /// cluster resolves itself. Likewise, `outdated` receives the number for which a map names a different owner with a

@@ -235,8 +235,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_losses(
                 history: digits(loss.history),
             })
             .collect();
-        // SAFETY: the header requires that `ledger` is NULL or a live handle, and `losses` and `count` are NULL or
-        // writable.
+        // SAFETY: the header requires that `losses` and `count` are NULL or writable.
         unsafe { put_list(losses, count, &ledger.views.losses) }
     })
 }
@@ -253,8 +252,7 @@ pub unsafe extern "C" fn quorate_replication_ledger_lost(
         // SAFETY: the header requires that `ledger` is NULL or a live handle.
         let ledger = unsafe { quorate_replication_ledger::get_mut(ledger) }?.machine_mut();
         ledger.views.lost = ledger.inner.lost().collect();
-        // SAFETY: the header requires that `ledger` is NULL or a live handle, and `writes` and `count` are NULL or
-        // writable.
+        // SAFETY: the header requires that `writes` and `count` are NULL or writable.
         unsafe { put_list(writes, count, &ledger.views.lost) }
     })
 }

@@ -150,8 +150,7 @@ pub unsafe extern "C" fn quorate_replication_server_primary(
             return Ok(QUORATE_NOTHING);
         };
         server.views.host = c_text(primary.host.clone());
-        // SAFETY: the header requires that `server` is NULL or a live handle, and `host` and `port` are NULL or
-        // writable.
+        // SAFETY: the header requires that `host` and `port` are NULL or writable.
         unsafe {
             put(port, primary.port)?;
             put(host, server.views.host.as_ptr())?;
@@ -244,4 +243,3 @@ pub unsafe extern "C" fn quorate_replication_server_status(
         })
     })
 }
-

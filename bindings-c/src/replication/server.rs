@@ -179,8 +179,7 @@ pub unsafe extern "C" fn quorate_replication_server_configure(
     boundary::status(|| {
         // SAFETY: the header requires that `config` is NULL or readable with valid pointers.
         let config = unsafe { required(config)?.to_core() }?;
-        // SAFETY: the header requires that `server` is NULL or a live handle, and `config` is NULL or readable with
-        // valid pointers.
+        // SAFETY: the header requires that `server` is NULL or a live handle.
         unsafe { try_update(server, |server| server.configure(config, now)) }
     })
 }
@@ -199,7 +198,7 @@ pub unsafe extern "C" fn quorate_replication_server_accept(
     boundary::status(|| {
         // SAFETY: the header requires that `ip` is NULL or NUL-terminated.
         let ip = unsafe { read(ip) }?;
-        // SAFETY: the header requires that `server` is NULL or a live handle, and `ip` is NULL or NUL-terminated.
+        // SAFETY: the header requires that `server` is NULL or a live handle.
         unsafe { try_update(server, |server| server.accept(replica, ip, now)) }
     })
 }
@@ -222,7 +221,7 @@ pub unsafe extern "C" fn quorate_replication_server_request(
         // SAFETY: the header requires that `args` has `count` readable views.
         let args = unsafe { checked(args, count) }?;
         let args: Vec<&[u8]> = args.iter().map(AsRef::as_ref).collect();
-        // SAFETY: the header requires that `server` is NULL or a live handle, and `args` has `count` readable views.
+        // SAFETY: the header requires that `server` is NULL or a live handle.
         unsafe { try_update(server, |server| server.request(replica, &args, now)) }
     })
 }
@@ -461,7 +460,7 @@ pub unsafe extern "C" fn quorate_replication_server_write(
         // SAFETY: the header requires that `args` has `count` readable views.
         let args = unsafe { checked(args, count) }?;
         let args: Vec<&[u8]> = args.iter().map(AsRef::as_ref).collect();
-        // SAFETY: the header requires that `server` is NULL or a live handle, and `args` has `count` readable views.
+        // SAFETY: the header requires that `server` is NULL or a live handle.
         let new_offset = unsafe { call(server, |server| server.write(database, &args, now)) }?;
         if !offset.is_null() {
             // SAFETY: the header requires that `offset` is NULL or writable.

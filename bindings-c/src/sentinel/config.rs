@@ -50,7 +50,7 @@ impl quorate_sentinel_address {
     }
 }
 
-/// {@core sentinel::Timing} Each is at least 1.
+/// {@core sentinel::Timing} Each value must be at least 1.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_sentinel_timing {

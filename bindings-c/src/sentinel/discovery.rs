@@ -198,7 +198,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_reply(
     boundary::status(|| {
         // SAFETY: the header requires that `decoder` is NULL or a live handle, and `value` is NULL or readable.
         let value = unsafe { one_value(decoder, value) }?;
-        // SAFETY: the header requires that `discovery` is NULL or a live handle, and `value` is NULL or readable.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle.
         unsafe { try_update(discovery, |discovery| discovery.reply(link, &value, now)) }
     })
 }
@@ -261,8 +261,7 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_message(
     boundary::status(|| {
         // SAFETY: the header requires that `channel` is NULL or NUL-terminated, and `data` has `len` readable bytes.
         let (channel, payload) = unsafe { (read(channel)?, slice(data, len)?) };
-        // SAFETY: the header requires that `discovery` is NULL or a live handle, and `channel` is NULL or
-        // NUL-terminated.
+        // SAFETY: the header requires that `discovery` is NULL or a live handle.
         unsafe { try_update(discovery, |discovery| discovery.message(link, channel, payload, now)) }
     })
 }
@@ -387,4 +386,3 @@ pub unsafe extern "C" fn quorate_sentinel_discovery_handed_out(
         unsafe { put_list(links, count, &views.links) }
     })
 }
-

@@ -177,7 +177,7 @@ pub unsafe extern "C" fn quorate_sentinel_reply(
     boundary::status(|| {
         // SAFETY: the header requires that `decoder` is NULL or a live handle, and `value` is NULL or readable.
         let value = unsafe { one_value(decoder, value) }?;
-        // SAFETY: the header requires that `sentinel` is NULL or a live handle, and `value` is NULL or readable.
+        // SAFETY: the header requires that `sentinel` is NULL or a live handle.
         unsafe { try_update(sentinel, |sentinel| sentinel.reply(link, &value, now)) }
     })
 }
@@ -473,4 +473,3 @@ pub unsafe extern "C" fn quorate_sentinel_lines(
         unsafe { put_list(lines, count, &views.lines) }
     })
 }
-
