@@ -84,4 +84,6 @@ pub mod saved;
 mod secrets;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;
+mod sort;
+mod sorted_map;
 pub mod text;

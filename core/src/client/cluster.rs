@@ -18,6 +18,7 @@ use super::topology::{MAP_REQUEST, Topology};
 use super::transaction::Outcome;
 use crate::cluster::{Address, MergeError, PlanError, Redirect, RouteError, Router, RouterConfig, RouterOutput};
 use crate::resp::Value;
+use crate::sorted_map::SortedMap;
 
 #[derive(Clone, Debug)]
 pub(super) struct Cluster {
@@ -25,7 +26,7 @@ pub(super) struct Cluster {
     pub(super) topology: Topology,
     pub(super) pipelines: Pipelines,
     /// The shared connections, by node and by whether the node is read from as a replica.
-    connections: BTreeMap<(Address, bool), usize>,
+    connections: SortedMap<(Address, bool), usize>,
     /// The callers' requests by router request ID, and the reverse map, which also has each request's size in bytes.
     requests: BTreeMap<u64, PendingRequest>,
     router_requests: BTreeMap<u64, (u64, usize)>,
@@ -58,7 +59,7 @@ impl Cluster {
             router,
             topology: Topology::default(),
             pipelines: Pipelines::default(),
-            connections: BTreeMap::new(),
+            connections: SortedMap::new(),
             requests: BTreeMap::new(),
             router_requests: BTreeMap::new(),
             routed_bytes: 0,

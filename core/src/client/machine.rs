@@ -20,6 +20,7 @@ use super::timers::earlier;
 use crate::cluster::{Address, CommandCache, SlotMap};
 use crate::random::Random;
 use crate::resp::{Decoder, Encoder, Limits, Value, View};
+use crate::sorted_map::SortedMap;
 
 /// An output that owns its data. Events are emitted before any connection is processed.
 #[derive(Clone, Debug)]
@@ -79,7 +80,7 @@ pub struct Client {
     pub(super) config: Config,
     pub(super) connections: Vec<Connection>,
     /// Maps each link ID to the index of its connection.
-    pub(super) links: BTreeMap<u64, usize>,
+    pub(super) links: SortedMap<u64, usize>,
     /// The connections that have something to read or to write.
     pub(super) scheduled: VecDeque<usize>,
     pub(super) events: VecDeque<Event>,
@@ -87,7 +88,7 @@ pub struct Client {
     pub(super) shared: usize,
     pub(super) reader: Option<usize>,
     pub(super) subscriber: Option<usize>,
-    pub(super) sessions: BTreeMap<u64, usize>,
+    pub(super) sessions: SortedMap<u64, usize>,
     pub(super) sentinels: Option<Sentinels>,
     pub(super) cluster: Option<Cluster>,
     pub(super) cache: Option<Cache>,
@@ -121,13 +122,13 @@ impl Client {
         let first = config.servers.first().clone();
         Self {
             connections: alloc::vec![Connection::new(&config.limits, Purpose::Shared, first.clone())],
-            links: BTreeMap::new(),
+            links: SortedMap::new(),
             scheduled: VecDeque::new(),
             events: VecDeque::new(),
             shared: 0,
             reader: None,
             subscriber: None,
-            sessions: BTreeMap::new(),
+            sessions: SortedMap::new(),
             sentinels: Sentinels::new(&config),
             cluster: Cluster::new(&config),
             cache: (config.cache_bytes > 0).then(|| Cache::new(&config)),

@@ -1,6 +1,5 @@
 //! Sentinel support: discovery queries the sentinels over its own connections, and hands over a socket to the master.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -14,15 +13,16 @@ use crate::cluster::Address;
 use crate::resp::{Value, encode_command};
 use crate::sentinel::discovery::{self, Discovery, Failure, Output, ReadPreference};
 use crate::sentinel::{self, Millis};
+use crate::sorted_map::SortedMap;
 
 #[derive(Clone, Debug)]
 pub(super) struct Sentinels {
     discovery: Discovery,
     name: String,
     /// The connection that waits for each of discovery's requests.
-    waiting: BTreeMap<u64, usize>,
+    waiting: SortedMap<u64, usize>,
     /// The connection of each of discovery's links.
-    links: BTreeMap<u64, usize>,
+    links: SortedMap<u64, usize>,
     /// The latest refusal, and whether it came from a sentinel.
     pub(super) refusal: Option<(Error, bool)>,
     /// Why one of discovery's connections last failed.
@@ -49,8 +49,8 @@ impl Sentinels {
         Some(Self {
             discovery,
             name: name.clone(),
-            waiting: BTreeMap::new(),
-            links: BTreeMap::new(),
+            waiting: SortedMap::new(),
+            links: SortedMap::new(),
             refusal: None,
             last_failure: None,
             config: config.for_sentinels(),
@@ -208,7 +208,9 @@ impl Client {
         let address = probe.address.clone();
         self.release(from);
         socket.discovery_link = Some(link);
-        self.links.extend(socket.link.map(|link| (link, to)));
+        if let Some(link) = socket.link {
+            self.links.insert(link, to);
+        }
         let connection = &mut self.connections[to];
         // Its queue may already hold a scan's `INFO`.
         socket.server_id = core::mem::take(&mut connection.socket.server_id);

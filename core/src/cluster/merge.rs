@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::SLOTS;
 use super::address::Address;
 use super::map::{ClusterNode, NONE, NodeRole, Shard, SlotMap};
+use crate::sort::SharedSort;
 
 /// The result of merging several nodes' views of a cluster.
 #[derive(Clone, Debug, Default)]
@@ -94,7 +95,7 @@ impl SlotMap {
             merge_slot(&mut merged, slot, views, &nodes, &shards);
         }
         let mut open: Vec<_> = views.iter().flat_map(Self::open_slots).collect();
-        open.sort_by_key(|open| (open.slot, open.way as u8, &open.peer));
+        open.shared_sort_by_key(|open| (open.slot, open.way as u8, &open.peer));
         open.dedup();
         open.into_iter().for_each(|open| merged.map.add_open(open.clone()));
         merged
@@ -153,7 +154,7 @@ fn shape(view: &SlotMap) -> Shape {
         let mut replicas: Vec<Address> = shard
             .map(|shard| shard.replicas.iter().filter_map(|index| address(*index)).collect())
             .unwrap_or_default();
-        replicas.sort();
+        replicas.shared_sort();
         let primary = shard.and_then(|shard| shard.primary).and_then(address);
         (*range.slots.start(), *range.slots.end(), primary, replicas)
     });

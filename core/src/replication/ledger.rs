@@ -7,6 +7,7 @@ use super::id::ReplicationId;
 use super::output::HistoryCause;
 use super::psync::History;
 use crate::hash::{self, pinned};
+use crate::sorted_map::SortedMap;
 
 /// The ID of a server in a ledger. The caller chooses it.
 pub type ServerId = u64;
@@ -127,7 +128,7 @@ impl DuplicateWrite {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ledger {
-    servers: BTreeMap<ServerId, Position>,
+    servers: SortedMap<ServerId, Position>,
     forks: BTreeMap<ReplicationId, Fork>,
     /// The writes of each history, sorted by offset.
     writes: BTreeMap<ReplicationId, Vec<Entry>>,
@@ -189,7 +190,7 @@ impl Ledger {
         }
         self.locations.insert(write, (id, offset));
         // The acknowledging server has the write, unless its history has changed since.
-        let position = self.servers.entry(server).or_insert(Position { id, offset });
+        let position = self.servers.get_or_insert(server, Position { id, offset });
         if position.id == id {
             position.offset = position.offset.max(offset);
         }

@@ -9,6 +9,7 @@ use super::range::End;
 use super::request::Request;
 use super::store::Store;
 use crate::hash::pinned;
+use crate::sort::SharedSort;
 
 /// The role that has every permission.
 pub(super) const ROOT: &str = "root";
@@ -334,7 +335,7 @@ impl Allowed {
 }
 
 fn merged(mut spans: Vec<Span>) -> Vec<Span> {
-    spans.sort();
+    spans.shared_sort();
     let mut merged: Vec<Span> = Vec::new();
     for (from, end) in spans {
         match merged.last_mut() {

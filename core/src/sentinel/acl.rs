@@ -1,7 +1,6 @@
 //! Users and their permissions (`acl.c`). A sentinel has no keys, so only command and channel rules have an effect.
 
 use alloc::borrow::ToOwned;
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,6 +9,7 @@ use super::config_file::{HIDDEN, format_line};
 use super::server::Sentinel;
 use super::syntax::{self, CATEGORIES, Command};
 use crate::hash::pinned;
+use crate::sorted_map::SortedMap;
 use crate::text::glob;
 
 pub(super) const DEFAULT_USER: &str = "default";
@@ -20,7 +20,7 @@ pub(super) const DEFAULT_USER: &str = "default";
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Acl {
     /// The default user is here only if it differs from what `requirepass` implies.
-    pub(super) users: BTreeMap<String, User>,
+    pub(super) users: SortedMap<String, User>,
     /// Whether `requirepass` came from a line, and so belongs to the persisted lines.
     pub(super) persists_requirepass: bool,
 }

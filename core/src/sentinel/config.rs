@@ -9,6 +9,7 @@ use super::Millis;
 use super::error::Error;
 use crate::hash::pinned;
 use crate::secrets::debug_without_secrets;
+use crate::sort::SharedSort;
 
 /// Settings of a [`Sentinel`](super::Sentinel).
 #[pinned]
@@ -116,7 +117,7 @@ impl Config {
         }
         self.timing.check()?;
         let mut names: Vec<&str> = self.masters.iter().map(|master| master.name.as_str()).collect();
-        names.sort_unstable();
+        names.shared_sort();
         if let Some(pair) = names.windows(2).find(|pair| pair[0] == pair[1]) {
             return Err(Error::Config(format!("two masters are named `{}`", pair[0])));
         }

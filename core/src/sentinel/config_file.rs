@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 use super::error::Error;
 use super::sentinel_command::canonical_name;
 use crate::resp::split_inline;
+use crate::sort::SharedSort;
 
 /// The text that replaces a secret.
 pub(super) const HIDDEN: &str = "******";
@@ -169,7 +170,7 @@ pub fn rewrite_config(file: &[String], persisted: &[String]) -> Vec<String> {
         }
     }
     let mut rest: Vec<usize> = unmatched.into_values().flatten().collect();
-    rest.sort_unstable();
+    rest.shared_sort();
     lines.extend(rest.into_iter().map(|index| persisted[index].clone()));
     lines
 }

@@ -13,6 +13,7 @@ use super::events::EventKind;
 use super::groups::AddError;
 use super::sentinel_command::canonical_name;
 use super::server::{Millis, Sentinel};
+use crate::sort::SharedSort;
 
 impl Sentinel {
     /// Returns the state that must survive a restart, as configuration file lines (`rewriteConfigSentinelOption`).
@@ -116,7 +117,7 @@ impl Sentinel {
         let mut directives = config_file::parse(lines)?;
         // Apply global options, then masters and users, then per-master settings, regardless of their order in the
         // file.
-        directives.sort_by_key(|line| match line.words.len() {
+        directives.shared_sort_by_key(|line| match line.words.len() {
             _ if line.is("monitor") || line.name() == "user" => 1,
             0..=3 => 0,
             _ => 2,

@@ -1,7 +1,6 @@
 //! Leader election: querying other sentinels, voting and counting votes.
 
 use alloc::borrow::ToOwned;
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -13,6 +12,7 @@ use super::link::PendingKind;
 use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
 use crate::resp::{Bytes, Value};
+use crate::sorted_map::SortedMap;
 
 /// The range of the random delay that spreads out failover starts, in milliseconds.
 pub(super) const MAX_DESYNC: u64 = 1_000;
@@ -167,18 +167,18 @@ impl Sentinel {
         let state = &self.groups[group];
         let voters = 1 + u32::try_from(state.sentinels.len()).unwrap_or(u32::MAX - 1);
         let quorum = state.config.quorum;
-        let mut votes: BTreeMap<String, u32> = BTreeMap::new();
+        let mut votes: SortedMap<String, u32> = SortedMap::new();
         for &index in &state.sentinels {
             let peer = &self.instances[index].peer;
             if let Some(leader) = &peer.leader
                 && peer.leader_epoch == counted_epoch
             {
-                *votes.entry(leader.clone()).or_default() += 1;
+                *votes.get_or_insert(leader.clone(), 0) += 1;
             }
         }
-        let most = |votes: &BTreeMap<String, u32>| -> Option<(String, u32)> {
+        let most = |votes: &SortedMap<String, u32>| -> Option<(String, u32)> {
             let mut winner: Option<(&String, u32)> = None;
-            for (run_id, &count) in votes {
+            for (run_id, &count) in votes.iter() {
                 // On a tie, the first candidate wins.
                 if winner.is_none_or(|(_, most)| count > most) {
                     winner = Some((run_id, count));
@@ -194,7 +194,7 @@ impl Sentinel {
         if let Some(own_vote) = own_vote
             && own_epoch == epoch
         {
-            let count = votes.entry(own_vote.clone()).or_default();
+            let count = votes.get_or_insert(own_vote.clone(), 0);
             *count += 1;
             if winner.as_ref().is_none_or(|(_, most)| *count > *most) {
                 winner = Some((own_vote, *count));

@@ -1,7 +1,7 @@
 //! The node's state machine: inputs are methods, and outputs are drained with [`Node::poll`].
 
 use alloc::borrow::ToOwned;
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::config::Config;
@@ -17,6 +17,7 @@ use crate::cluster::{Address, Owner, SLOTS, SlotMap, SlotServing, key_slot};
 use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::Value;
+use crate::sorted_map::SortedMap;
 
 /// A Unix time or a duration, in milliseconds. The clock may jump.
 pub type Millis = u64;
@@ -68,23 +69,23 @@ pub struct Node {
     pub(super) owners: SlotTable,
     /// Slots that their owner no longer claims, and that no other node has claimed yet.
     pub(super) unclaimed: SlotSet,
-    pub(super) migrating: BTreeMap<u16, PeerIndex>,
-    pub(super) importing: BTreeMap<u16, PeerIndex>,
+    pub(super) migrating: SortedMap<u16, PeerIndex>,
+    pub(super) importing: SortedMap<u16, PeerIndex>,
     /// The key count of each non-empty slot.
-    pub(super) keys: BTreeMap<u16, u64>,
+    pub(super) keys: SortedMap<u16, u64>,
     pub(super) current_epoch: u64,
     pub(super) last_vote_epoch: u64,
     pub(super) state: ClusterState,
     /// The number of masters with slots.
     pub(super) size: u32,
-    pub(super) links: BTreeMap<LinkId, Link>,
+    pub(super) links: SortedMap<LinkId, Link>,
     pub(super) next_link: LinkId,
     pub(super) ticks: u64,
     pub(super) suspects: usize,
     pub(super) first_state_check: Option<Millis>,
     pub(super) among_minority: Option<Millis>,
     /// The blacklist: nodes that must not be added again, each with its expiry in seconds of Unix time.
-    pub(super) forgotten: BTreeMap<NodeId, u64>,
+    pub(super) forgotten: SortedMap<NodeId, u64>,
     pub(super) election: Election,
     pub(super) manual: ManualFailover,
     pub(super) offset: u64,
@@ -171,20 +172,20 @@ impl Node {
             no_slots: SlotSet::new(),
             owners: SlotTable::new(),
             unclaimed: SlotSet::new(),
-            migrating: BTreeMap::new(),
-            importing: BTreeMap::new(),
-            keys: BTreeMap::new(),
+            migrating: SortedMap::new(),
+            importing: SortedMap::new(),
+            keys: SortedMap::new(),
             current_epoch: 0,
             last_vote_epoch: 0,
             state: ClusterState::Fail,
             size: 1,
-            links: BTreeMap::new(),
+            links: SortedMap::new(),
             next_link: 1,
             ticks: 0,
             suspects: 0,
             first_state_check: None,
             among_minority: None,
-            forgotten: BTreeMap::new(),
+            forgotten: SortedMap::new(),
             election: Election::default(),
             manual: ManualFailover::default(),
             offset: 0,

@@ -11,6 +11,7 @@ use super::peer::PeerIndex;
 use crate::cluster::SLOTS;
 use crate::cluster::bus::{MessageKind, NodeFlags};
 use crate::resp::Value;
+use crate::sort::SharedSort;
 
 impl Node {
     /// Returns the text of `CLUSTER NODES`, sorted by node ID.
@@ -86,7 +87,7 @@ impl Node {
             .filter(|(slot, _)| !self.migrating.contains_key(slot));
         let mut open: Vec<(u16, &str, PeerIndex)> = migrating.collect();
         open.extend(importing.map(|(slot, index)| (*slot, "-<-", *index)));
-        open.sort_unstable();
+        open.shared_sort();
         for (slot, arrow, index) in open {
             let _ = write!(line, " [{slot}{arrow}{}]", self.peers[index].id);
         }

@@ -1,7 +1,6 @@
 //! Plans a new cluster (`redis-cli --cluster create`).
 
 use alloc::borrow::ToOwned;
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -12,6 +11,7 @@ use crate::cluster::SLOTS;
 use crate::cluster::address::Address;
 use crate::host::{is_ip, normalized};
 use crate::random::Random;
+use crate::sorted_map::SortedMap;
 
 /// The default distance from a node's port to its bus port.
 const BUS_PORT_OFFSET: u16 = 10_000;
@@ -252,17 +252,17 @@ fn assign(nodes: &[Address], primaries: &[usize], rest: &[usize], replicas: usiz
 /// Returns the penalty for nodes of one shard on the same host (`clusterManagerGetAntiAffinityScore`). Also returns one
 /// offending replica per shard and host, as an index into `creation.replicas`.
 fn affinity(nodes: &[Address], creation: &Creation) -> (u32, Vec<usize>) {
-    let mut groups: BTreeMap<(&str, usize), (bool, u32, Option<usize>)> = BTreeMap::new();
+    let mut groups: SortedMap<(&str, usize), (bool, u32, Option<usize>)> = SortedMap::new();
     for (primary, _) in &creation.primaries {
         groups.insert((&nodes[*primary].host, *primary), (true, 0, None));
     }
     for (index, (replica, primary)) in creation.replicas.iter().enumerate() {
-        let group = groups.entry((&nodes[*replica].host, *primary)).or_default();
+        let group = groups.get_or_insert((&nodes[*replica].host, *primary), (false, 0, None));
         group.1 += 1;
         group.2.get_or_insert(index);
     }
     let (mut score, mut offenders) = (0, Vec::new());
-    for (with_primary, count, offender) in groups.into_values() {
+    for &(with_primary, count, offender) in groups.values() {
         let bad = match with_primary {
             true => 10_000 * count,
             false if count >= 2 => count,

@@ -1,6 +1,5 @@
 //! Repairs open, unowned and doubly owned slots (`redis-cli --cluster fix`).
 
-use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -8,6 +7,7 @@ use core::cmp::Reverse;
 use super::survey::{NodeSlots, holders_by_slot, owners_by_slot, refuse_missing_primaries, without_replicas};
 use super::{PlanningError, Step, refuse_duplicates, with_databases};
 use crate::cluster::{SLOTS, SlotMap};
+use crate::sorted_map::SortedMap;
 
 /// Without maps, more unowned slots than this are suspected to belong to a primary that is down.
 const FEW_SLOTS: usize = 64;
@@ -111,7 +111,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
     };
     let (mut closed, mut moved, mut emptying) = (Vec::new(), Vec::new(), Vec::new());
     // The steps that claim slots, by new owner, and the steps that move keys to those owners.
-    let (mut claimed, mut gathered) = (BTreeMap::<usize, Vec<Step>>::new(), Vec::new());
+    let (mut claimed, mut gathered) = (SortedMap::<usize, Vec<Step>>::new(), Vec::new());
     let mut counts: Vec<usize> = nodes.iter().map(|node| node.owned.len()).collect();
     for (slot, owners) in (0..SLOTS).zip(&table) {
         let open = nodes.iter().any(|node| node.opens(slot));
@@ -169,8 +169,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
         counts[target] += usize::from(!owners.contains(&target));
         let is_probed = is_suspect && owners.is_empty() && (!open || names_missing_peer(Some(slot)));
         claimed
-            .entry(target)
-            .or_default()
+            .get_or_insert(target, Vec::new())
             .extend(claim(slot, owners, target, nodes, is_probed));
         gathered.extend(gather(slot, target, nodes));
     }
@@ -182,7 +181,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
         steps.push(await_epochs());
         steps.append(&mut closed);
     }
-    for (target, claims) in &mut claimed {
+    for (target, claims) in claimed.iter_mut() {
         steps.push(await_epochs());
         // The higher epoch makes its claims win on nodes that knew of another owner.
         steps.push(Step::command(&nodes[*target].address, &["CLUSTER", "BUMPEPOCH"]));

@@ -10,6 +10,7 @@ use crate::cluster::map::SlotMap;
 use crate::cluster::topology::Reply;
 use crate::cluster::{Address, tag_for_slot};
 use crate::resp::Value;
+use crate::sort::SharedSort;
 
 /// The server family, which determines the commands for atomic slot migration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -142,7 +143,7 @@ fn migration(node: &Address, before: &[&str], slots: &[u16], after: &[&str], sta
 
 /// Merges slots into ranges. Returns the first and last slot of each range, as command arguments.
 fn ranges(mut slots: Vec<u16>) -> Vec<String> {
-    slots.sort_unstable();
+    slots.shared_sort();
     slots.dedup();
     let mut ranges: Vec<(u16, u16)> = Vec::new();
     for slot in slots {

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::PlanningError;
 use crate::cluster::map::{ClusterNode, Health, SlotMap};
 use crate::cluster::{Address, SLOTS};
+use crate::sort::SharedSort;
 
 /// A primary with its slots, in order.
 pub(super) struct Primary<'a> {
@@ -48,7 +49,7 @@ pub(super) fn primaries(map: &SlotMap) -> Vec<Primary<'_>> {
             primaries.push((shard.primary, Primary { name, node, slots }));
         }
     }
-    primaries.sort_by_key(|(index, primary)| (!primary.node.myself, *index));
+    primaries.shared_sort_by_key(|(index, primary)| (!primary.node.myself, *index));
     primaries.into_iter().map(|(_, primary)| primary).collect()
 }
 

@@ -7,6 +7,7 @@ use super::primaries::{find, primaries, require_healthy};
 use super::{PlanningError, SlotMove};
 use crate::cluster::SLOTS;
 use crate::cluster::map::SlotMap;
+use crate::sort::SharedSort;
 
 /// The settings for rebalancing a cluster.
 #[derive(Clone, Debug, PartialEq)]
@@ -121,7 +122,7 @@ pub fn rebalance(map: &SlotMap, balance: &Balance) -> Result<Vec<SlotMove>, Plan
             break;
         }
     }
-    participants.sort_by_key(|participant| participant.balance);
+    participants.shared_sort_by_key(|participant| participant.balance);
     Ok(exchange(&mut participants))
 }
 

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::primaries::{Primary, find, primaries, require_healthy};
 use super::{PlanningError, SlotMove};
 use crate::cluster::map::SlotMap;
+use crate::sort::SharedSort;
 
 /// Chooses `slots` slots to move to the primary `to`, as `redis-cli --cluster reshard` does. Each source in `from`
 /// contributes in proportion to its slot count, lowest slots first. Nodes are given by ID. If `from` is empty, all
@@ -65,7 +66,7 @@ fn sources<'a>(primaries: &'a [Primary<'a>], to: &str, from: &[&str]) -> Result<
     if from.is_empty() {
         indexes.extend((0..primaries.len()).filter(|index| *index != target));
     }
-    indexes.sort_by_key(|index| core::cmp::Reverse(primaries[*index].slots.len()));
+    indexes.shared_sort_by_key(|index| core::cmp::Reverse(primaries[*index].slots.len()));
     Ok(indexes.into_iter().map(|index| &primaries[index]).collect())
 }
 

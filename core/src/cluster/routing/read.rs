@@ -1,6 +1,5 @@
 //! Chooses the node of a shard that serves a read.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -8,6 +7,7 @@ use crate::added::Added;
 use crate::cluster::map::{ClusterNode, Health, Shard, SlotMap};
 use crate::hash::pinned;
 use crate::random::Random;
+use crate::sorted_map::SortedMap;
 
 /// The policy for choosing which node of a shard serves a read. Reads from replicas may return stale data, and each
 /// connection to a replica must send `READONLY` once.
@@ -44,9 +44,9 @@ pub struct ReadRouter {
     policy: ReadPolicy,
     random: Random,
     /// Each shard's round-robin counter. Keyed by the primary's ID or address, so that it survives a new map.
-    turns: BTreeMap<String, u32>,
+    turns: SortedMap<String, u32>,
     /// Smoothed latencies in microseconds, by node ID or address.
-    latencies: BTreeMap<String, u64>,
+    latencies: SortedMap<String, u64>,
     /// The initial value of each round-robin counter.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) first_turn: Added<u32, 4>,
@@ -58,8 +58,8 @@ impl ReadRouter {
         Self {
             policy,
             random: Random::new(seed),
-            turns: BTreeMap::new(),
-            latencies: BTreeMap::new(),
+            turns: SortedMap::new(),
+            latencies: SortedMap::new(),
             first_turn: Added(0),
         }
     }
@@ -146,7 +146,7 @@ impl ReadRouter {
         if indices.is_empty() {
             return None;
         }
-        let turn = self.turns.entry(key).or_insert(*self.first_turn);
+        let turn = self.turns.get_or_insert(key, *self.first_turn);
         let index = indices[*turn as usize % indices.len()];
         *turn = turn.wrapping_add(1);
         Some(index)

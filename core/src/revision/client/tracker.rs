@@ -16,6 +16,7 @@ use crate::revision::message::{
     Event, EventType, KeyValue, RangeRequest, RangeResponse, ResponseHeader, WatchCreateRequest, WatchResponse,
 };
 use crate::revision::request::{Request, Response};
+use crate::sort::SharedSort;
 
 /// Settings of a [`WatchTracker`].
 #[pinned]
@@ -221,7 +222,7 @@ impl WatchTracker {
                 events.push(event(EventType::Put, kv));
             }
         }
-        events.sort_by_key(|event| event.kv.mod_revision);
+        events.shared_sort_by_key(|event| event.kv.mod_revision);
         let deleted = removed.into_keys().map(|key| KeyValue {
             key,
             mod_revision: revision,

@@ -1,6 +1,6 @@
 //! The [`Discovery`] state machine: requests, server probes, and the connections handed to the caller.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::super::{Address, LinkId, Millis};
@@ -16,6 +16,7 @@ use crate::cluster::Redirect;
 use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Bytes, Value};
+use crate::sorted_map::SortedMap;
 
 /// A state machine that finds the primary and its replicas through sentinels. See the [module](super) for the contract.
 #[pinned(
@@ -28,7 +29,7 @@ pub struct Discovery {
     pub(super) config: Config,
     pub(super) random: Random,
     pub(super) now: Millis,
-    pub(super) links: BTreeMap<LinkId, Link>,
+    pub(super) links: SortedMap<LinkId, Link>,
     next_link: LinkId,
     pub(super) requests: Vec<Request>,
     next_request: RequestId,
@@ -119,7 +120,7 @@ impl Discovery {
         Ok(Self {
             random: Random::new(config.seed),
             now: 0,
-            links: BTreeMap::new(),
+            links: SortedMap::new(),
             next_link: 1,
             requests: Vec::new(),
             next_request: 1,

@@ -7,6 +7,7 @@ use super::NodeRole;
 use super::config::{Config, Stale};
 use super::replies::Instance;
 use crate::hash::pinned;
+use crate::sort::SharedSort;
 
 /// The kind of server that a request asks for.
 #[pinned]
@@ -63,7 +64,7 @@ impl RoundRobin {
                 None => self.0.push((candidate.address.clone(), weight)),
             }
         }
-        candidates.sort_by_key(|candidate| core::cmp::Reverse(self.credit(&candidate.address)));
+        candidates.shared_sort_by_key(|candidate| core::cmp::Reverse(self.credit(&candidate.address)));
         if let Some(first) = candidates.first()
             && let Some((_, credit)) = self.0.iter_mut().find(|(address, _)| address.same(&first.address))
         {

@@ -1,6 +1,5 @@
 //! Uses `COMMAND INFO` to learn about commands that are not in the table, such as module commands.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::request::Request;
@@ -10,6 +9,7 @@ use crate::cluster::routing::plan::{Plan, PlanError, plan, plan_known};
 use crate::cluster::routing::read::ReadRouter;
 use crate::hash::pinned;
 use crate::resp::Value;
+use crate::sorted_map::SortedMap;
 
 /// The capacity of the cache of learned commands, which is more than any application uses.
 const MAX_LEARNED: usize = 1_000;
@@ -32,9 +32,9 @@ struct Learned {
 pub(super) struct Learning {
     pub(super) is_on: bool,
     /// The learned commands, by lowercase name.
-    known: BTreeMap<Vec<u8>, Learned>,
+    known: SortedMap<Vec<u8>, Learned>,
     /// The command names with a pending `COMMAND INFO`, by request ID.
-    queries: BTreeMap<u64, Vec<u8>>,
+    queries: SortedMap<u64, Vec<u8>>,
     /// Whether a command was just learned, so that waiting requests can be planned.
     is_new: bool,
 }

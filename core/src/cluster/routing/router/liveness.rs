@@ -1,7 +1,6 @@
 //! Detects nodes that stop replying. A connection to a dead host can stay open for 15 minutes, and a stopped server
 //! still accepts writes to its socket. So the router applies its own timeout.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::{Flight, NO_REQUEST, Router, RouterOutput};
@@ -9,6 +8,7 @@ use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::hash::pinned;
 use crate::resp::encode_command;
+use crate::sorted_map::SortedMap;
 
 /// A check that runs more than this many milliseconds late means that the client stalled, not the nodes. Their replies
 /// may be waiting, so the check is postponed by the same time.
@@ -20,11 +20,11 @@ const STALL_MS: u64 = 1_000;
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Liveness {
     /// The time of each node's last reply.
-    last_reply: BTreeMap<Address, u64>,
+    last_reply: SortedMap<Address, u64>,
     /// The unresponsive nodes, each with the send ID of the `PING` that probes it.
-    unresponsive: BTreeMap<Address, u64>,
+    unresponsive: SortedMap<Address, u64>,
     /// The nodes that were reconnected, each with the first send ID that uses a new connection.
-    reconnected: BTreeMap<Address, u64>,
+    reconnected: SortedMap<Address, u64>,
     /// The time of the next timeout check.
     next_check: Option<u64>,
 }
@@ -92,7 +92,7 @@ impl Router {
             }
         }
         // Replies on a shared connection arrive in order, so any reply is a sign of life for all later sends.
-        let mut pending: BTreeMap<&Address, (u64, Option<u64>)> = BTreeMap::new();
+        let mut pending: SortedMap<&Address, (u64, Option<u64>)> = SortedMap::new();
         let mut blocking = Vec::new();
         for (id, flight) in self.flights.iter().filter(|(_, flight)| !flight.abandoned.0) {
             let since = flight.sent_at.0;
@@ -102,7 +102,7 @@ impl Router {
                 continue;
             }
             let last_reply = self.nodes.last_reply.get(&flight.node).copied().unwrap_or(0);
-            let (_, longest) = pending.entry(&flight.node).or_insert((since.max(last_reply), Some(0)));
+            let (_, longest) = pending.get_or_insert(&flight.node, (since.max(last_reply), Some(0)));
             *longest = longest.and_then(|longest| Some(longest.max(waits?)));
         }
         // Forget the last replies of idle nodes, and the reconnects that precede every send in flight.

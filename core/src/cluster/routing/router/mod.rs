@@ -35,6 +35,8 @@ use crate::cluster::{SLOTS, key_slot};
 use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Value, encode_command};
+use crate::sort::SharedSort;
+use crate::sorted_map::SortedMap;
 
 /// The request ID of a send that no request waits for. Real IDs start at 1.
 const NO_REQUEST: u64 = 0;
@@ -108,7 +110,7 @@ pub struct Router {
     flights: BTreeMap<u64, Flight>,
     next: u64,
     /// The unreachable nodes, each with the time until which it is avoided.
-    avoided: BTreeMap<Address, u64>,
+    avoided: SortedMap<Address, u64>,
     /// Whether a map refresh is in flight.
     refreshing: bool,
     /// The time of the last refresh attempt.
@@ -143,7 +145,7 @@ impl Router {
             requests: Requests::default(),
             flights: BTreeMap::new(),
             next: 1,
-            avoided: BTreeMap::new(),
+            avoided: SortedMap::new(),
             refreshing: false,
             refreshed: None,
             stale: false,
@@ -506,7 +508,7 @@ impl Router {
         }
         // Reachable nodes come first, so that a dead seed does not delay all requests.
         let avoided = &self.avoided;
-        nodes.sort_by_key(|node| avoided.contains_key(node));
+        nodes.shared_sort_by_key(|node| avoided.contains_key(node));
         self.outputs.push_back(RouterOutput::Refresh { nodes });
     }
 

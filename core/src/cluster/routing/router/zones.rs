@@ -1,7 +1,6 @@
 //! Discovers the availability zones of nodes. Valkey reports them in slot maps since 9.1, and in `INFO` since 8.0.
 //! Nodes whose zone is not in the map are queried with `INFO`.
 
-use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::str;
@@ -12,13 +11,14 @@ use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::routing::read::ReadPolicy;
 use crate::hash::pinned;
 use crate::resp::{Value, encode_command};
+use crate::sorted_map::SortedMap;
 
 /// The zones that nodes reported. The zone is empty if a node has none or does not support zones.
 #[pinned("Zones said")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Zones {
-    reported: BTreeMap<Address, String>,
+    reported: SortedMap<Address, String>,
 }
 
 impl Zones {
