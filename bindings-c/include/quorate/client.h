@@ -117,7 +117,7 @@ typedef enum quorate_client_output_kind {
  *         }
  *     }
  *
- * examples/poll.c does so with poll(2), and examples/uv.c with libuv. A refused input changes nothing. Inputs are copied.
+ * examples/client/poll.c does so with poll(2), and examples/client/uv.c with libuv. A refused input changes nothing. Inputs are copied.
  */
 typedef struct quorate_client quorate_client;
 

@@ -99,7 +99,7 @@
  *     quorate_sim_world_seek(world, 0);                                                       // or go back
  *     quorate_sim_world_free(world);
  *
- * Scripts, actions, questions and predicates are text, as tests/corpus/raft/README.md has them. Texts that a world hands out are
+ * Scripts, actions, questions and predicates are text, as docs/scripts.md has them. Texts that a world hands out are
  * ended by NUL, and valid until the same function is called again on that world, or until it is freed.
  */
 typedef struct quorate_sim_world quorate_sim_world;

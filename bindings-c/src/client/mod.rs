@@ -41,7 +41,7 @@ coded!(Error, UrlError);
 ///         }
 ///     }
 ///
-/// examples/poll.c drives a client with poll(2), and examples/uv.c with libuv. Inputs are copied, and a rejected input
+/// examples/client/poll.c drives a client with poll(2), and examples/client/uv.c with libuv. Inputs are copied, and a rejected input
 /// changes nothing. Freeing the client does not close its sockets: the caller does that.
 pub struct quorate_client(Machine<Client, Polled>);
 machine!(quorate_client(Client, Polled), b"Qclient\x01");

@@ -130,13 +130,13 @@ const README: &str = "# Recordings
 
 What redis-server 7.0.15 answered, byte for byte, written by `cargo xtask record`.
 
-- `redis-7.0.commands`: one command a line, its arguments apart by one space. `\\r \\n \\t \\\\ \\xHH` as in the corpus, and
+- `redis-7.0.commands`: one command a line, its arguments separated by one space. `\\r \\n \\t \\\\ \\xHH` as in the corpus, and
   `\\s` for a space inside an argument.
 - `redis-7.0.resp2`, `redis-7.0.resp3`: the raw bytes that came back over one RESP2 and one RESP3 connection, which sent
   those commands one after the other, each on a new server. (`HELLO 3`, which opens the RESP3 connection, is not among
   them.)
 
-The i-th message answers the i-th command, but for pushes that nobody asked for: a push whose first element is not
+The i-th message answers the i-th command, except for unsolicited pushes: a push whose first element is not
 `subscribe` or `unsubscribe` answers no command. They come only with the last few commands (from `DEBUG PROTOCOL push` on);
 in RESP2 there are none.
 ";

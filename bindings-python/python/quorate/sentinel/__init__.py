@@ -9,7 +9,7 @@ opens no connection, reads no clock and keeps no file:
    `Reply`.
 
 Outputs that follow a durable change (a vote, an epoch, a new master) are held back until `Sentinel.persisted`, so a
-vote cannot be sent too early. The same inputs give the same outputs everywhere. ``examples/sentinel.py`` is a complete
+vote cannot be sent too early. The same inputs give the same outputs everywhere. ``examples/sentinel/sentinel.py`` is a complete
 driver on asyncio.
 
 Clients find servers through sentinels with `quorate.sentinel.discovery`.
