@@ -29,6 +29,8 @@ pub mod gateway;
     feature = "sim-raft"
 ))]
 mod json;
+#[cfg(any(feature = "revision", feature = "sentinel", feature = "cluster", feature = "node"))]
+mod macros;
 #[cfg(any(
     feature = "revision",
     feature = "sentinel",

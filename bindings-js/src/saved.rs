@@ -5,6 +5,7 @@ use quorate::saved::Saved;
 use crate::{error, exchange};
 
 /// Puts a machine's state in the outbox.
+#[cfg(any(feature = "revision", feature = "sentinel", feature = "cluster", feature = "node"))]
 pub(crate) fn leave(machine: &impl Saved) {
     exchange::leave(machine.state());
 }

@@ -9,12 +9,12 @@ use serde_json::Value;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::error::{self, Report};
+use crate::macros::state_methods;
 use crate::parts::{Arguments, Outputs, given, readable, settings};
 use crate::{exchange, json, saved};
 
 /// A node.
 #[wasm_bindgen]
-#[derive(Clone)]
 pub struct RawNode {
     node: Node,
 }
@@ -181,19 +181,9 @@ impl RawNode {
     pub fn nodes_text(&self) -> String {
         self.node.nodes_text()
     }
-
-    pub fn state(&self) {
-        saved::leave(&self.node);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.node.state_hash()
-    }
-
-    pub fn copy(&self) -> RawNode {
-        self.clone()
-    }
 }
+
+state_methods!(RawNode, node);
 
 #[derive(Serialize)]
 struct Status {

@@ -2,6 +2,7 @@
 
 mod codec;
 mod error;
+mod macros;
 pub mod members;
 pub mod node;
 pub mod ready;

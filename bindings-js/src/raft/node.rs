@@ -8,6 +8,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::codec::{Reader, Writer};
 use super::error::status;
+use super::macros::node_methods;
 use crate::exchange;
 
 /// A node.
@@ -60,15 +61,6 @@ impl RawNode {
         count
     }
 
-    pub fn tick(&mut self) -> bool {
-        status(self.node.tick()).is_some()
-    }
-
-    pub fn step(&mut self, len: usize) -> bool {
-        let message = Reader::read(len, |inbox| inbox.message());
-        status(self.node.step(message)).is_some()
-    }
-
     pub fn step_many(&mut self, len: usize) -> bool {
         let messages = Reader::read(len, |inbox| inbox.list(Reader::message));
         status(self.node.step_many(messages)).is_some()
@@ -103,47 +95,6 @@ impl RawNode {
         proposed(status(self.node.propose_conf_change(&change)))
     }
 
-    pub fn apply_conf_change(&mut self, len: usize) -> bool {
-        let change = Reader::read(len, |inbox| inbox.change());
-        let state = status(self.node.apply_conf_change(&change));
-        state.is_some_and(|state| left(|outbox| outbox.conf_state(&state)))
-    }
-
-    /// The inbox is the context.
-    pub fn read_index(&mut self, len: usize) -> bool {
-        let context: Arc<[u8]> = exchange::read(len, |bytes| bytes.into());
-        status(self.node.read_index(context)).is_some()
-    }
-
-    pub fn transfer_leader(&mut self, to: u64) -> bool {
-        status(self.node.transfer_leader(to)).is_some()
-    }
-
-    pub fn campaign(&mut self) -> bool {
-        status(self.node.campaign()).is_some()
-    }
-
-    pub fn forget_leader(&mut self) -> bool {
-        status(self.node.forget_leader()).is_some()
-    }
-
-    pub fn report_unreachable(&mut self, peer: u64) -> bool {
-        status(self.node.report_unreachable(peer)).is_some()
-    }
-
-    pub fn report_snapshot(&mut self, peer: u64, ok: bool) -> bool {
-        status(self.node.report_snapshot(peer, ok)).is_some()
-    }
-
-    pub fn snapshot_taken(&mut self, len: usize) -> bool {
-        let snapshot = Reader::read(len, |inbox| inbox.snapshot());
-        status(self.node.snapshot_taken(snapshot)).is_some()
-    }
-
-    pub fn compact(&mut self, index: f64) -> bool {
-        status(self.node.compact(index as u64)).is_some()
-    }
-
     /// The inbox has the member and the entries.
     pub fn entries_fetched(&mut self, len: usize) -> bool {
         let (to, entries) = Reader::read(len, |inbox| (inbox.number(), inbox.entries()));
@@ -158,10 +109,6 @@ impl RawNode {
     pub fn assign_commit_groups(&mut self, len: usize) {
         let groups = Reader::read(len, |inbox| inbox.list(|inbox| (inbox.number(), inbox.number())));
         self.node.assign_commit_groups(&groups);
-    }
-
-    pub fn set_election_timeout(&mut self, ticks: f64) {
-        self.node.set_election_timeout(ticks as u64);
     }
 
     // ---- questions
@@ -195,10 +142,6 @@ impl RawNode {
         left(|outbox| outbox.entry_id(self.node.last()));
     }
 
-    pub fn status(&self) {
-        left(|outbox| outbox.status(&self.node.status()));
-    }
-
     pub fn entries(&self, low: f64, high: f64) {
         left(|outbox| outbox.entries(&self.node.entries(low as u64, high as u64)));
     }
@@ -207,22 +150,9 @@ impl RawNode {
     pub fn term_at(&self, index: f64) -> f64 {
         self.node.term_at(index as u64).map_or(-1.0, |term| term as f64)
     }
-
-    pub fn state(&self) {
-        exchange::leave(self.node.state());
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.node.state_hash()
-    }
-
-    /// A node in the same state.
-    pub fn copy(&self) -> RawNode {
-        RawNode {
-            node: self.node.clone(),
-        }
-    }
 }
+
+node_methods!(RawNode);
 
 fn proposed(proposed: Option<quorate::raft::Proposed>) -> bool {
     proposed.is_some_and(|proposed| left(|outbox| outbox.proposed(proposed)))

@@ -5,6 +5,7 @@ use quorate::replication::{History, HistoryCause, Ledger};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::server::{id, leave};
+use crate::macros::state_methods;
 use crate::parts::Arguments;
 use crate::{error, saved};
 
@@ -96,19 +97,6 @@ impl RawLedger {
         let id = Arguments::read(len, |arguments| id(arguments.text()));
         id.map_or(-1.0, |id| self.ledger.copies(id, offset as u64) as f64)
     }
-
-    pub fn state(&self) {
-        saved::leave(&self.ledger);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.ledger.state_hash()
-    }
-
-    /// A ledger in the same state.
-    pub fn copy(&self) -> RawLedger {
-        RawLedger {
-            ledger: self.ledger.clone(),
-        }
-    }
 }
+
+state_methods!(RawLedger, ledger);

@@ -8,6 +8,7 @@ use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::error::{self, Report};
+use crate::macros::state_methods;
 use crate::parts::{Arguments, Outputs, readable, settings};
 use crate::{exchange, json, saved};
 
@@ -232,22 +233,9 @@ impl RawServer {
     pub fn info(&self) {
         exchange::leave(self.server.info().into_bytes());
     }
-
-    pub fn state(&self) {
-        saved::leave(&self.server);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.server.state_hash()
-    }
-
-    /// A server in the same state.
-    pub fn copy(&self) -> RawServer {
-        RawServer {
-            server: self.server.clone(),
-        }
-    }
 }
+
+state_methods!(RawServer, server);
 
 fn put(output: &Output, outputs: &mut Outputs) {
     match output {

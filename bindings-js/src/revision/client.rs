@@ -11,6 +11,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::store::report;
 use super::{given, leave};
+use crate::macros::state_methods;
 use crate::parts::Arguments;
 use crate::{error, exchange, saved};
 
@@ -245,21 +246,6 @@ impl RawClient {
         leave(&outputs.iter().map(said).collect::<Vec<_>>());
     }
 
-    pub fn state(&self) {
-        saved::leave(&self.client);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.client.state_hash()
-    }
-
-    /// A client in the same state.
-    pub fn copy(&self) -> RawClient {
-        RawClient {
-            client: self.client.clone(),
-        }
-    }
-
     // ---- sessions
 
     pub fn start(&mut self, now: f64) {
@@ -460,6 +446,8 @@ impl RawClient {
         leave(&told.unwrap_or_default());
     }
 }
+
+state_methods!(RawClient, client);
 
 /// What a resource that a lock protects has to do.
 #[wasm_bindgen]

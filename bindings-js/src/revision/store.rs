@@ -7,6 +7,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::{given, leave};
 use crate::error::{self, Report};
+use crate::macros::state_methods;
 use crate::parts::Arguments;
 use crate::{exchange, saved};
 
@@ -184,22 +185,9 @@ impl RawStore {
             .map_err(|failed| error::report_plain(failed.code(), &failed))
             .is_ok()
     }
-
-    pub fn state(&self) {
-        saved::leave(&self.store);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.store.state_hash()
-    }
-
-    /// A store in the same state.
-    pub fn copy(&self) -> RawStore {
-        RawStore {
-            store: self.store.clone(),
-        }
-    }
 }
+
+state_methods!(RawStore, store);
 
 /// Returns whether the TypeScript codec can read this output.
 fn has_codec(output: &quorate::revision::Output) -> bool {

@@ -8,6 +8,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::error::{discovered, taken};
 use super::wires;
+use crate::macros::state_methods;
 use crate::parts::{Arguments, Outputs, readable, settings};
 use crate::{exchange, json, saved};
 
@@ -138,22 +139,9 @@ impl RawDiscovery {
     pub fn next_tick_ms(&self) -> f64 {
         self.machine.next_tick_ms().map_or(f64::NAN, |at| at as f64)
     }
-
-    pub fn state(&self) {
-        saved::leave(&self.machine);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.machine.state_hash()
-    }
-
-    /// A discovery in the same state.
-    pub fn copy(&self) -> RawDiscovery {
-        RawDiscovery {
-            machine: self.machine.clone(),
-        }
-    }
 }
+
+state_methods!(RawDiscovery, machine);
 
 fn put(output: &Output, outputs: &mut Outputs) {
     match output {

@@ -8,6 +8,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::error::{status, taken};
 use super::wires;
+use crate::macros::state_methods;
 use crate::parts::{Arguments, Outputs, readable, settings};
 use crate::{exchange, json, saved};
 
@@ -214,22 +215,9 @@ impl RawSentinel {
     pub fn lines(&self) {
         leave(&self.machine.lines());
     }
-
-    pub fn state(&self) {
-        saved::leave(&self.machine);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.machine.state_hash()
-    }
-
-    /// A sentinel in the same state.
-    pub fn copy(&self) -> RawSentinel {
-        RawSentinel {
-            machine: self.machine.clone(),
-        }
-    }
 }
+
+state_methods!(RawSentinel, machine);
 
 fn put(output: &Output, reply: &[u8], outputs: &mut Outputs) {
     match output {

@@ -5,12 +5,13 @@ use quorate::cluster::{Address, ShardSubscriptions, SubscriptionOutput};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::cluster::map::{RawSlotMap, address, value};
+use crate::macros::state_methods;
 use crate::parts::{Arguments, Outputs};
 use crate::saved;
 
 /// Subscriptions to sharded channels.
 #[wasm_bindgen]
-#[derive(Clone, Default)]
+#[derive(Default)]
 pub struct RawShardSubscriptions {
     subscriptions: ShardSubscriptions,
 }
@@ -86,19 +87,9 @@ impl RawShardSubscriptions {
         outputs.begin("standing").words("channels", &channels).end();
         outputs.leave()
     }
-
-    pub fn state(&self) {
-        saved::leave(&self.subscriptions);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.subscriptions.state_hash()
-    }
-
-    pub fn copy(&self) -> RawShardSubscriptions {
-        self.clone()
-    }
 }
+
+state_methods!(RawShardSubscriptions, subscriptions);
 
 fn put(output: &SubscriptionOutput, outputs: &mut Outputs) {
     match output {

@@ -6,6 +6,7 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::cluster::error::{report_of, status};
 use crate::cluster::map::{RawSlotMap, address, value};
+use crate::macros::state_methods;
 use crate::parts::{Arguments, given};
 use crate::wire::{put_sized, written};
 use crate::{exchange, json, saved};
@@ -15,7 +16,6 @@ const REFUSED: f64 = -1.0;
 
 /// A router.
 #[wasm_bindgen]
-#[derive(Clone)]
 pub struct RawRouter {
     router: Router,
 }
@@ -140,19 +140,9 @@ impl RawRouter {
     pub fn pending(&self) -> usize {
         self.router.pending()
     }
-
-    pub fn state(&self) {
-        saved::leave(&self.router);
-    }
-
-    pub fn state_hash(&self) -> u64 {
-        self.router.state_hash()
-    }
-
-    pub fn copy(&self) -> RawRouter {
-        self.clone()
-    }
 }
+
+state_methods!(RawRouter, router);
 
 /// What an output is: the first byte of it. `ts/cluster/router.ts` reads the rest.
 const JSON: u8 = 0;
