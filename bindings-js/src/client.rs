@@ -1,23 +1,23 @@
-//! The client of servers, sentinels and clusters. All goes through as bytes.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The Redis client, for standalone servers, Sentinel and Cluster. Inputs and outputs are binary, without JSON.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::client::{Channels, Client, Config, Error, Output};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::parts::Arguments;
+use crate::marshal::Arguments;
 use crate::wire::{put_reply, put_sized};
 use crate::{error, exchange};
 
-/// What a request is answered for with an error.
+/// Returned instead of a request ID on failure.
 const REFUSED: f64 = -1.0;
 
-/// A client.
+/// The Redis client.
 #[wasm_bindgen]
 pub struct RawClient {
     client: Client,
 }
 
-/// Makes a client of the URL in the inbox. `tls` turns TLS on whatever the scheme, and `seed` is random.
+/// Creates a client from the URL in the inbox. `tls` enables TLS regardless of the scheme. `seed` should be random.
 #[wasm_bindgen]
 pub fn client_of(len: usize, tls: bool, seed: f64) -> Option<RawClient> {
     let config = exchange::read(len, |url| Config::from_url(&String::from_utf8_lossy(url)));
@@ -30,17 +30,17 @@ pub fn client_of(len: usize, tls: bool, seed: f64) -> Option<RawClient> {
     })
 }
 
-fn status<T>(result: Result<T, Error>) -> Option<T> {
+fn or_report<T>(result: Result<T, Error>) -> Option<T> {
     result
         .map_err(|refused| error::report_plain(refused.code(), &refused))
         .ok()
 }
 
-fn number(result: Result<u64, Error>) -> f64 {
-    status(result).map_or(REFUSED, |request| request as f64)
+fn request_id(result: Result<u64, Error>) -> f64 {
+    or_report(result).map_or(REFUSED, |request| request as f64)
 }
 
-/// 0 for a name, 1 for a pattern, 2 for a channel that a cluster keeps apart by its slot.
+/// Decodes a subscription kind: 0 for a channel, 1 for a pattern, 2 for a shard channel.
 fn channels(kind: u32) -> Channels {
     match kind {
         1 => Channels::Matching,
@@ -49,30 +49,31 @@ fn channels(kind: u32) -> Channels {
     }
 }
 
-/// Requests, sessions, links and times are exact up to 2^53. A request is -1 if it is refused; why is reported.
+/// IDs and times are exact up to 2^53. A rejected request returns -1 and reports the error.
 #[wasm_bindgen]
 impl RawClient {
-    /// The inbox is the command.
+    /// The inbox holds the command.
     pub fn submit(&mut self, len: usize, now: f64) -> f64 {
         let client = &mut self.client;
-        number(Arguments::read(len, |argv| {
+        request_id(Arguments::read(len, |argv| {
             client.submit(&argv.collect::<Vec<_>>(), now as u64)
         }))
     }
 
-    /// The inbox is the commands, each after how many arguments it has. What is returned is the first request; the others follow it.
+    /// The inbox holds the commands, each prefixed with its argument count. Returns the first of their consecutive
+    /// request IDs.
     pub fn submit_all(&mut self, len: usize, now: f64) -> f64 {
         let client = &mut self.client;
-        number(Arguments::read(len, |arguments| {
+        request_id(Arguments::read(len, |arguments| {
             let requests = client.submit_all(&arguments.commands(), now as u64);
             requests.map(|requests| requests.start)
         }))
     }
 
-    /// The inbox is the commands, each after how many arguments it has.
+    /// The inbox holds the commands, each prefixed with its argument count.
     pub fn submit_transaction(&mut self, len: usize, now: f64) -> f64 {
         let client = &mut self.client;
-        number(Arguments::read(len, |arguments| {
+        request_id(Arguments::read(len, |arguments| {
             client.submit_transaction(&arguments.commands(), now as u64)
         }))
     }
@@ -81,31 +82,31 @@ impl RawClient {
         self.client.session() as f64
     }
 
-    /// The inbox is the command.
+    /// The inbox holds the command.
     pub fn submit_in(&mut self, session: f64, len: usize, now: f64) -> f64 {
         let client = &mut self.client;
-        number(Arguments::read(len, |argv| {
+        request_id(Arguments::read(len, |argv| {
             client.submit_in(session as u64, &argv.collect::<Vec<_>>(), now as u64)
         }))
     }
 
     pub fn end_session(&mut self, session: f64, now: f64) -> bool {
-        status(self.client.end_session(session as u64, now as u64)).is_some()
+        or_report(self.client.end_session(session as u64, now as u64)).is_some()
     }
 
-    /// The inbox is the name.
+    /// The inbox holds the channel or pattern.
     pub fn subscribe(&mut self, len: usize, kind: u32, now: f64) -> f64 {
         let client = &mut self.client;
         exchange::read(len, |name| client.subscribe(channels(kind), name, now as u64) as f64)
     }
 
-    /// The inbox is the name.
+    /// The inbox holds the channel or pattern.
     pub fn unsubscribe(&mut self, len: usize, kind: u32, now: f64) -> f64 {
         let client = &mut self.client;
         exchange::read(len, |name| client.unsubscribe(channels(kind), name, now as u64) as f64)
     }
 
-    /// The inbox is the password, and behind it the name.
+    /// The inbox holds the password, then optionally a NUL and the username.
     pub fn login(&mut self, len: usize, now: f64) {
         let client = &mut self.client;
         exchange::read(len, |login| {
@@ -116,44 +117,44 @@ impl RawClient {
     }
 
     pub fn cancel(&mut self, request: f64, now: f64) -> bool {
-        status(self.client.cancel(request as u64, now as u64)).is_some()
+        or_report(self.client.cancel(request as u64, now as u64)).is_some()
     }
 
     pub fn connected(&mut self, link: f64, now: f64) -> bool {
-        status(self.client.connected(link as u64, now as u64)).is_some()
+        or_report(self.client.connected(link as u64, now as u64)).is_some()
     }
 
-    /// The inbox is what came.
+    /// The inbox holds the received bytes.
     pub fn received(&mut self, link: f64, len: usize, now: f64) -> bool {
         let client = &mut self.client;
-        status(exchange::read(len, |bytes| {
+        or_report(exchange::read(len, |bytes| {
             client.received(link as u64, bytes, now as u64)
         }))
         .is_some()
     }
 
-    /// The inbox is the cause.
+    /// The inbox holds the cause.
     pub fn closed(&mut self, link: f64, len: usize, now: f64) -> bool {
         let client = &mut self.client;
-        status(exchange::read(len, |cause| {
+        or_report(exchange::read(len, |cause| {
             client.closed_with_cause(link as u64, &String::from_utf8_lossy(cause), now as u64)
         }))
         .is_some()
     }
 
-    /// The inbox is the name. Returns false, and reports the error, if there is one.
+    /// The inbox holds the channel or pattern. If its subscription failed, reports the error and returns false.
     pub fn subscription_error(&self, len: usize, kind: u32) -> bool {
         let error = exchange::read(len, |name| {
             self.client.subscription_error(channels(kind), name).cloned()
         });
-        status(error.map_or(Ok(()), Err)).is_some()
+        or_report(error.map_or(Ok(()), Err)).is_some()
     }
 
     pub fn tick(&mut self, now: f64) {
         self.client.tick(now as u64);
     }
 
-    /// Leaves all outputs and says how many there are.
+    /// Writes all outputs to the outbox, and returns their count.
     pub fn drain(&mut self) -> usize {
         exchange::write(|bytes| {
             let mut count = 0;
@@ -164,7 +165,7 @@ impl RawClient {
         })
     }
 
-    /// Not a number for nothing.
+    /// Returns NaN if no tick is needed.
     pub fn next_tick_ms(&self) -> f64 {
         self.client.next_tick_ms().map_or(f64::NAN, |at| at as f64)
     }
@@ -174,7 +175,7 @@ impl RawClient {
     }
 }
 
-/// What an output is: the first byte of it. `ts/client/machine.ts` reads the rest.
+/// The tags that start each output. `ts/client/machine.ts` decodes the rest.
 const CONNECT: u8 = 0;
 const SEND: u8 = 1;
 const CLOSE: u8 = 2;
@@ -186,7 +187,7 @@ const INVALIDATED: u8 = 7;
 const MONITORED: u8 = 8;
 const ENDED: u8 = 9;
 
-/// Says whether the other side knows it.
+/// Appends an output. Returns false for a kind that the wrapper does not know.
 fn put(output: &Output<'_>, bytes: &mut Vec<u8>) -> bool {
     let mut begin = |kind: u8, number: u64| {
         bytes.push(kind);

@@ -1,10 +1,10 @@
-//! Why the last call that failed did so. It is fetched piece by piece, once a call's status says that there is something.
+//! The last error. JavaScript fetches it field by field after a call signals failure.
 
 use std::cell::RefCell;
 
 use wasm_bindgen::prelude::wasm_bindgen;
 
-/// An error in words.
+/// An error's fields, as JavaScript gets them.
 #[derive(Default)]
 pub(crate) struct Report {
     pub(crate) code: &'static str,
@@ -12,7 +12,7 @@ pub(crate) struct Report {
     pub(crate) offset: u64,
     pub(crate) expected: String,
     pub(crate) found: String,
-    /// What else belongs to it by name, as JSON; empty for nothing.
+    /// Additional fields as JSON, or empty if there are none.
     pub(crate) details: String,
 }
 
@@ -24,7 +24,7 @@ pub(crate) fn report(report: Report) {
     LAST.replace(report);
 }
 
-/// Reports an error that has no place in the input.
+/// Reports an error that has only a code and a message.
 #[cfg(any(
     feature = "resp",
     feature = "revision",
@@ -43,7 +43,7 @@ pub(crate) fn report_plain(code: &'static str, error: &impl std::fmt::Display) {
     });
 }
 
-/// Reports an error of the wire.
+/// Reports a RESP protocol error.
 #[cfg(any(feature = "resp", feature = "sentinel", feature = "cluster"))]
 pub(crate) fn report_protocol(error: &quorate::resp::Error) {
     report(Report {
@@ -56,37 +56,37 @@ pub(crate) fn report_protocol(error: &quorate::resp::Error) {
     });
 }
 
-/// Its stable name.
+/// Returns the stable error code.
 #[wasm_bindgen]
 pub fn error_code() -> String {
     LAST.with_borrow(|last| last.code.to_owned())
 }
 
-/// What it says to people.
+/// Returns the human-readable message.
 #[wasm_bindgen]
 pub fn error_message() -> String {
     LAST.with_borrow(|last| last.message.clone())
 }
 
-/// Where in the input it is. Exact up to 2^53.
+/// Returns the error's byte offset in the input. Exact up to 2^53.
 #[wasm_bindgen]
 pub fn error_offset() -> f64 {
     LAST.with_borrow(|last| last.offset as f64)
 }
 
-/// What would have been right there.
+/// Returns a description of the input that was expected at the offset.
 #[wasm_bindgen]
 pub fn error_expected() -> String {
     LAST.with_borrow(|last| last.expected.clone())
 }
 
-/// What stands there instead.
+/// Returns a description of the input that was found at the offset.
 #[wasm_bindgen]
 pub fn error_found() -> String {
     LAST.with_borrow(|last| last.found.clone())
 }
 
-/// What else belongs to it, as JSON.
+/// Returns the additional fields as JSON, or an empty string.
 #[wasm_bindgen]
 pub fn error_details() -> String {
     LAST.with_borrow(|last| last.details.clone())

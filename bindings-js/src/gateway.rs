@@ -1,5 +1,5 @@
-//! The server of etcd's gateway, before a store or as a proxy.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The server of etcd's JSON gateway, in front of a store or as a proxy.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::revision::gateway::{Gateway, Output};
 use quorate::revision::proxy;
@@ -10,7 +10,7 @@ use crate::exchange;
 #[wasm_bindgen]
 pub struct RawGateway {
     gateway: Gateway,
-    /// Of the last output.
+    /// The connection that the last output refers to.
     pub link: u32,
     pub member: u32,
 }
@@ -23,7 +23,7 @@ fn raw(gateway: Gateway) -> RawGateway {
     }
 }
 
-/// The inbox is the state of a store.
+/// Creates a gateway for the store whose saved state is in the inbox.
 #[wasm_bindgen]
 pub fn gateway_of_store(len: usize, url: &str) -> Option<RawGateway> {
     Some(raw(Gateway::of_store(crate::saved::read(len)?, url)))
@@ -62,14 +62,15 @@ impl RawGateway {
         self.gateway.next_tick_ms().map(|at| at as f64)
     }
 
-    /// Says the kind of the next output, from 1 on, and leaves its bytes.
+    /// Returns the kind of the next output: 0 for none, 1 for `Connect`, 2 for `Send` (with its bytes in the outbox),
+    /// or 3 for `Close`.
     pub fn poll(&mut self) -> u8 {
         let kind;
         (kind, self.link, self.member) = match self.gateway.poll() {
             None => (0, 0, 0),
             Some(Output::Connect { link, member }) => (1, link, member),
             Some(Output::Send { link, bytes }) => {
-                exchange::leave(bytes);
+                exchange::set_outbox(bytes);
                 (2, link, 0)
             }
             Some(Output::Close { link }) => (3, link, 0),

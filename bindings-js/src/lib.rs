@@ -1,11 +1,14 @@
-//! The WebAssembly modules under the npm package `quorate`: one for each feature, built from the same sources.
+//! The WebAssembly modules of the npm package `quorate`: one for each feature, built from the same sources.
 //!
-//! Each is a raw door, made to be crossed rarely: numbers in, numbers out, and everything else through memory. The names and types
-//! that users see are in `ts/`, whose folders are the core's too.
+//! The exports are a low-level interface, designed for few calls: arguments and results are numbers, and everything
+//! else passes through linear memory. The public API is the TypeScript wrapper in `ts/`, whose folders mirror the
+//! core's.
 //!
-//! - Bytes come in through [`exchange::inbox`] or a decoder's own tail; bytes go out through [`exchange::outbox`].
-//! - A decoder reports where its tape lies in a few words of its own; the other side reads the tape in place.
-//! - What failed is a status; why is in [`error`], fetched only then.
+//! - JavaScript writes input to the [inbox](exchange::inbox) and passes its length as `len`, or writes directly to a
+//!   decoder's buffer. It reads output from the [outbox](exchange::outbox).
+//! - A decoder publishes the address of its token tape in a small array, and JavaScript reads the tape in place.
+//! - A call signals failure in its return value, and reports the details to [`error`]. JavaScript fetches them only
+//!   after a failure.
 // The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
 // one hides a variant that exists.
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
@@ -38,7 +41,7 @@ mod macros;
     feature = "node",
     feature = "client"
 ))]
-mod parts;
+mod marshal;
 #[cfg(feature = "raft")]
 pub mod raft;
 #[cfg(feature = "sentinel")]

@@ -1,13 +1,13 @@
-//! Exports that several wrappers have in common.
+//! Exports that several classes have in common.
 
-/// Exports `state`, `state_hash` and `copy` for the wrapper `$raw`, whose only field is `$machine`.
+/// Exports `state`, `state_hash` and `copy` for the class `$raw`, whose only field is `$machine`.
 macro_rules! state_methods {
     ($raw:ident, $machine:ident) => {
         #[wasm_bindgen]
         impl $raw {
             /// Writes the saved state to the outbox.
             pub fn state(&self) {
-                $crate::saved::leave(&self.$machine);
+                $crate::saved::write(&self.$machine);
             }
 
             pub fn state_hash(&self) -> u64 {

@@ -6,8 +6,8 @@ use crate::{error, exchange};
 
 /// Puts a machine's state in the outbox.
 #[cfg(any(feature = "revision", feature = "sentinel", feature = "cluster", feature = "node"))]
-pub(crate) fn leave(machine: &impl Saved) {
-    exchange::leave(machine.state());
+pub(crate) fn write(machine: &impl Saved) {
+    exchange::set_outbox(machine.state());
 }
 
 /// Restores a machine from the inbox, or reports why its state is invalid.

@@ -1,4 +1,4 @@
-//! Simulated worlds. What is asked and told is text in the inbox; what a world shows is JSON in the outbox.
+//! Simulated worlds. Questions and actions are text in the inbox. Views and reports are JSON in the outbox.
 
 use quorate_simulator::{Config, Error, Kind, Moment, World};
 use serde::Serialize;
@@ -6,49 +6,49 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::{error, exchange, json};
 
-/// A world. Times are microseconds, exact up to 2^53.
+/// A simulated world. Times are in microseconds, exact up to 2^53.
 #[wasm_bindgen]
 pub struct RawWorld {
     world: World,
 }
 
-/// Makes a world of the script in the inbox.
+/// Creates a world from the script in the inbox.
 #[wasm_bindgen]
 pub fn world_from_script(len: usize) -> Option<RawWorld> {
-    made(text(len, World::from_script))
+    wrap(text(len, World::from_script))
 }
 
-/// Makes a world of a kind and of settings: lines in the inbox, the kind first, then for each setting its name and what its value
-/// may mean, apart by tabs. The first that the setting can be is taken.
+/// Creates a world from lines in the inbox: the kind, then one line for each setting. Such a line has the name and the
+/// possible interpretations of the value, separated by tabs. The first valid one is used.
 #[wasm_bindgen]
 pub fn world_of(len: usize) -> Option<RawWorld> {
-    made(text(len, |lines| World::from_script(&script_of(lines)?)))
+    wrap(text(len, |lines| World::from_script(&script_of(lines)?)))
 }
 
-fn made(world: Result<World, Error>) -> Option<RawWorld> {
-    status(world).map(|world| RawWorld { world })
+fn wrap(world: Result<World, Error>) -> Option<RawWorld> {
+    or_report(world).map(|world| RawWorld { world })
 }
 
 fn script_of(lines: &str) -> Result<String, Error> {
     let mut lines = lines.lines();
     let mut script = lines.next().unwrap_or_default().to_owned();
     let Some(kind) = Kind::named(&script) else {
-        // It is refused with the script.
+        // Parsing the script reports the unknown kind.
         return Ok(script);
     };
     for line in lines {
         let mut words = line.split('\t');
         let name = words.next().unwrap_or_default();
         let mut refused = None;
-        let taken = words.find(|value| match Config::of(kind).set(name, value) {
+        let accepted = words.find(|value| match Config::of(kind).set(name, value) {
             Ok(()) => true,
-            // What was given, and not what it might have meant.
+            // Keeps the first error, which is about the value as the user gave it.
             Err(error) => {
                 refused.get_or_insert(error);
                 false
             }
         });
-        match (taken, refused) {
+        match (accepted, refused) {
             (Some(value), _) => script += &format!("\n{name} {value}"),
             (None, refused) => return Err(refused.unwrap_or_else(|| Error::UnknownSetting(name.to_owned()))),
         }
@@ -57,19 +57,19 @@ fn script_of(lines: &str) -> Result<String, Error> {
 }
 
 #[wasm_bindgen]
-#[allow(missing_docs, reason = "each does what the simulator's method of its name does")]
+#[allow(missing_docs, reason = "each wraps the simulator's method of the same name")]
 impl RawWorld {
-    /// Leaves the report.
+    /// Writes the report to the outbox.
     pub fn run(&mut self) {
-        leave_report(&self.world.run());
+        write_report(&self.world.run());
     }
 
-    /// Leaves the report.
+    /// Writes the report to the outbox.
     pub fn report(&self) {
-        leave_report(&self.world.report());
+        write_report(&self.world.report());
     }
 
-    /// 0 if there was no further line.
+    /// Returns 0 if the script has no more lines.
     pub fn run_line(&mut self) -> usize {
         self.world.run_line().unwrap_or(0)
     }
@@ -86,20 +86,20 @@ impl RawWorld {
         self.world.run_for(duration as u64);
     }
 
-    /// 0 and 1 for no and yes, 2 for an error.
+    /// Returns 1 if the predicate holds, 0 if not, or 2 on failure.
     pub fn until(&mut self, len: usize, within: f64) -> u32 {
         let holds = text(len, |predicate| self.world.until(predicate, within as u64));
-        status(holds).map_or(2, u32::from)
+        or_report(holds).map_or(2, u32::from)
     }
 
     pub fn act(&mut self, len: usize) -> bool {
-        status(text(len, |action| self.world.act(action))).is_some()
+        or_report(text(len, |action| self.world.act(action))).is_some()
     }
 
-    /// Leaves the answer.
+    /// Writes the answer to the outbox.
     pub fn ask(&self, len: usize) -> bool {
-        let answer = status(text(len, |question| self.world.ask(question)));
-        answer.map(|answer| exchange::leave(answer.into_bytes())).is_some()
+        let answer = or_report(text(len, |question| self.world.ask(question)));
+        answer.map(|answer| exchange::set_outbox(answer.into_bytes())).is_some()
     }
 
     pub fn seek(&mut self, at: f64) {
@@ -110,9 +110,9 @@ impl RawWorld {
         self.world.seek_event(events as u64);
     }
 
-    /// Leaves the moment.
+    /// Writes the moment to the outbox.
     pub fn moment(&self) {
-        leave(&self.world.moment());
+        write_json(&self.world.moment());
     }
 
     pub fn seek_moment(&mut self, at: f64, events: f64, actions: usize) -> bool {
@@ -121,7 +121,7 @@ impl RawWorld {
             events: events as u64,
             actions,
         };
-        status(self.world.seek_moment(moment)).is_some()
+        or_report(self.world.seek_moment(moment)).is_some()
     }
 
     pub fn branch(&self) -> RawWorld {
@@ -145,28 +145,28 @@ impl RawWorld {
     }
 
     pub fn view(&self) {
-        leave(&self.world.view());
+        write_json(&self.world.view());
     }
 
-    /// Leaves what happened from that many events of the list on.
+    /// Writes the recorded events from index `start` to the outbox.
     pub fn events(&self, start: usize) {
-        leave(&self.world.events().get(start..).unwrap_or_default());
+        write_json(&self.world.events().get(start..).unwrap_or_default());
     }
 
     pub fn history(&self) {
-        leave(&self.world.history());
+        write_json(&self.world.history());
     }
 
     pub fn violations(&self) {
-        leave(&self.world.violations());
+        write_json(&self.world.violations());
     }
 
     pub fn diagram(&self, from: f64, to: f64) {
-        exchange::leave(self.world.diagram(from as u64, to as u64).into_bytes());
+        exchange::set_outbox(self.world.diagram(from as u64, to as u64).into_bytes());
     }
 
     pub fn to_script(&self) {
-        exchange::leave(self.world.to_script().into_bytes());
+        exchange::set_outbox(self.world.to_script().into_bytes());
     }
 
     pub fn state_hash(&self) -> String {
@@ -176,22 +176,23 @@ impl RawWorld {
 
 #[cfg(feature = "sim")]
 #[wasm_bindgen]
-#[allow(missing_docs, reason = "each does what the simulator's method of its name does")]
+#[allow(missing_docs, reason = "each wraps the simulator's method of the same name")]
 impl RawWorld {
-    /// 0 for an error.
+    /// Returns the connection ID, or 0 on failure.
     pub fn connect(&mut self, len: usize) -> f64 {
-        status(text(len, |address| self.world.connect(address))).unwrap_or(0) as f64
+        or_report(text(len, |address| self.world.connect(address))).unwrap_or(0) as f64
     }
 
     pub fn write(&mut self, link: f64, len: usize) -> bool {
-        status(exchange::read(len, |bytes| self.world.write(link as u64, bytes))).is_some()
+        or_report(exchange::read(len, |bytes| self.world.write(link as u64, bytes))).is_some()
     }
 
     pub fn disconnect(&mut self, link: f64) -> bool {
-        status(self.world.disconnect(link as u64)).is_some()
+        or_report(self.world.disconnect(link as u64)).is_some()
     }
 
-    /// The connection, negative if it is closed, or 0. Leaves the bytes, of which a new connection has none.
+    /// Returns the connection ID of the next output, negated if the connection closed, or 0 if there is no output.
+    /// Writes the data to the outbox, which is empty for a new connection.
     pub fn poll_guests(&mut self) -> f64 {
         use quorate_simulator::GuestOutput::{Closed, Connected, Data};
         let (link, bytes) = match self.world.poll_guests() {
@@ -200,7 +201,7 @@ impl RawWorld {
             Some(Connected(link)) => (link, Vec::new()),
             Some(Data(link, bytes)) => (link, bytes),
         };
-        exchange::leave(bytes);
+        exchange::set_outbox(bytes);
         link as f64
     }
 
@@ -208,7 +209,7 @@ impl RawWorld {
         self.world.serve_guests(least as u64, most as u64)
     }
 
-    /// The ports are in the inbox, with commas between them.
+    /// The inbox holds the ports, separated by commas.
     pub fn announce(&mut self, len: usize) {
         self.world.announce(&text(len, |ports| {
             Vec::from_iter(ports.split(',').flat_map(str::parse))
@@ -216,34 +217,34 @@ impl RawWorld {
     }
 
     pub fn plan(&mut self, after: f64, len: usize) -> bool {
-        status(text(len, |action| self.world.plan(after as u64, action))).is_some()
+        or_report(text(len, |action| self.world.plan(after as u64, action))).is_some()
     }
 
     pub fn faults(&self, seed: f64) {
-        leave(&self.world.faults(seed as u64));
+        write_json(&self.world.faults(seed as u64));
     }
 
     pub fn findings(&self) {
-        leave(&self.world.findings());
+        write_json(&self.world.findings());
     }
 }
 
-/// Reads text from the inbox. The facade writes UTF-8; anything else would be no text.
+/// Reads text from the inbox. The wrapper writes UTF-8; invalid input reads as an empty string.
 fn text<T>(len: usize, read: impl FnOnce(&str) -> T) -> T {
     exchange::read(len, |bytes| read(std::str::from_utf8(bytes).unwrap_or_default()))
 }
 
-fn leave(value: &impl Serialize) {
-    exchange::leave(json::text(value, "kind").into_bytes());
+fn write_json(value: &impl Serialize) {
+    exchange::set_outbox(json::text(value, "kind").into_bytes());
 }
 
-/// The report, and how it reads.
-fn leave_report(report: &quorate_simulator::Report) {
-    leave(&(report, report.to_string()));
+/// Writes the report and its text form to the outbox.
+fn write_report(report: &quorate_simulator::Report) {
+    write_json(&(report, report.to_string()));
 }
 
-/// Whether it went well; if not, why is reported.
-fn status<T>(result: Result<T, Error>) -> Option<T> {
+/// Returns the value, or reports the error.
+fn or_report<T>(result: Result<T, Error>) -> Option<T> {
     let report = |error: Error| error::report_plain(error.code(), &error);
     result.map_err(report).ok()
 }

@@ -1,4 +1,4 @@
-//! What happens at every command goes through as bytes: replies in RESP3, and what has its length before it.
+//! Binary encodings for the per-command path: replies in RESP3, and length-prefixed bytes.
 
 #[cfg(feature = "cluster")]
 use quorate::resp::Value;
@@ -7,29 +7,29 @@ use quorate::resp::{Encoder, Protocol};
 #[cfg(feature = "client")]
 use quorate::resp::{Kind, View};
 
-/// A reply in RESP3.
+/// Encodes a reply in RESP3.
 #[cfg(feature = "cluster")]
-pub(crate) fn written(reply: &Value) -> Vec<u8> {
+pub(crate) fn encode_reply(reply: &Value) -> Vec<u8> {
     let mut encoder = Encoder::new(Protocol::Resp3);
-    // What was read can be written.
+    // A decoded value can always be encoded.
     let _ = encoder.value(reply);
     encoder.take()
 }
 
-/// The same of one that a decoder still has.
+/// Appends a reply in RESP3, directly from a decoder's buffer.
 #[cfg(feature = "client")]
 pub(crate) fn put_reply(reply: &View<'_>, bytes: &mut Vec<u8>) {
-    let is_written_alike = matches!(reply.kind(), Kind::SimpleString | Kind::BulkString | Kind::Integer);
-    if is_written_alike && !reply.has_attributes() {
+    let is_canonical = matches!(reply.kind(), Kind::SimpleString | Kind::BulkString | Kind::Integer);
+    if is_canonical && !reply.has_attributes() {
         return bytes.extend_from_slice(reply.raw());
     }
     let mut encoder = Encoder::new(Protocol::Resp3);
-    // What was read can be written.
+    // A decoded value can always be encoded.
     _ = encoder.view(reply);
     bytes.extend_from_slice(encoder.as_bytes());
 }
 
-/// Bytes after their length.
+/// Appends `data` after its length as a little-endian `u32`.
 pub(crate) fn put_sized(data: &[u8], bytes: &mut Vec<u8>) {
     bytes.extend((data.len() as u32).to_le_bytes());
     bytes.extend(data);

@@ -1,28 +1,29 @@
-//! What is known of commands, and their keys.
+//! Command metadata and key extraction.
 
 use quorate::cluster::{self, BeginSearch, CommandFlag, CommandInfo, FindKeys, KeyAccess, KeySpec, PlanError};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::error::status;
-use crate::parts::{Arguments, Outputs};
+use super::error::or_report;
+use crate::marshal::{Arguments, Outputs};
 
-/// The keys of the command in the inbox: for each its place and what is done to it, as bits in the order of [`key_accesses`].
+/// Returns two numbers for each key of the command in the inbox: its argument index, and its access flags as bits in
+/// the order of [`key_accesses`].
 #[wasm_bindgen]
 pub fn keys_of(len: usize) -> Option<Vec<u32>> {
     let keys = Arguments::read(len, |arguments| {
         cluster::keys_of(&arguments.collect::<Vec<_>>()).map_err(PlanError::Keys)
     });
-    let keys = status(keys)?;
+    let keys = or_report(keys)?;
     Some(keys.into_iter().flat_map(|key| [key.index, key.access]).collect())
 }
 
-/// What can be done to keys, by the names that the server gives it, apart by spaces.
+/// Returns the server's names for the key access flags, separated by spaces.
 #[wasm_bindgen]
 pub fn key_accesses() -> String {
     names(KeyAccess::ALL, u32::MAX, |access| access as u32).join(" ")
 }
 
-/// Leaves what is known of the command in the inbox, and says whether something is.
+/// Writes the metadata of the command in the inbox to the outbox. Returns false for an unknown command.
 #[wasm_bindgen]
 pub fn command_info(len: usize) -> bool {
     let info = Arguments::read(len, |arguments| CommandInfo::find(&arguments.collect::<Vec<_>>()));
@@ -39,7 +40,7 @@ pub fn command_info(len: usize) -> bool {
     for spec in info.keys {
         put_spec(spec, &mut outputs);
     }
-    outputs.leave();
+    outputs.finish();
     true
 }
 

@@ -1,4 +1,4 @@
-//! Why the cluster's functions and machines refuse, with what an error has beside words.
+//! Reports the errors of the cluster's functions and machines, with their additional fields.
 
 use quorate::cluster::{MergeError, PlanError, RouteError};
 use quorate::resp::Value;
@@ -6,17 +6,20 @@ use quorate::resp::Value;
 use crate::error::{self, Report};
 use crate::json;
 
-/// What went well; if it did not, why is reported.
-pub(super) fn status<T, E: Into<RouteError>>(result: Result<T, E>) -> Option<T> {
+/// Returns the value, or reports the error.
+pub(super) fn or_report<T, E: Into<RouteError>>(result: Result<T, E>) -> Option<T> {
     result.map_err(|error| error::report(report_of(&error.into()))).ok()
 }
 
-/// The same, of errors that have nothing beside words.
-pub(super) fn plain<T, E: std::fmt::Display>(result: Result<T, E>, code: fn(&E) -> &'static str) -> Option<T> {
+/// Returns the value, or reports an error that has only a code and a message.
+pub(super) fn or_report_plain<T, E: std::fmt::Display>(
+    result: Result<T, E>,
+    code: fn(&E) -> &'static str,
+) -> Option<T> {
     result.map_err(|error| error::report_plain(code(&error), &error)).ok()
 }
 
-/// An error in words, and its fields as JSON.
+/// Returns an error's code and message, and its fields as JSON.
 #[expect(
     clippy::wildcard_enum_match_arm,
     reason = "other errors need only their code and message"
@@ -46,7 +49,7 @@ pub(super) fn report_of(error: &RouteError) -> Report {
     }
 }
 
-/// What a server's error says; null if there is none.
+/// Returns the text of an error reply as JSON, or null if there is none.
 fn text(error: Option<&Value>) -> String {
     let text = error.map(|error| String::from_utf8_lossy(error.as_bytes().unwrap_or_default()).into_owned());
     json::text(&text, "")

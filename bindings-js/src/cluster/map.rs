@@ -1,47 +1,48 @@
-//! The slot map. The facade copies its table once, and its nodes one by one as they are looked at.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The slot map. The wrapper copies its table once, and each node on first access.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::cluster::{Address, SlotMap, TopologyError};
 use quorate::resp::{Decoder, Value, View};
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::error::plain;
-use crate::parts::Arguments;
+use super::error::or_report_plain;
+use crate::marshal::Arguments;
 use crate::{error, exchange, json};
 
-/// No place: the core's too.
+/// The index that means "none", as in the core.
 const NONE: u16 = u16::MAX;
 
-/// A map.
+/// A slot map.
 #[wasm_bindgen]
 #[derive(Clone, Default)]
 pub struct RawSlotMap {
     pub(super) map: SlotMap,
 }
 
-/// Reads the answer to `CLUSTER SLOTS` (0), `SHARDS` (1) or `NODES` (2). The inbox is the host that was asked, and the answer.
+/// Parses the reply to `CLUSTER SLOTS` (0), `SHARDS` (1) or `NODES` (2). The inbox holds the queried host, then the
+/// reply.
 #[wasm_bindgen]
 pub fn slot_map_of(format: u8, len: usize, port: u16) -> Option<RawSlotMap> {
     let map = Arguments::read(len, |arguments| {
-        let asked = Address::new(arguments.text(), port);
+        let queried = Address::new(arguments.text(), port);
         let answer = arguments.rest();
         let map = match format {
-            0 => reply(answer, |reply| SlotMap::from_slots(reply, &asked))?,
-            1 => reply(answer, |reply| SlotMap::from_shards(reply, &asked))?,
-            _ => SlotMap::from_nodes(answer, &asked),
+            0 => reply(answer, |reply| SlotMap::from_slots(reply, &queried))?,
+            1 => reply(answer, |reply| SlotMap::from_shards(reply, &queried))?,
+            _ => SlotMap::from_nodes(answer, &queried),
         };
-        plain(map, TopologyError::code)
+        or_report_plain(map, TopologyError::code)
     })?;
     Some(RawSlotMap { map })
 }
 
-/// The value that bytes of the wire are; if they are none, why is reported.
+/// Decodes one RESP value, or reports the error.
 pub(super) fn value(bytes: &[u8]) -> Option<Value> {
     reply(bytes, |reply| reply.to_value())
 }
 
-/// Reads from the reply that bytes of the wire are, where it lies.
+/// Decodes one RESP value and calls `read` with a view of it, or reports the error.
 fn reply<T>(bytes: &[u8], read: impl FnOnce(View<'_>) -> T) -> Option<T> {
     let mut decoder = Decoder::default();
     decoder.feed(bytes);
@@ -58,7 +59,7 @@ fn reply<T>(bytes: &[u8], read: impl FnOnce(View<'_>) -> T) -> Option<T> {
     }
 }
 
-/// Places are 65535 for none. What has more than one number is left as JSON.
+/// An index of 65535 means none. Results other than a single number are written to the outbox as JSON.
 #[wasm_bindgen]
 impl RawSlotMap {
     #[wasm_bindgen(constructor)]
@@ -70,7 +71,7 @@ impl RawSlotMap {
         self.clone()
     }
 
-    /// Where the shards of the slots are: two bytes each.
+    /// Returns the address of the table that has each slot's shard index as a `u16`.
     pub fn table(&self) -> *const u16 {
         self.map.table().as_ptr()
     }
@@ -79,28 +80,28 @@ impl RawSlotMap {
         self.map.nodes().len()
     }
 
-    pub fn node(&self, place: u16) {
-        leave(&self.map.node(place));
+    pub fn node(&self, index: u16) {
+        write_json(&self.map.node(index));
     }
 
     pub fn shards(&self) -> usize {
         self.map.shards().len()
     }
 
-    pub fn shard(&self, place: u16) {
-        leave(&self.map.shards().get(usize::from(place)));
+    pub fn shard(&self, index: u16) {
+        write_json(&self.map.shards().get(usize::from(index)));
     }
 
-    /// The inbox is the host.
+    /// The inbox holds the host.
     pub fn find_address(&self, len: usize, port: u16) -> u16 {
         let address = address(len, port);
         self.map.find_address(&address).unwrap_or(NONE)
     }
 
-    /// The inbox is the id.
+    /// The inbox holds the node ID.
     pub fn find_id(&self, len: usize) -> u16 {
-        let place = exchange::read(len, |id| self.map.find_id(std::str::from_utf8(id).unwrap_or_default()));
-        place.unwrap_or(NONE)
+        let index = exchange::read(len, |id| self.map.find_id(std::str::from_utf8(id).unwrap_or_default()));
+        index.unwrap_or(NONE)
     }
 
     pub fn shard_of_node(&self, node: u16) -> u16 {
@@ -108,28 +109,28 @@ impl RawSlotMap {
     }
 
     pub fn open_slots(&self) {
-        leave(&self.map.open_slots());
+        write_json(&self.map.open_slots());
     }
 
     pub fn ranges(&self) {
-        leave(&self.map.ranges());
+        write_json(&self.map.ranges());
     }
 
     pub fn coverage(&self) {
-        leave(&self.map.coverage());
+        write_json(&self.map.coverage());
     }
 
-    /// The inbox is the host.
+    /// The inbox holds the host.
     pub fn apply_moved(&mut self, slot: u16, len: usize, port: u16) {
-        leave(&self.map.apply_moved(slot, &address(len, port)));
+        write_json(&self.map.apply_moved(slot, &address(len, port)));
     }
 
     pub fn diff(&self, old: &RawSlotMap) {
-        leave(&self.map.diff(&old.map));
+        write_json(&self.map.diff(&old.map));
     }
 }
 
-/// Views of several nodes.
+/// The slot maps that several nodes reported.
 #[wasm_bindgen]
 #[derive(Default)]
 pub struct RawViews {
@@ -147,27 +148,27 @@ impl RawViews {
         self.views.push(view.map.clone());
     }
 
-    /// Leaves the slots that are disputed, and those that are outdated.
+    /// Returns the merged map, and writes the disputed and the outdated slots to the outbox.
     pub fn merge(&self) -> RawSlotMap {
         let merged = SlotMap::merge(&self.views);
-        leave(&(&merged.disputed, &merged.outdated));
+        write_json(&(&merged.disputed, &merged.outdated));
         RawSlotMap { map: merged.map }
     }
 
-    /// Nothing, with an error reported, if there is none.
+    /// Returns the index of the most frequent view, or reports that there is none.
     pub fn plurality(&self, last_try: bool) -> Option<usize> {
-        plain(
+        or_report_plain(
             SlotMap::plurality(&self.views, last_try),
             quorate::cluster::NoPlurality::code,
         )
     }
 }
 
-/// An address whose host is in the inbox.
+/// Returns the address with this port and the host in the inbox.
 pub(super) fn address(len: usize, port: u16) -> Address {
     exchange::read(len, |host| Address::new(String::from_utf8_lossy(host), port))
 }
 
-pub(super) fn leave(value: &impl Serialize) {
-    exchange::leave(json::text(value, "kind").into_bytes());
+pub(super) fn write_json(value: &impl Serialize) {
+    exchange::set_outbox(json::text(value, "kind").into_bytes());
 }

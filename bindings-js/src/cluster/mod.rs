@@ -1,4 +1,5 @@
-//! Redis Cluster: slots; in a module of their own the map, plans, the router and what an administrator does; and in another the node.
+//! Redis Cluster. The feature `resp` has only slot hashing; `cluster` adds the slot map, plans, the router and
+//! administration; `node` has the cluster node.
 
 #[cfg(feature = "cluster")]
 pub mod command;

@@ -1,5 +1,5 @@
-//! The cluster node. Messages go in and out as bytes of the bus.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The cluster node. Messages are passed in the cluster bus format.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::cluster::bus::{Message, NodeId, SlotSet};
 use quorate::cluster::node::{Config, Error, Node, Output, ReplicationLink};
@@ -10,21 +10,21 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::error::{self, Report};
 use crate::macros::state_methods;
-use crate::parts::{Arguments, Outputs, given, readable, settings};
+use crate::marshal::{Arguments, Outputs, json_or_report, read_json, settings};
 use crate::{exchange, json, saved};
 
-/// A node.
+/// A cluster node.
 #[wasm_bindgen]
 pub struct RawNode {
     node: Node,
 }
 
-/// Makes a node of its settings as JSON and, if there is more, of its file.
+/// Creates a node. The inbox holds its settings as JSON, then optionally the contents of its `nodes.conf`.
 #[wasm_bindgen]
 pub fn node_of(len: usize, now: f64) -> Option<RawNode> {
     let node = Arguments::read(len, |arguments| {
-        let config = readable(config(arguments.text()))?;
-        status(match arguments.next() {
+        let config = json_or_report(config(arguments.text()))?;
+        or_report(match arguments.next() {
             Some(file) => Node::restore(config, &String::from_utf8_lossy(file), now as u64),
             None => Node::new(config, now as u64),
         })
@@ -32,7 +32,7 @@ pub fn node_of(len: usize, now: f64) -> Option<RawNode> {
     node.map(|node| RawNode { node })
 }
 
-/// Makes a node of the state in the inbox.
+/// Restores a node from the state in the inbox.
 #[wasm_bindgen]
 pub fn node_from_state(len: usize) -> Option<RawNode> {
     let node = saved::read(len)?;
@@ -40,17 +40,17 @@ pub fn node_from_state(len: usize) -> Option<RawNode> {
 }
 
 fn config(text: &str) -> Result<Config, serde_json::Error> {
-    let given: Value = serde_json::from_str(text)?;
-    // The port of the bus follows the other, where nothing is said of it.
-    let port = given.get("port").and_then(Value::as_u64).unwrap_or(0);
-    settings(&Config::new(NodeId::NULL, port as u16, 0), given)
+    let overrides: Value = serde_json::from_str(text)?;
+    // The default bus port is derived from the client port.
+    let port = overrides.get("port").and_then(Value::as_u64).unwrap_or(0);
+    settings(&Config::new(NodeId::NULL, port as u16, 0), overrides)
 }
 
 #[expect(
     clippy::wildcard_enum_match_arm,
     reason = "other errors need only their code and message"
 )]
-fn status<T>(result: Result<T, Error>) -> Option<T> {
+fn or_report<T>(result: Result<T, Error>) -> Option<T> {
     let report = |error: Error| {
         let details = match &error {
             Error::Line { line, text, reason } => {
@@ -69,24 +69,24 @@ fn status<T>(result: Result<T, Error>) -> Option<T> {
     result.map_err(report).ok()
 }
 
-/// Calls say whether they were refused; why is reported. Links, tickets and times are exact up to 2^53.
+/// A call that fails returns false and reports the error. IDs, tickets and times are exact up to 2^53.
 #[wasm_bindgen]
 impl RawNode {
-    /// Leaves the next `max` outputs and says how many there are.
+    /// Writes up to `max` outputs to the outbox, and returns their count.
     pub fn drain(&mut self, max: usize) -> usize {
         let mut outputs = Outputs::default();
         for _ in 0..max {
             let Some(output) = self.node.poll() else { break };
             put(&output, &mut outputs);
         }
-        outputs.leave()
+        outputs.finish()
     }
 
     pub fn tick(&mut self, now: f64) {
         self.node.tick(now as u64);
     }
 
-    /// The inbox is the other's IP address, and the own one.
+    /// The inbox holds the peer's IP address, then the local one.
     pub fn accept(&mut self, len: usize, now: f64) -> f64 {
         Arguments::read(len, |arguments| {
             let (peer, own) = (arguments.text(), arguments.text());
@@ -94,35 +94,35 @@ impl RawNode {
         })
     }
 
-    /// The inbox is the name.
+    /// The inbox holds the name.
     pub fn set_human_name(&mut self, len: usize, now: f64) -> bool {
-        status(Arguments::read(len, |name| {
+        or_report(Arguments::read(len, |name| {
             self.node.set_human_name(name.text(), now as u64)
         }))
         .is_some()
     }
 
     pub fn connected(&mut self, link: f64, now: f64) -> bool {
-        status(self.node.connected(link as u64, now as u64)).is_some()
+        or_report(self.node.connected(link as u64, now as u64)).is_some()
     }
 
     pub fn disconnected(&mut self, link: f64, now: f64) -> bool {
-        status(self.node.disconnected(link as u64, now as u64)).is_some()
+        or_report(self.node.disconnected(link as u64, now as u64)).is_some()
     }
 
-    /// The inbox is bytes of the bus.
+    /// The inbox holds bytes received on the cluster bus.
     pub fn received(&mut self, link: f64, len: usize, now: f64) -> bool {
         let result = exchange::read(len, |bytes| self.node.received(link as u64, bytes, now as u64));
-        status(result).is_some()
+        or_report(result).is_some()
     }
 
-    /// The inbox is the command. Leaves the answer in RESP3.
+    /// The inbox holds the command. Writes the reply to the outbox in RESP3.
     pub fn command(&mut self, len: usize, now: f64) {
         let answer = Arguments::read(len, |argv| self.node.command(&argv.collect::<Vec<_>>(), now as u64));
         let mut encoder = Encoder::new(Protocol::Resp3);
-        // A node says nothing that cannot be written.
+        // A node's replies can always be encoded.
         let _ = encoder.value(&answer);
-        exchange::leave(encoder.take());
+        exchange::set_outbox(encoder.take());
     }
 
     pub fn set_replication(&mut self, offset: f64, connected: bool, at: f64, now: f64) {
@@ -137,7 +137,7 @@ impl RawNode {
         self.node.set_keys(slot, keys as u64);
     }
 
-    /// The inbox is the channel and the message.
+    /// The inbox holds the channel and the message.
     pub fn publish(&mut self, len: usize, sharded: bool, now: f64) {
         Arguments::read(len, |arguments| {
             let [channel, message] = [(); 2].map(|()| arguments.next().unwrap_or_default());
@@ -146,21 +146,21 @@ impl RawNode {
     }
 
     pub fn persisted(&mut self, ticket: f64) -> bool {
-        status(self.node.persisted(ticket as u64)).is_some()
+        or_report(self.node.persisted(ticket as u64)).is_some()
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// Leaves what the node says of itself and of the others.
+    /// Writes the node's status and its view of the known nodes to the outbox.
     pub fn status(&self) {
         let node = &self.node;
-        let known = node.known_nodes().map(|id| Known {
+        let known = node.known_nodes().map(|id| KnownNode {
             id,
             flags: node.flags(id).unwrap_or_default().to_string(),
             config_epoch: node.config_epoch_of(id).unwrap_or(0),
             slots: node.slots_of(id).map(ranges).unwrap_or_default(),
         });
-        leave(&Status {
+        write_json(&Status {
             id: node.id(),
             cluster_state: node.state(),
             is_master: node.is_master(),
@@ -173,7 +173,7 @@ impl RawNode {
         });
     }
 
-    /// The name of a slot's owner; empty for nobody.
+    /// Returns the node ID of the slot's owner, or an empty string if the slot is unassigned.
     pub fn owner(&self, slot: u16) -> String {
         self.node.owner(slot).map(|id| id.to_string()).unwrap_or_default()
     }
@@ -195,11 +195,11 @@ struct Status {
     config_epoch: u64,
     last_vote_epoch: u64,
     size: u32,
-    nodes: Vec<Known>,
+    nodes: Vec<KnownNode>,
 }
 
 #[derive(Serialize)]
-struct Known {
+struct KnownNode {
     id: NodeId,
     flags: String,
     config_epoch: u64,
@@ -217,8 +217,8 @@ fn ranges(slots: &SlotSet) -> Vec<Range> {
     slots.ranges().into_iter().map(range).collect()
 }
 
-fn leave(value: &impl Serialize) {
-    exchange::leave(json::text(value, "kind").into_bytes());
+fn write_json(value: &impl Serialize) {
+    exchange::set_outbox(json::text(value, "kind").into_bytes());
 }
 
 fn put(output: &Output, outputs: &mut Outputs) {
@@ -270,26 +270,27 @@ fn put(output: &Output, outputs: &mut Outputs) {
             .put("type", kind)
             .bytes("payload", payload),
         Output::Trace(trace) => outputs.begin("trace").tagged("trace", trace, "event"),
-        // The core's enum may grow; this module is built with the core that it was written for.
+        // The enum is `non_exhaustive`, but this crate is always built with the matching core.
         _ => outputs.begin("unknown"),
     }
     .end();
 }
 
-/// Leaves what the message of the bus in the inbox says. What kind it is, is in the field `is`: modules have a `kind` of their own.
+/// Decodes the bus message in the inbox, and writes it to the outbox as JSON. The tag field is `is`, because module
+/// messages have their own `kind`.
 #[wasm_bindgen]
 pub fn decode_message(len: usize) -> bool {
     let message = exchange::read(len, Message::decode).map_err(Error::Bus);
-    let leave = |message: Message| {
+    let write = |message: Message| {
         let (header, body) = (json::text(&message.header, "is"), json::text(&message.body, "is"));
-        exchange::leave(format!("[{header},{body}]").into_bytes());
+        exchange::set_outbox(format!("[{header},{body}]").into_bytes());
     };
-    status(message).map(leave).is_some()
+    or_report(message).map(write).is_some()
 }
 
-/// Leaves the bytes of a message, which is in the inbox as serde has it.
+/// Encodes a bus message, which the inbox holds in serde's JSON form, and writes it to the outbox.
 #[wasm_bindgen]
 pub fn encode_message(len: usize) -> bool {
-    let message: Option<Message> = given(len);
-    message.map(|message| exchange::leave(message.encode())).is_some()
+    let message: Option<Message> = read_json(len);
+    message.map(|message| exchange::set_outbox(message.encode())).is_some()
 }

@@ -1,4 +1,4 @@
-//! What an administrator does. What goes in, and what comes out, is JSON.
+//! Cluster administration plans. Inputs and outputs are JSON.
 
 use quorate::cluster::Address;
 use quorate::cluster::planning::{
@@ -6,93 +6,97 @@ use quorate::cluster::planning::{
 };
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::error::plain;
-use super::map::{RawSlotMap, RawViews, leave, value};
+use super::error::or_report_plain;
+use super::map::{RawSlotMap, RawViews, value, write_json};
 use crate::exchange;
-use crate::parts::{Outputs, given};
+use crate::marshal::{Outputs, read_json};
 
-/// Leaves who does what. The inbox is the nodes, and how many replicas each primary has.
+/// Writes the roles of a new cluster's nodes to the outbox. The inbox holds the nodes and the replicas per primary.
 #[wasm_bindgen]
 pub fn create_cluster(len: usize, seed: u64) -> bool {
     let create = |(nodes, replicas): (Vec<Address>, usize)| {
-        plain(planning::create(&nodes, replicas, seed), PlanningError::code).map(|creation| leave(&creation))
+        or_report_plain(planning::create(&nodes, replicas, seed), PlanningError::code)
+            .map(|creation| write_json(&creation))
     };
-    given(len).and_then(create).is_some()
+    read_json(len).and_then(create).is_some()
 }
 
-/// Leaves steps, and says how many. The inbox is the primaries and replicas of [`create_cluster`], the nodes, their names, and where they meet.
+/// Writes the steps to the outbox, and returns their count. The inbox holds the result of [`create_cluster`], the
+/// nodes' addresses, their IDs, and a `Meeting`.
 #[wasm_bindgen]
 pub fn creation_steps(len: usize) -> Option<usize> {
-    let (creation, nodes, names, meeting): (Creation, Vec<Address>, Vec<String>, Meeting) = given(len)?;
-    let steps = plain(creation.try_steps(&nodes, &names, &meeting), PlanningError::code)?;
-    Some(leave_steps(&steps))
+    let (creation, nodes, names, meeting): (Creation, Vec<Address>, Vec<String>, Meeting) = read_json(len)?;
+    let steps = or_report_plain(creation.try_steps(&nodes, &names, &meeting), PlanningError::code)?;
+    Some(write_steps(&steps))
 }
 
-/// Leaves moves. The inbox is who gets the slots and who gives them.
+/// Writes the moves to the outbox. The inbox holds the target node and the source nodes.
 #[wasm_bindgen]
 pub fn reshard(map: &RawSlotMap, slots: u16, len: usize) -> bool {
     let reshard = |(to, from): (String, Vec<String>)| {
         let from: Vec<&str> = from.iter().map(String::as_str).collect();
         let moves = planning::reshard(&map.map, slots, &to, &from);
-        plain(moves, PlanningError::code).map(|moves| leave(&moves))
+        or_report_plain(moves, PlanningError::code).map(|moves| write_json(&moves))
     };
-    given(len).and_then(reshard).is_some()
+    read_json(len).and_then(reshard).is_some()
 }
 
-/// Leaves moves. The inbox is how slots are balanced.
+/// Writes the moves to the outbox. The inbox holds the `Balance` options.
 #[wasm_bindgen]
 pub fn rebalance(map: &RawSlotMap, len: usize) -> bool {
     let rebalance = |balance: Balance| {
         let moves = planning::rebalance(&map.map, &balance);
-        plain(moves, PlanningError::code).map(|moves| leave(&moves))
+        or_report_plain(moves, PlanningError::code).map(|moves| write_json(&moves))
     };
-    given(len).and_then(rebalance).is_some()
+    read_json(len).and_then(rebalance).is_some()
 }
 
-/// Leaves steps, and says how many. The inbox is what the primaries say of themselves.
+/// Writes the steps to the outbox, and returns their count. The inbox holds each primary's report of its own slots.
 #[wasm_bindgen]
 pub fn fix(maps: &RawViews, databases: u32, force: bool, len: usize) -> Option<usize> {
     let maps = &maps.views;
-    let nodes: Vec<NodeSlots> = given(len)?;
+    let nodes: Vec<NodeSlots> = read_json(len)?;
     let options = FixOptions { maps, databases, force };
-    Some(leave_steps(&plain(
+    Some(write_steps(&or_report_plain(
         planning::try_fix(&nodes, &options),
         PlanningError::code,
     )?))
 }
 
-/// Leaves steps, and says how many. The inbox is the moves.
+/// Writes the steps to the outbox, and returns their count. The inbox holds the moves.
 #[wasm_bindgen]
 pub fn move_slots(map: &RawSlotMap, databases: u32, len: usize) -> Option<usize> {
-    let moves: Vec<SlotMove> = given(len)?;
-    let steps = plain(planning::move_slots(&map.map, &moves), PlanningError::code)?;
-    Some(leave_steps(&with_databases(steps, databases)))
+    let moves: Vec<SlotMove> = read_json(len)?;
+    let steps = or_report_plain(planning::move_slots(&map.map, &moves), PlanningError::code)?;
+    Some(write_steps(&with_databases(steps, databases)))
 }
 
-/// Leaves steps, and says how many. The inbox is who has the slot, who gets it, and the other primaries.
+/// Writes the steps to the outbox, and returns their count. The inbox holds the source, the target and the other
+/// primaries.
 #[wasm_bindgen]
 pub fn move_slot(slot: u16, databases: u32, len: usize) -> Option<usize> {
-    let (from, to, others): ((Address, String), (Address, String), Vec<Address>) = given(len)?;
+    let (from, to, others): ((Address, String), (Address, String), Vec<Address>) = read_json(len)?;
     let steps = planning::move_slot(slot, (&from.0, &from.1), (&to.0, &to.1), &others);
-    Some(leave_steps(&with_databases(steps, databases)))
+    Some(write_steps(&with_databases(steps, databases)))
 }
 
-/// Leaves steps, and says how many. The inbox is the moves, and whose commands the servers have.
+/// Writes the steps to the outbox, and returns their count. The inbox holds the moves and the kind of server, which
+/// determines the commands.
 #[wasm_bindgen]
 pub fn migrate_slots(map: &RawSlotMap, len: usize) -> Option<usize> {
-    let (moves, servers): (Vec<SlotMove>, Servers) = given(len)?;
-    let steps = plain(planning::migrate(&map.map, &moves, servers), PlanningError::code)?;
-    Some(leave_steps(&steps))
+    let (moves, servers): (Vec<SlotMove>, Servers) = read_json(len)?;
+    let steps = or_report_plain(planning::migrate(&map.map, &moves, servers), PlanningError::code)?;
+    Some(write_steps(&steps))
 }
 
-/// Whether no move is under way any more. The inbox is the node's answer.
+/// Returns whether all migrations have finished. The inbox holds the node's reply.
 #[wasm_bindgen]
 pub fn migration_over(len: usize) -> Option<bool> {
     let reply = exchange::read(len, value)?;
-    plain(planning::migration_over(&reply), PlanningError::code)
+    or_report_plain(planning::migration_over(&reply), PlanningError::code)
 }
 
-fn leave_steps(steps: &[Step]) -> usize {
+fn write_steps(steps: &[Step]) -> usize {
     let mut outputs = Outputs::default();
     for step in steps {
         match step {
@@ -118,10 +122,10 @@ fn leave_steps(steps: &[Step]) -> usize {
             Step::AwaitMigration { node, argv } => {
                 outputs.begin("await_migration").put("node", node).words("argv", argv)
             }
-            // The core's enum may grow; this module is built with the core that it was written for.
+            // The enum is `non_exhaustive`, but this crate is always built with the matching core.
             _ => outputs.begin("unknown"),
         }
         .end();
     }
-    outputs.leave()
+    outputs.finish()
 }

@@ -1,13 +1,13 @@
-//! Errors that send a client elsewhere.
+//! Redirection errors, such as `MOVED` and `ASK`.
 
 use quorate::cluster::Redirect;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::map::leave;
+use super::map::write_json;
 use crate::exchange;
 
-/// Leaves what the error in the inbox means, or null.
+/// Parses the error reply in the inbox, and writes the redirect, or null, to the outbox.
 #[wasm_bindgen]
 pub fn parse_redirect(len: usize) {
-    leave(&exchange::read(len, Redirect::parse));
+    write_json(&exchange::read(len, Redirect::parse));
 }

@@ -1,18 +1,18 @@
-//! Slot hashing, for keys that are long enough to be worth the crossing.
+//! Slot hashing, for keys that are long enough to justify a WebAssembly call.
 
 use quorate::cluster;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::exchange;
 
-/// The slot of the key in the inbox.
+/// Returns the hash slot of the key in the inbox.
 #[wasm_bindgen]
 pub fn key_slot(len: usize) -> u16 {
     exchange::read(len, cluster::key_slot)
 }
 
-/// Leaves the slots of `count` keys in the outbox, two bytes each, little endian. The inbox has the lengths of the keys, four
-/// bytes each, then their bytes without a gap.
+/// Writes the slots of `count` keys to the outbox, each as a little-endian `u16`. The inbox holds the keys' lengths,
+/// each as a `u32`, then the concatenated keys.
 #[wasm_bindgen]
 pub fn key_slots(count: usize) {
     let slots = exchange::read(usize::MAX, |inbox| {
@@ -29,5 +29,5 @@ pub fn key_slots(count: usize) {
             .collect();
         cluster::key_slots(&keys)
     });
-    exchange::leave(slots.into_iter().flat_map(u16::to_le_bytes).collect());
+    exchange::set_outbox(slots.into_iter().flat_map(u16::to_le_bytes).collect());
 }

@@ -1,7 +1,7 @@
-//! Values between the core and `ts/raft/codec.ts`, field by field in the order of the core's types.
+//! Encodes the values exchanged with `ts/raft/codec.ts`, field by field in the order of the core's types.
 //!
-//! Numbers are LEB128, signed ones in zigzag; bytes, lists and what may be absent come after their length. Nothing here is kept or
-//! sent: both sides are of one build.
+//! Integers are LEB128, with zigzag encoding if signed. Bytes, lists and optional values have a length prefix. The
+//! format is never stored or sent over a network: both sides come from the same build.
 
 use quorate::raft::{
     ConfChange, ConfChangeKind, ConfChangeSingle, ConfChangeTransition, ConfChangeV2, ConfState, Config, Entry,
@@ -11,14 +11,14 @@ use quorate::raft::{
 
 use crate::{exchange, json};
 
-/// What goes out.
+/// A writer of values for JavaScript.
 #[derive(Default)]
 pub(super) struct Writer(Vec<u8>);
 
 impl Writer {
-    /// Leaves what was written in the outbox.
-    pub(super) fn leave(self) {
-        exchange::leave(self.0);
+    /// Moves the encoded values to the outbox.
+    pub(super) fn finish(self) {
+        exchange::set_outbox(self.0);
     }
 
     pub(super) fn byte(&mut self, value: u8) {
@@ -120,7 +120,7 @@ impl Writer {
         self.number(change.id);
     }
 
-    /// Only messages to the two threads have messages in them, and those have none.
+    /// Only messages to the append and apply threads contain responses, and those do not nest further.
     pub(super) fn message(&mut self, message: &Message) {
         self.byte(message.kind.number());
         self.number(message.to);
@@ -198,7 +198,7 @@ impl Writer {
                 self.byte(8);
                 self.trace(trace);
             }
-            // The core's enum may grow; the binding is built with the core that it was written for.
+            // The enum is `non_exhaustive`, but this crate is always built with the matching core.
             _ => self.byte(0),
         }
     }
@@ -282,11 +282,11 @@ impl Writer {
     }
 }
 
-/// What comes in. The facade writes every value whole; one that were cut short would be read as zeros.
+/// A reader of values from JavaScript. The wrapper never truncates a value; missing bytes would read as zeros.
 pub(super) struct Reader<'a>(&'a [u8]);
 
 impl<'a> Reader<'a> {
-    /// Reads what is in the inbox.
+    /// Calls `read` with the values in the inbox.
     pub(super) fn read<T>(len: usize, read: impl FnOnce(&mut Reader<'_>) -> T) -> T {
         exchange::read(len, |bytes| read(&mut Reader(bytes)))
     }
@@ -412,7 +412,7 @@ impl<'a> Reader<'a> {
         ConfChangeKind::from_number(self.byte().into()).unwrap_or(ConfChangeKind::UpdateNode)
     }
 
-    /// A message as it comes in: without responses, which only a node writes.
+    /// Reads a message without responses, which only a node produces.
     pub(super) fn message(&mut self) -> Message {
         Message {
             kind: MessageKind::from_number(self.byte().into()).unwrap_or(MessageKind::Hup),

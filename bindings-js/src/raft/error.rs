@@ -1,4 +1,4 @@
-//! Why a node or a codec refused, with what its error has beside words.
+//! Reports the errors of a node or a codec, with their additional fields.
 
 use std::fmt::Write;
 
@@ -8,12 +8,12 @@ use quorate::raft::{Dropped, Error};
 use crate::error::{self, Report};
 use crate::json;
 
-/// Whether it went well; if not, why is reported.
-pub(super) fn status<T>(result: Result<T, Error>) -> Option<T> {
-    result.map_err(|error| refused(&error)).ok()
+/// Returns the value, or reports the error.
+pub(super) fn or_report<T>(result: Result<T, Error>) -> Option<T> {
+    result.map_err(|error| report_error(&error)).ok()
 }
 
-/// The same, of bytes.
+/// Returns a decoded value, or reports the decoding error.
 pub(super) fn wire<T>(result: Result<T, WireError>) -> Option<T> {
     let report = |error: WireError| {
         error::report(Report {
@@ -27,7 +27,7 @@ pub(super) fn wire<T>(result: Result<T, WireError>) -> Option<T> {
     result.map_err(report).ok()
 }
 
-fn refused(error: &Error) {
+fn report_error(error: &Error) {
     let mut report = Report {
         code: error.code(),
         message: error.to_string(),
@@ -41,7 +41,7 @@ fn refused(error: &Error) {
     error::report(report);
 }
 
-/// The fields of the class of that error in `ts/raft/error.ts`.
+/// Returns, as JSON, the fields of this error's class in `ts/raft/error.ts`.
 #[expect(
     clippy::wildcard_enum_match_arm,
     reason = "other errors need only their code and message"

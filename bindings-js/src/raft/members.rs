@@ -1,12 +1,12 @@
-//! Quorums and changes of membership, without a node.
+//! Quorum calculations and membership changes, without a node.
 
 use quorate::raft::quorum::{Acked, VoteResult};
 use quorate::raft::{ConfState, Error, Members, Membership};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::codec::Reader;
-use super::error::status;
-use super::node::left;
+use super::error::or_report;
+use super::node::write_outbox;
 
 fn membership(state: ConfState) -> Membership {
     Membership {
@@ -18,7 +18,7 @@ fn membership(state: ConfState) -> Membership {
     }
 }
 
-/// The inbox has the members, then pairs of a member and how far its log is.
+/// Returns the commit index. The inbox holds the membership, then pairs of a node ID and its match index.
 #[wasm_bindgen]
 pub fn members_committed(len: usize) -> u64 {
     let (members, acked) = Reader::read(len, |inbox| {
@@ -30,8 +30,8 @@ pub fn members_committed(len: usize) -> u64 {
     members.committed(|id| find(&acked, id).copied().unwrap_or(0))
 }
 
-/// The inbox has the members, then triples of a member, how far its log is, and its group. Leaves the index and whether it was
-/// found by two groups.
+/// The inbox holds the membership, then triples of a node ID, its match index and its commit group. Writes the commit
+/// index to the outbox, and whether two groups determined it.
 #[wasm_bindgen]
 pub fn members_group_committed(len: usize) {
     let (members, acked) = Reader::read(len, |inbox| {
@@ -44,13 +44,13 @@ pub fn members_group_committed(len: usize) {
         (members, acked)
     });
     let (index, grouped) = members.group_committed(|id| find(&acked, id).copied().unwrap_or_default());
-    left(|outbox| {
+    write_outbox(|outbox| {
         outbox.number(index);
         outbox.flag(grouped);
     });
 }
 
-/// The inbox has the members, then pairs of a member and its vote. Answers with a number of `VOTE_RESULTS`.
+/// The inbox holds the membership, then pairs of a node ID and its vote. Returns an index into `VOTE_RESULTS`.
 #[wasm_bindgen]
 pub fn members_vote_result(len: usize) -> u32 {
     let (members, votes) = Reader::read(len, |inbox| {
@@ -66,24 +66,24 @@ pub fn members_vote_result(len: usize) -> u32 {
     }
 }
 
-/// The inbox has the members, then a change. Leaves who is a member once it is applied.
+/// The inbox holds the membership, then a change. Writes the resulting membership to the outbox.
 #[wasm_bindgen]
 pub fn members_changed(len: usize) -> bool {
     let (state, change) = Reader::read(len, |inbox| (inbox.conf_state(), inbox.change()));
     let changed = Members::of(&state).and_then(|members| members.changed(&change, 0));
-    let changed = status(changed.map_err(Error::Membership));
-    changed.is_some_and(|members| left(|outbox| outbox.conf_state(&members.config().conf_state())))
+    let changed = or_report(changed.map_err(Error::Membership));
+    changed.is_some_and(|members| write_outbox(|outbox| outbox.conf_state(&members.config().conf_state())))
 }
 
-/// The inbox has the members. Leaves them in order, if they can be a membership.
+/// Validates the membership in the inbox, and writes it to the outbox with its IDs sorted.
 #[wasm_bindgen]
 pub fn members_checked(len: usize) -> bool {
     let state = Reader::read(len, |inbox| inbox.conf_state());
-    let members = status(Members::of(&state).map_err(Error::Membership));
-    members.is_some_and(|members| left(|outbox| outbox.conf_state(&members.config().conf_state())))
+    let members = or_report(Members::of(&state).map_err(Error::Membership));
+    members.is_some_and(|members| write_outbox(|outbox| outbox.conf_state(&members.config().conf_state())))
 }
 
-/// The inbox has the members. What etcd prints for them.
+/// Returns the membership in the inbox as etcd prints it.
 #[wasm_bindgen]
 pub fn members_text(len: usize) -> String {
     membership(Reader::read(len, |inbox| inbox.conf_state())).to_string()

@@ -1,4 +1,4 @@
-//! The Raft node: values come in and go out in one crossing a call.
+//! The Raft node. Each operation takes one WebAssembly call, including its arguments and results.
 
 mod codec;
 mod error;

@@ -1,5 +1,5 @@
-//! The node. Where a call takes a value that is no number it is in the inbox; what it answers is in the outbox.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The Raft node. Arguments and results other than numbers pass through the inbox and the outbox.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use std::sync::Arc;
 
@@ -7,17 +7,17 @@ use quorate::raft::Node;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::codec::{Reader, Writer};
-use super::error::status;
+use super::error::or_report;
 use super::macros::node_methods;
 use crate::exchange;
 
-/// A node.
+/// A Raft node.
 #[wasm_bindgen]
 pub struct RawNode {
     node: Node,
 }
 
-/// Makes a node of its config and of what is stored. `group_id` is negative for none.
+/// Creates a node from the config and the stored state in the inbox. `group_id` is negative for none.
 #[wasm_bindgen]
 pub fn make_node(len: usize, group_id: f64) -> Option<RawNode> {
     let (config, stored) = Reader::read(len, |inbox| (inbox.config(), inbox.stored()));
@@ -25,29 +25,29 @@ pub fn make_node(len: usize, group_id: f64) -> Option<RawNode> {
         true => Node::new(config, stored),
         false => Node::with_group_id(config, stored, group_id as u64),
     };
-    status(node).map(|node| RawNode { node })
+    or_report(node).map(|node| RawNode { node })
 }
 
-/// Makes a node of the state in the inbox.
+/// Restores a node from the state in the inbox.
 #[wasm_bindgen]
 pub fn node_from_state(len: usize) -> Option<RawNode> {
-    status(exchange::read(len, Node::from_state)).map(|node| RawNode { node })
+    or_report(exchange::read(len, Node::from_state)).map(|node| RawNode { node })
 }
 
-/// Calls say whether they were refused; why is reported. Tickets, indices and ticks are exact up to 2^53.
+/// A call that fails returns false and reports the error. Tickets, indices and ticks are exact up to 2^53.
 #[wasm_bindgen]
 impl RawNode {
-    /// Leaves the next output, if there is one.
+    /// Writes the next output to the outbox. Returns false if there is none.
     pub fn poll(&mut self) -> bool {
         self.node.poll_with_contexts().is_some_and(|output| {
             let mut outbox = Writer::default();
             outbox.output(&output);
-            outbox.leave();
+            outbox.finish();
             true
         })
     }
 
-    /// Leaves all outputs and says how many there are.
+    /// Writes all outputs to the outbox, and returns their count.
     pub fn drain(&mut self) -> usize {
         let mut outbox = Writer::default();
         let mut count = 0;
@@ -56,68 +56,68 @@ impl RawNode {
             count += 1;
         }
         if count > 0 {
-            outbox.leave();
+            outbox.finish();
         }
         count
     }
 
     pub fn step_many(&mut self, len: usize) -> bool {
         let messages = Reader::read(len, |inbox| inbox.list(Reader::message));
-        status(self.node.step_many(messages)).is_some()
+        or_report(self.node.step_many(messages)).is_some()
     }
 
     pub fn persisted(&mut self, ticket: f64) -> bool {
-        status(self.node.persisted(ticket as u64)).is_some()
+        or_report(self.node.persisted(ticket as u64)).is_some()
     }
 
     pub fn applied(&mut self, index: f64) -> bool {
-        status(self.node.applied(index as u64)).is_some()
+        or_report(self.node.applied(index as u64)).is_some()
     }
 
-    /// The inbox is the command.
+    /// The inbox holds the command.
     pub fn propose(&mut self, len: usize) -> bool {
         let command: Arc<[u8]> = exchange::read(len, |bytes| bytes.into());
-        proposed(status(self.node.propose(command)))
+        proposed(or_report(self.node.propose(command)))
     }
 
     pub fn propose_batch(&mut self, len: usize) -> bool {
         let commands = Reader::read(len, |inbox| inbox.list(|inbox| Arc::<[u8]>::from(inbox.bytes())));
-        proposed(status(self.node.propose_batch(commands)))
+        proposed(or_report(self.node.propose_batch(commands)))
     }
 
     pub fn propose_entries(&mut self, len: usize) -> bool {
         let entries = Reader::read(len, |inbox| inbox.entries());
-        proposed(status(self.node.propose_entries(entries)))
+        proposed(or_report(self.node.propose_entries(entries)))
     }
 
     pub fn propose_conf_change(&mut self, len: usize) -> bool {
         let change = Reader::read(len, |inbox| inbox.change());
-        proposed(status(self.node.propose_conf_change(&change)))
+        proposed(or_report(self.node.propose_conf_change(&change)))
     }
 
-    /// The inbox has the member and the entries.
+    /// The inbox holds the peer's ID and the entries.
     pub fn entries_fetched(&mut self, len: usize) -> bool {
         let (to, entries) = Reader::read(len, |inbox| (inbox.number(), inbox.entries()));
-        status(self.node.entries_fetched(to, entries)).is_some()
+        or_report(self.node.entries_fetched(to, entries)).is_some()
     }
 
     pub fn request_snapshot(&mut self) -> bool {
-        status(self.node.request_snapshot()).is_some()
+        or_report(self.node.request_snapshot()).is_some()
     }
 
-    /// The inbox has pairs of a member and its group.
+    /// The inbox holds pairs of a node ID and its commit group.
     pub fn assign_commit_groups(&mut self, len: usize) {
         let groups = Reader::read(len, |inbox| inbox.list(|inbox| (inbox.number(), inbox.number())));
         self.node.assign_commit_groups(&groups);
     }
 
-    // ---- questions
+    // ---- queries
 
     pub fn id(&self) -> u64 {
         self.node.id()
     }
 
-    /// The role's number.
+    /// Returns the role as a number.
     pub fn role(&self) -> u8 {
         self.node.soft_state().role as u8
     }
@@ -131,22 +131,22 @@ impl RawNode {
     }
 
     pub fn hard_state(&self) {
-        left(|outbox| outbox.hard_state(&self.node.hard_state()));
+        write_outbox(|outbox| outbox.hard_state(&self.node.hard_state()));
     }
 
     pub fn conf_state(&self) {
-        left(|outbox| outbox.conf_state(&self.node.membership().conf_state()));
+        write_outbox(|outbox| outbox.conf_state(&self.node.membership().conf_state()));
     }
 
     pub fn last(&self) {
-        left(|outbox| outbox.entry_id(self.node.last()));
+        write_outbox(|outbox| outbox.entry_id(self.node.last()));
     }
 
     pub fn entries(&self, low: f64, high: f64) {
-        left(|outbox| outbox.entries(&self.node.entries(low as u64, high as u64)));
+        write_outbox(|outbox| outbox.entries(&self.node.entries(low as u64, high as u64)));
     }
 
-    /// -1 where it is not known.
+    /// Returns -1 if the term is unknown.
     pub fn term_at(&self, index: f64) -> f64 {
         self.node.term_at(index as u64).map_or(-1.0, |term| term as f64)
     }
@@ -155,13 +155,13 @@ impl RawNode {
 node_methods!(RawNode);
 
 fn proposed(proposed: Option<quorate::raft::Proposed>) -> bool {
-    proposed.is_some_and(|proposed| left(|outbox| outbox.proposed(proposed)))
+    proposed.is_some_and(|proposed| write_outbox(|outbox| outbox.proposed(proposed)))
 }
 
-/// Leaves what `write` writes.
-pub(super) fn left(write: impl FnOnce(&mut Writer)) -> bool {
+/// Fills the outbox with `write`. Always returns true, the result of a successful call.
+pub(super) fn write_outbox(write: impl FnOnce(&mut Writer)) -> bool {
     let mut outbox = Writer::default();
     write(&mut outbox);
-    outbox.leave();
+    outbox.finish();
     true
 }

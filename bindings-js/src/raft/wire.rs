@@ -1,12 +1,13 @@
-//! `raftpb` and `eraftpb`: a value is in the inbox and its bytes go to the outbox, or the other way round.
-#![allow(missing_docs, reason = "the names say it")]
+//! The `raftpb` and `eraftpb` codecs. Each function converts the value or bytes in the inbox, and writes the result to
+//! the outbox.
+#![allow(missing_docs, reason = "the names are self-explanatory")]
 
 use quorate::raft::wire::{self, Dialect};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::codec::Reader;
 use super::error;
-use super::node::left;
+use super::node::write_outbox;
 use crate::exchange;
 
 fn dialect(raft_rs: bool) -> Dialect {
@@ -16,40 +17,40 @@ fn dialect(raft_rs: bool) -> Dialect {
 #[wasm_bindgen]
 pub fn encode_message(len: usize, raft_rs: bool) {
     let message = Reader::read(len, |inbox| inbox.message());
-    exchange::leave(wire::encode_message(&message, dialect(raft_rs)));
+    exchange::set_outbox(wire::encode_message(&message, dialect(raft_rs)));
 }
 
 #[wasm_bindgen]
 pub fn decode_message(len: usize, raft_rs: bool) -> bool {
     let decoded = exchange::read(len, |bytes| wire::decode_message(bytes, dialect(raft_rs)));
-    error::wire(decoded).is_some_and(|message| left(|outbox| outbox.message(&message)))
+    error::wire(decoded).is_some_and(|message| write_outbox(|outbox| outbox.message(&message)))
 }
 
 #[wasm_bindgen]
 pub fn encode_entry(len: usize, raft_rs: bool) {
     let entry = Reader::read(len, |inbox| inbox.entry());
-    exchange::leave(wire::encode_entry_as(&entry, dialect(raft_rs)));
+    exchange::set_outbox(wire::encode_entry_as(&entry, dialect(raft_rs)));
 }
 
 #[wasm_bindgen]
 pub fn decode_entry(len: usize, raft_rs: bool) -> bool {
     let decoded = exchange::read(len, |bytes| wire::decode_entry_as(bytes, dialect(raft_rs)));
-    error::wire(decoded).is_some_and(|entry| left(|outbox| outbox.entry(&entry)))
+    error::wire(decoded).is_some_and(|entry| write_outbox(|outbox| outbox.entry(&entry)))
 }
 
-/// What goes in or out, and the function of the core that does it.
+/// Exports an encoder and a decoder. Each row names them, the `Reader` and `Writer` method, and the core's functions.
 macro_rules! codecs {
     ($($encode:ident, $decode:ident, $value:ident, $core_encode:ident, $core_decode:ident;)+) => {
         $(#[wasm_bindgen]
         pub fn $encode(len: usize) {
             let value = Reader::read(len, |inbox| inbox.$value());
-            exchange::leave(wire::$core_encode(&value));
+            exchange::set_outbox(wire::$core_encode(&value));
         }
 
         #[wasm_bindgen]
         pub fn $decode(len: usize) -> bool {
             let decoded = exchange::read(len, wire::$core_decode);
-            error::wire(decoded).is_some_and(|value| left(|outbox| outbox.$value(&value)))
+            error::wire(decoded).is_some_and(|value| write_outbox(|outbox| outbox.$value(&value)))
         })+
     };
 }
@@ -61,13 +62,14 @@ codecs! {
     encode_conf_change_v1, decode_conf_change_v1, change_v1, encode_change_v1, decode_change_v1;
 }
 
-/// Leaves the change that an entry holds. 0 if it holds none, 1 if it does, 2 if its bytes are not one.
+/// Writes an entry's membership change to the outbox. Returns 0 if it has none, 1 if it has one, or 2 if it is
+/// malformed.
 #[wasm_bindgen]
 pub fn entry_conf_change(len: usize) -> u32 {
     let entry = Reader::read(len, |inbox| inbox.entry());
     match error::wire(entry.conf_change()) {
         Some(Some(change)) => {
-            left(|outbox| outbox.change(&change));
+            write_outbox(|outbox| outbox.change(&change));
             1
         }
         Some(None) => 0,

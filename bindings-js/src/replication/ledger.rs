@@ -1,12 +1,12 @@
-//! Which acknowledged writes are replicated, at risk or lost.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The ledger, which tracks whether acknowledged writes are replicated, at risk or lost.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::replication::{History, HistoryCause, Ledger};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::server::{id, leave};
+use super::server::{id, write_json};
 use crate::macros::state_methods;
-use crate::parts::Arguments;
+use crate::marshal::Arguments;
 use crate::{error, saved};
 
 /// A ledger.
@@ -16,14 +16,14 @@ pub struct RawLedger {
     ledger: Ledger,
 }
 
-/// Makes a ledger of the state in the inbox.
+/// Restores a ledger from the state in the inbox.
 #[wasm_bindgen]
 pub fn ledger_from_state(len: usize) -> Option<RawLedger> {
     let ledger = saved::read(len)?;
     Some(RawLedger { ledger })
 }
 
-/// Calls say whether they were refused; why is reported. Servers, writes, offsets and times are exact up to 2^53.
+/// A call that fails returns false and reports the error. IDs, offsets and times are exact up to 2^53.
 #[wasm_bindgen]
 impl RawLedger {
     #[wasm_bindgen(constructor)]
@@ -31,7 +31,7 @@ impl RawLedger {
         Self::default()
     }
 
-    /// The inbox is the history's id.
+    /// The inbox holds the replication ID.
     pub fn acknowledged(&mut self, len: usize, write: f64, server: f64, offset: f64, at: f64) -> bool {
         let Some(id) = Arguments::read(len, |arguments| id(arguments.text())) else {
             return false;
@@ -43,10 +43,10 @@ impl RawLedger {
             .is_ok()
     }
 
-    /// The inbox is the history as JSON, and why it has another name, if it has.
+    /// The inbox holds the history as JSON, then the cause if its replication ID changed.
     pub fn at(&mut self, len: usize, server: f64, at: f64) -> bool {
         let Some((history, cause)) = Arguments::read(len, |arguments| {
-            // The facade lets nothing but the ids be wrong.
+            // The wrapper has validated everything except the IDs.
             let history = serde_json::from_str(arguments.text());
             let history: History = history
                 .map_err(|error: serde_json::Error| error::report_plain("invalid_replication_id", &error))
@@ -73,26 +73,26 @@ impl RawLedger {
         self.ledger.gone(server as u64, at as u64);
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// Leaves how a write stands, or null.
+    /// Writes a write's status, or null, to the outbox.
     pub fn status(&self, write: f64) {
-        leave(&self.ledger.status(write as u64));
+        write_json(&self.ledger.status(write as u64));
     }
 
     pub fn counts(&self) {
-        leave(&self.ledger.counts());
+        write_json(&self.ledger.counts());
     }
 
     pub fn losses(&self) {
-        leave(&self.ledger.losses());
+        write_json(&self.ledger.losses());
     }
 
     pub fn lost(&self) {
-        leave(&self.ledger.lost().collect::<Vec<_>>());
+        write_json(&self.ledger.lost().collect::<Vec<_>>());
     }
 
-    /// The inbox is the history's id. How many servers have it, or -1.
+    /// The inbox holds the replication ID. Returns the number of servers that have the offset, or -1 on failure.
     pub fn copies(&self, len: usize, offset: f64) -> f64 {
         let id = Arguments::read(len, |arguments| id(arguments.text()));
         id.map_or(-1.0, |id| self.ledger.copies(id, offset as u64) as f64)

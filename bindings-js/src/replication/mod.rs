@@ -1,4 +1,4 @@
-//! The replication of a server, and the ledger of what is replicated.
+//! Redis replication for one server, and the ledger of acknowledged writes.
 
 pub mod ledger;
 pub mod server;

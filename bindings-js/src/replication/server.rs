@@ -1,5 +1,5 @@
-//! The replication of one server.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The replication state of one server.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::replication::{
     Access, Backlog, Config, Error, Output, PrimaryAddress, Replica, ReplicationId, Server, Stored,
@@ -9,10 +9,10 @@ use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::error::{self, Report};
 use crate::macros::state_methods;
-use crate::parts::{Arguments, Outputs, readable, settings};
+use crate::marshal::{Arguments, Outputs, json_or_report, settings};
 use crate::{exchange, json, saved};
 
-/// What a write is answered for with an error.
+/// Returned instead of an offset on failure.
 const REFUSED: f64 = -1.0;
 
 /// A server.
@@ -21,14 +21,14 @@ pub struct RawServer {
     server: Server,
 }
 
-/// Makes a server of its settings as JSON.
+/// Creates a server from the JSON settings in the inbox.
 #[wasm_bindgen]
 pub fn server_of(len: usize, now: f64) -> Option<RawServer> {
     let config = Arguments::read(len, |arguments| config(arguments.text()))?;
-    status(Server::new(config, now as u64)).map(|server| RawServer { server })
+    or_report(Server::new(config, now as u64)).map(|server| RawServer { server })
 }
 
-/// Makes a server that starts again: its settings, the id that was stored, and its primary's host, if it has one.
+/// Creates a restarted server. The inbox holds its settings, the stored replication ID, and its primary's host, if any.
 #[wasm_bindgen]
 pub fn server_restored(len: usize, offset: f64, port: u16, now: f64) -> Option<RawServer> {
     let server = Arguments::read(len, |arguments| {
@@ -40,12 +40,12 @@ pub fn server_restored(len: usize, offset: f64, port: u16, now: f64) -> Option<R
             offset: offset as u64,
         };
         let primary = host.map(|host| PrimaryAddress { host, port });
-        status(Server::restore(config, stored, primary, now as u64))
+        or_report(Server::restore(config, stored, primary, now as u64))
     })?;
     Some(RawServer { server })
 }
 
-/// Makes a server of the state in the inbox.
+/// Restores a server from the state in the inbox.
 #[wasm_bindgen]
 pub fn server_from_state(len: usize) -> Option<RawServer> {
     let server = saved::read(len)?;
@@ -53,8 +53,8 @@ pub fn server_from_state(len: usize) -> Option<RawServer> {
 }
 
 fn config(text: &str) -> Option<Config> {
-    let given = readable(serde_json::from_str(text))?;
-    readable(settings(&Config::default(), given))
+    let overrides = json_or_report(serde_json::from_str(text))?;
+    json_or_report(settings(&Config::default(), overrides))
 }
 
 pub(super) fn id(text: &str) -> Option<ReplicationId> {
@@ -63,17 +63,17 @@ pub(super) fn id(text: &str) -> Option<ReplicationId> {
         .ok()
 }
 
-/// Calls say whether they were refused; why is reported. Connections, clients, offsets and times are exact up to 2^53.
+/// A call that fails returns false and reports the error. IDs, offsets and times are exact up to 2^53.
 #[wasm_bindgen]
 impl RawServer {
-    /// Leaves the next `max` outputs and says how many there are.
+    /// Writes up to `max` outputs to the outbox, and returns their count.
     pub fn drain(&mut self, max: usize) -> usize {
         let mut outputs = Outputs::default();
         for _ in 0..max {
             let Some(output) = self.server.poll() else { break };
             put(&output, &mut outputs);
         }
-        outputs.leave()
+        outputs.finish()
     }
 
     pub fn tick(&mut self, now: f64) {
@@ -82,25 +82,25 @@ impl RawServer {
 
     // ---- as a primary
 
-    /// The inbox is the address.
+    /// The inbox holds the address.
     pub fn accept(&mut self, replica: f64, len: usize, now: f64) -> bool {
         let server = &mut self.server;
-        status(text(len, |ip| server.accept(replica as u64, ip, now as u64))).is_some()
+        or_report(text(len, |ip| server.accept(replica as u64, ip, now as u64))).is_some()
     }
 
-    /// The inbox is the command and its arguments.
+    /// The inbox holds the command and its arguments.
     pub fn request(&mut self, replica: f64, len: usize, now: f64) -> bool {
         let server = &mut self.server;
         let result = Arguments::read(len, |arguments| {
             server.request(replica as u64, &arguments.collect::<Vec<_>>(), now as u64)
         });
-        status(result).is_some()
+        or_report(result).is_some()
     }
 
-    /// The inbox is the command and its arguments.
+    /// The inbox holds the command and its arguments.
     pub fn failover(&mut self, len: usize, now: f64) -> bool {
         let result = Arguments::read(len, |argv| self.server.failover(&argv.collect::<Vec<_>>(), now as u64));
-        status(result).is_some()
+        or_report(result).is_some()
     }
 
     pub fn is_failing_over(&self) -> bool {
@@ -108,33 +108,33 @@ impl RawServer {
     }
 
     pub fn replica_closed(&mut self, replica: f64, now: f64) -> bool {
-        status(self.server.replica_closed(replica as u64, now as u64)).is_some()
+        or_report(self.server.replica_closed(replica as u64, now as u64)).is_some()
     }
 
     pub fn snapshot_taken(&mut self, ok: bool, now: f64) -> bool {
-        status(self.server.snapshot_taken(ok, now as u64)).is_some()
+        or_report(self.server.snapshot_taken(ok, now as u64)).is_some()
     }
 
     pub fn snapshot_sent(&mut self, replica: f64, ok: bool, now: f64) -> bool {
-        status(self.server.snapshot_sent(replica as u64, ok, now as u64)).is_some()
+        or_report(self.server.snapshot_sent(replica as u64, ok, now as u64)).is_some()
     }
 
-    /// Whether such a command is let through.
+    /// Returns whether a write (or a read, if `writes` is false) is currently allowed.
     pub fn check(&self, writes: bool) -> bool {
         let access = if writes { Access::Write } else { Access::Read };
-        status(self.server.check(access).map_err(Error::Refused)).is_some()
+        or_report(self.server.check(access).map_err(Error::Refused)).is_some()
     }
 
-    /// The inbox is the command and its arguments. The offset behind it, or -1.
+    /// The inbox holds the command and its arguments. Returns the replication offset after it, or -1 on failure.
     pub fn write(&mut self, database: u32, len: usize, now: f64) -> f64 {
         let server = &mut self.server;
         let result = Arguments::read(len, |arguments| {
             server.write(database, &arguments.collect::<Vec<_>>(), now as u64)
         });
-        status(result).map_or(REFUSED, |offset| offset as f64)
+        or_report(result).map_or(REFUSED, |offset| offset as f64)
     }
 
-    /// The inbox is the command and its arguments. The offset behind it.
+    /// The inbox holds the command and its arguments. Returns the replication offset after it.
     pub fn propagate(&mut self, database: u32, len: usize, now: f64) -> f64 {
         let server = &mut self.server;
         Arguments::read(len, |arguments| {
@@ -144,16 +144,16 @@ impl RawServer {
 
     pub fn wait(&mut self, client: f64, offset: f64, replicas: f64, timeout: f64, now: f64) -> bool {
         let [client, offset, replicas, timeout, now] = [client, offset, replicas, timeout, now].map(|each| each as u64);
-        status(self.server.wait(client, offset, replicas, timeout, now)).is_some()
+        or_report(self.server.wait(client, offset, replicas, timeout, now)).is_some()
     }
 
     pub fn cancel_wait(&mut self, client: f64) -> bool {
-        status(self.server.cancel_wait(client as u64)).is_some()
+        or_report(self.server.cancel_wait(client as u64)).is_some()
     }
 
     // ---- as a replica
 
-    /// The inbox is the host.
+    /// The inbox holds the host.
     pub fn replicate_from(&mut self, len: usize, port: u16, now: f64) -> bool {
         let server = &mut self.server;
         text(len, |host| server.replicate_from(host, port, now as u64))
@@ -164,17 +164,17 @@ impl RawServer {
     }
 
     pub fn connected(&mut self, attempt: f64, now: f64) -> bool {
-        status(self.server.connected(attempt as u64, now as u64)).is_some()
+        or_report(self.server.connected(attempt as u64, now as u64)).is_some()
     }
 
     pub fn closed(&mut self, attempt: f64, now: f64) -> bool {
-        status(self.server.closed(attempt as u64, now as u64)).is_some()
+        or_report(self.server.closed(attempt as u64, now as u64)).is_some()
     }
 
-    /// The inbox is bytes of the wire.
+    /// The inbox holds the received bytes.
     pub fn received(&mut self, attempt: f64, len: usize, now: f64) -> bool {
         let server = &mut self.server;
-        status(exchange::read(len, |bytes| {
+        or_report(exchange::read(len, |bytes| {
             server.received(attempt as u64, bytes, now as u64)
         }))
         .is_some()
@@ -185,17 +185,17 @@ impl RawServer {
     }
 
     pub fn snapshot_loaded(&mut self, ok: bool, now: f64) -> bool {
-        status(self.server.snapshot_loaded(ok, now as u64)).is_some()
+        or_report(self.server.snapshot_loaded(ok, now as u64)).is_some()
     }
 
-    /// The inbox is the settings that change, as JSON.
+    /// The inbox holds the changed settings as JSON.
     pub fn configure(&mut self, len: usize, now: f64) -> bool {
-        let given = exchange::read(len, |given| serde_json::from_slice(given));
-        let config = readable(given.and_then(|given| settings(self.server.config(), given)));
-        config.is_some_and(|config| status(self.server.configure(config, now as u64)).is_some())
+        let overrides = exchange::read(len, |overrides| serde_json::from_slice(overrides));
+        let config = json_or_report(overrides.and_then(|overrides| settings(self.server.config(), overrides)));
+        config.is_some_and(|config| or_report(self.server.configure(config, now as u64)).is_some())
     }
 
-    // ---- questions
+    // ---- queries
 
     pub fn is_primary(&self) -> bool {
         self.server.is_primary()
@@ -218,20 +218,20 @@ impl RawServer {
     }
 
     pub fn history(&self) {
-        leave(self.server.history());
+        write_json(self.server.history());
     }
 
     pub fn status(&self) {
-        leave(&Status::of(&self.server));
+        write_json(&Status::of(&self.server));
     }
 
-    /// Leaves the answer's bytes.
+    /// Writes the encoded `ROLE` reply to the outbox.
     pub fn role(&self) {
-        exchange::leave(self.server.role().encode());
+        exchange::set_outbox(self.server.role().encode());
     }
 
     pub fn info(&self) {
-        exchange::leave(self.server.info().into_bytes());
+        exchange::set_outbox(self.server.info().into_bytes());
     }
 }
 
@@ -283,19 +283,19 @@ fn put(output: &Output, outputs: &mut Outputs) {
             .put("cause", cause),
         Output::LinkChanged { up } => outputs.begin("link_changed").put("up", up),
         Output::Trace(trace) => outputs.begin("trace").tagged("trace", trace, "event"),
-        // The core's enum may grow; this module is built with the core that it was written for.
+        // The enum is `non_exhaustive`, but this crate is always built with the matching core.
         other => outputs.begin("unknown").put("text", &format!("{other:?}")),
     }
     .end();
 }
 
-/// What a server is and knows, for people, tests and drawings.
+/// A server's replication status, for monitoring, tests and diagrams.
 #[derive(Serialize)]
 struct Status<'a> {
     is_primary: bool,
     history: &'a quorate::replication::History,
-    backlog: Option<Kept>,
-    replicas: Vec<Attached<'a>>,
+    backlog: Option<BacklogStatus>,
+    replicas: Vec<ReplicaStatus<'a>>,
     good_replicas: u64,
     primary: Option<&'a PrimaryAddress>,
     link_state: quorate::replication::LinkState,
@@ -304,16 +304,16 @@ struct Status<'a> {
     link_down_s: Option<i64>,
 }
 
-/// What is in a backlog.
+/// The backlog's range of offsets and its size.
 #[derive(Serialize)]
-struct Kept {
+struct BacklogStatus {
     first: u64,
     next: u64,
     size: u64,
 }
 
 #[derive(Serialize)]
-struct Attached<'a> {
+struct ReplicaStatus<'a> {
     id: u64,
     ip: &'a str,
     port: i64,
@@ -327,8 +327,8 @@ impl<'a> Status<'a> {
         Self {
             is_primary: server.is_primary(),
             history: server.history(),
-            backlog: server.backlog().map(Kept::of),
-            replicas: server.replicas().map(Attached::of).collect(),
+            backlog: server.backlog().map(BacklogStatus::of),
+            replicas: server.replicas().map(ReplicaStatus::of).collect(),
             good_replicas: server.good_replicas(),
             primary: server.primary(),
             link_state: server.link_state(),
@@ -339,7 +339,7 @@ impl<'a> Status<'a> {
     }
 }
 
-impl Kept {
+impl BacklogStatus {
     fn of(backlog: &Backlog) -> Self {
         Self {
             first: backlog.first(),
@@ -349,7 +349,7 @@ impl Kept {
     }
 }
 
-impl<'a> Attached<'a> {
+impl<'a> ReplicaStatus<'a> {
     fn of(replica: &'a Replica) -> Self {
         Self {
             id: replica.id,
@@ -362,12 +362,12 @@ impl<'a> Attached<'a> {
     }
 }
 
-/// Whether it went well; if not, why is reported.
+/// Returns the value, or reports the error.
 #[expect(
     clippy::wildcard_enum_match_arm,
     reason = "other errors need only their code and message"
 )]
-fn status<T>(result: Result<T, Error>) -> Option<T> {
+fn or_report<T>(result: Result<T, Error>) -> Option<T> {
     let report = |error: Error| {
         let details = match &error {
             Error::Refused(refusal) => format!("{{\"reply\":{}}}", json::text(&refusal.reply(), "")),
@@ -383,11 +383,11 @@ fn status<T>(result: Result<T, Error>) -> Option<T> {
     result.map_err(report).ok()
 }
 
-/// Reads text from the inbox. The facade writes UTF-8; anything else would be no text.
+/// Reads text from the inbox. The wrapper writes UTF-8; invalid input reads as an empty string.
 fn text<T>(len: usize, read: impl FnOnce(&str) -> T) -> T {
     exchange::read(len, |bytes| read(std::str::from_utf8(bytes).unwrap_or_default()))
 }
 
-pub(super) fn leave(value: &impl Serialize) {
-    exchange::leave(json::text(value, "kind").into_bytes());
+pub(super) fn write_json(value: &impl Serialize) {
+    exchange::set_outbox(json::text(value, "kind").into_bytes());
 }

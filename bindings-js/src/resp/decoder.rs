@@ -1,4 +1,4 @@
-//! Decoding: the batch stays where the core has it, and only its place is told.
+//! The reply decoder. A batch stays in the core's buffers, and JavaScript gets only its addresses.
 
 use quorate::resp::{Decoder, Kind, Limits, RawToken, Token};
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -7,29 +7,30 @@ use super::text;
 use crate::error::{self, report_protocol};
 use crate::exchange;
 
-/// What [`RawDecoder::poll`] answers.
+/// The results of [`RawDecoder::poll`].
 const NOTHING: u32 = 0;
 const BATCH: u32 = 1;
 const ERROR: u32 = 2;
 const STRING: u32 = 3;
-/// A batch behind which there is no input.
+/// A batch with no buffered input after it.
 const LAST: u32 = 4;
 
-/// A string that waits for so many bytes is read outside this memory, which never gets smaller.
+/// A string that still needs at least this many bytes is read outside WebAssembly memory, which never shrinks.
 const LONG: usize = 1 << 14;
 
-/// For `max`: as many as there are.
+/// The value of `max` that means no limit.
 const ALL: u32 = u32::MAX;
 
-/// A decoder and the places of what it gave out last.
+/// A decoder and the addresses of its last batch.
 #[wasm_bindgen]
 pub struct RawDecoder {
     decoder: Decoder,
-    /// Addresses and lengths for the other side: tape, tokens, bytes, end of the input, classes, table of tokens; whether the input was moved;
-    /// and where what was not given out begins.
-    /// Or, of a long string: its length, what of it is there, and how much that is.
+    /// Values for JavaScript: the tape's address, the token count, the batch's address, the end of the input, the
+    /// addresses of `classes` and `table`, whether the input was moved, and the address of the unread input.
+    ///
+    /// For a long string: its declared length, and the address and length of the part received so far.
     report: Box<[u32; 8]>,
-    /// What each token's string is; empty when all bytes are ASCII.
+    /// The encoding class of each token's string. Empty if all bytes are ASCII.
     classes: Vec<u8>,
     table: Vec<f64>,
     reserved: usize,
@@ -37,13 +38,13 @@ pub struct RawDecoder {
 
 #[wasm_bindgen]
 impl RawDecoder {
-    /// Limits are numbers from 0; -1 is the default, -2 is none.
+    /// Creates a decoder. Each limit is a non-negative number, -1 for the default, or -2 for no limit.
     #[wasm_bindgen(constructor)]
     pub fn new(max_depth: f64, max_bulk: f64, max_line: f64, max_elements: f64, max_reply: f64) -> Self {
         let default = Limits::default();
         Self {
             decoder: Decoder::new(Limits {
-                // More than 32 bits of depth is more than memory holds.
+                // A depth that needs more than 32 bits cannot fit in memory.
                 max_depth: limit(max_depth, default.max_depth.map(u64::from))
                     .and_then(|depth| u32::try_from(depth).ok()),
                 max_bulk: limit(max_bulk, default.max_bulk),
@@ -58,24 +59,24 @@ impl RawDecoder {
         }
     }
 
-    /// Where the report is. It does not move.
+    /// Returns the address of the report array, which never moves.
     pub fn report(&self) -> *const u32 {
         self.report.as_ptr()
     }
 
-    /// Makes room for `len` bytes of input, to be written at the address that is returned.
+    /// Reserves `len` bytes for input, and returns the address to write them to.
     pub fn reserve(&mut self, len: usize) -> *mut u8 {
         let tail = self.decoder.reserve(len);
         self.reserved = tail.len();
         tail.as_mut_ptr()
     }
 
-    /// How much room the last `reserve` made.
+    /// Returns the number of bytes that the last `reserve` made available.
     pub fn reserved(&self) -> usize {
         self.reserved
     }
 
-    /// Takes in the first `len` bytes of the room. False, with an error reported, if that is more than there is.
+    /// Appends the first `len` reserved bytes to the input. Returns false and reports an error if fewer were reserved.
     pub fn commit(&mut self, len: usize) -> bool {
         match self.decoder.commit(len) {
             Ok(()) => true,
@@ -86,7 +87,8 @@ impl RawDecoder {
         }
     }
 
-    /// Reads up to `max` replies and reports where they are. With `as_bytes` no string is to become text but keys, errors and what has a format.
+    /// Decodes up to `max` replies, and stores their addresses in the report array. With `as_bytes`, only map keys,
+    /// errors and verbatim strings will be converted to text.
     pub fn poll(&mut self, max: u32, as_bytes: bool) -> u32 {
         let max = if max == ALL { usize::MAX } else { max as usize };
         let batch = match self.decoder.poll_up_to(max) {
@@ -125,7 +127,7 @@ impl RawDecoder {
         if self.decoder.buffered() == 0 { LAST } else { BATCH }
     }
 
-    /// Takes back what the last poll gave out from the tape's token `first` on.
+    /// Returns the last batch to the unread input, from the token at tape index `first`.
     pub fn take_back(&mut self, first: usize) {
         self.decoder.take_back(first);
     }
@@ -141,13 +143,13 @@ impl RawDecoder {
         STRING
     }
 
-    /// Drops all input, and goes on at an offset: what was before it is read elsewhere.
+    /// Discards all input and continues at `offset`. The caller reads the bytes before it.
     pub fn skip_to(&mut self, offset: f64) {
         self.decoder.skip_to(offset as u64);
         self.reserved = 0;
     }
 
-    /// The hash of the state that the decoder would have if what the inbox holds, which starts at an offset, were before its input.
+    /// Returns the state hash as if the bytes in the inbox, which start at `offset`, preceded the buffered input.
     pub fn state_hash_behind(&self, offset: f64, len: usize) -> u64 {
         exchange::read(len, |before| {
             let mut state = self.decoder.state();
@@ -157,33 +159,33 @@ impl RawDecoder {
         })
     }
 
-    /// Forgets everything but the limits.
+    /// Resets everything except the limits.
     pub fn reset(&mut self) {
         self.decoder.reset();
         self.reserved = 0;
     }
 
-    /// The least number of bytes that could bring news.
+    /// Returns the minimum number of bytes needed to make progress.
     pub fn needed(&self) -> usize {
         self.decoder.needed()
     }
 
-    /// How many bytes are not given out.
+    /// Returns the number of unread bytes.
     pub fn buffered(&self) -> usize {
         self.decoder.buffered()
     }
 
-    /// Reports where they are.
+    /// Stores the address of the unread bytes in the report array.
     pub fn unread(&mut self) {
         self.report[0] = address(self.decoder.unread());
     }
 
-    /// Where the first of them is. Exact up to 2^53.
+    /// Returns the stream offset of the first unread byte. Exact up to 2^53.
     pub fn offset(&self) -> f64 {
         self.decoder.offset() as f64
     }
 
-    /// Whether there is an error; it is reported then.
+    /// Returns whether decoding has failed, and if so reports the error.
     pub fn failed(&self) -> bool {
         self.decoder.error().is_some_and(|error| {
             report_protocol(error);
@@ -191,13 +193,13 @@ impl RawDecoder {
         })
     }
 
-    /// The hash of the state.
+    /// Returns the hash of the decoder's state.
     pub fn state_hash(&self) -> u64 {
         self.decoder.state_hash()
     }
 
-    /// Reports a table of tokens, eight doubles each, and returns how many there are: those of the last batch, or those of the
-    /// reply that is not complete.
+    /// Builds a table with eight doubles per token, stores its address in the report array, and returns the token
+    /// count. It covers the last batch if `last` is set, and otherwise the incomplete reply.
     pub fn tokens(&mut self, last: bool) -> usize {
         self.table.clear();
         if last {
@@ -236,7 +238,7 @@ fn class(token: &RawToken, bytes: &[u8]) -> u8 {
     }
 }
 
-/// Whether what is given out as bytes has text in it all the same.
+/// Returns whether a value of this kind contains text even when strings are returned as bytes.
 fn is_text_in_bytes(kind: Kind) -> bool {
     matches!(
         kind,
@@ -244,12 +246,12 @@ fn is_text_in_bytes(kind: Kind) -> bool {
     )
 }
 
-/// Where a slice starts: on WebAssembly an address has 32 bits.
+/// Returns a slice's address, which has 32 bits on WebAssembly.
 pub(super) fn address<T>(slice: &[T]) -> u32 {
     slice.as_ptr() as usize as u32
 }
 
-/// A limit as the other side says it.
+/// Decodes a limit: -1 is the default, and -2 is no limit.
 pub(super) fn limit(value: f64, default: Option<u64>) -> Option<u64> {
     match value {
         -1.0 => default,

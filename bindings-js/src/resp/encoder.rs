@@ -1,11 +1,11 @@
-//! Encoding: a run of calls comes in one crossing, and is played on the core's encoder.
+//! The encoder. JavaScript passes a batch of recorded calls at once, and they are replayed on the core's encoder.
 
 use quorate::resp::{EncodeError, Encoder, Protocol};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::{error, exchange};
 
-/// What calls return.
+/// The status codes that calls return.
 const DONE: u32 = 0;
 const REFUSED: u32 = 1;
 
@@ -17,7 +17,7 @@ pub struct RawEncoder {
 
 #[wasm_bindgen]
 impl RawEncoder {
-    /// Makes an encoder for RESP2 or, for any other number, RESP3.
+    /// Creates an encoder for RESP2 if `protocol` is 2, and otherwise for RESP3.
     #[wasm_bindgen(constructor)]
     pub fn new(protocol: u8) -> Self {
         Self {
@@ -25,25 +25,25 @@ impl RawEncoder {
         }
     }
 
-    /// Plays the calls in the inbox. If one is refused the error is reported and the rest is dropped; with `whole` the calls
-    /// before it are undone too.
+    /// Replays the calls in the inbox. If one fails, reports the error and drops the rest. With `whole`, the calls
+    /// before it are also undone.
     pub fn apply(&mut self, len: usize, whole: bool) -> u32 {
         let before = whole.then(|| self.encoder.clone());
-        let result = exchange::read(len, |calls| play(calls, &mut self.encoder));
+        let result = exchange::read(len, |calls| replay(calls, &mut self.encoder));
         if let (Err(_), Some(before)) = (&result, before) {
             self.encoder = before;
         }
         status(result)
     }
 
-    /// Leaves the values that are complete in the outbox.
+    /// Moves the complete values to the outbox.
     pub fn take(&mut self) {
-        exchange::leave(self.encoder.take());
+        exchange::set_outbox(self.encoder.take());
     }
 
-    /// Leaves a copy of them in the outbox.
+    /// Copies the complete values to the outbox.
     pub fn peek(&self) {
-        exchange::leave(self.encoder.as_bytes().to_vec());
+        exchange::set_outbox(self.encoder.as_bytes().to_vec());
     }
 
     /// Drops everything that was written.
@@ -51,28 +51,28 @@ impl RawEncoder {
         self.encoder.clear();
     }
 
-    /// 2 or 3.
+    /// Returns the RESP version: 2 or 3.
     pub fn protocol(&self) -> u8 {
         self.encoder.protocol().number()
     }
 
-    /// Writes the other protocol from now on, unless a value is not finished.
+    /// Sets the RESP version for later values. Fails if a value is incomplete.
     pub fn set_protocol(&mut self, protocol: u8) -> u32 {
         status(self.encoder.set_protocol(protocol_of(protocol)))
     }
 
-    /// Whether everything that was begun is finished.
+    /// Returns whether every value that was started is complete.
     pub fn is_complete(&self) -> bool {
         self.encoder.is_complete()
     }
 }
 
-/// Plays the calls in the inbox on a new encoder and leaves what it wrote in the outbox.
+/// Replays the calls in the inbox on a new encoder, and writes the result to the outbox.
 #[wasm_bindgen]
 pub fn encode(len: usize, protocol: u8) -> u32 {
     let mut encoder = Encoder::new(protocol_of(protocol));
-    let result = exchange::read(len, |calls| play(calls, &mut encoder));
-    status(result.map(|()| exchange::leave(encoder.take())))
+    let result = exchange::read(len, |calls| replay(calls, &mut encoder));
+    status(result.map(|()| exchange::set_outbox(encoder.take())))
 }
 
 fn protocol_of(number: u8) -> Protocol {
@@ -89,10 +89,10 @@ fn status(result: Result<(), EncodeError>) -> u32 {
     }
 }
 
-/// A call is a byte that names it and what it takes: a string is four bytes of length and itself, a number eight bytes, all
-/// little endian. The names are those of `Op` in `ts/resp/encoder.ts`. The facade writes every run whole; one that were cut
-/// short would end early.
-fn play(calls: &[u8], encoder: &mut Encoder) -> Result<(), EncodeError> {
+/// Replays calls. Each is an opcode byte (`Op` in `ts/resp/encoder.ts`) and its operands: a string is a 4-byte length
+/// and its bytes, and a number is 8 bytes, all little-endian. The wrapper never truncates a batch; a truncated one
+/// would end early.
+fn replay(calls: &[u8], encoder: &mut Encoder) -> Result<(), EncodeError> {
     let mut calls = Calls(calls);
     while let Some([call]) = calls.take() {
         match call {
@@ -103,7 +103,7 @@ fn play(calls: &[u8], encoder: &mut Encoder) -> Result<(), EncodeError> {
             5 => encoder.null()?,
             7 => encoder.null_array()?,
             8 => encoder.boolean(calls.take() == Some([1]))?,
-            // The host writes doubles as the core does; the core's way would be a sixth of the module.
+            // JavaScript formats doubles as the core does. The core's formatter would be a sixth of the module.
             9 => encoder.double_text(calls.string())?,
             10 => encoder.big_number(calls.string())?,
             11 => encoder.bulk_error(calls.string())?,
@@ -142,7 +142,7 @@ impl<'a> Calls<'a> {
         self.take().unwrap_or_default()
     }
 
-    /// A count comes as a double, which is exact as far as the facade lets one go.
+    /// Reads a count. It is passed as a double, which is exact in the range that the wrapper allows.
     fn count(&mut self) -> u64 {
         f64::from_le_bytes(self.number()) as u64
     }

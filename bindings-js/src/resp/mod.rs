@@ -1,4 +1,4 @@
-//! The codec: decoders that report where their tape lies, and encoders that read a run of calls.
+//! The RESP codec: decoders whose results JavaScript reads in place, and an encoder that replays batches of calls.
 
 pub mod decoder;
 pub mod encoder;

@@ -1,4 +1,4 @@
-//! Decoding what clients send: a table says where each argument lies.
+//! The request decoder. JavaScript reads the arguments in place, through a table of their addresses.
 
 use std::cell::RefCell;
 
@@ -10,16 +10,16 @@ use super::text;
 use crate::error::{self, Report};
 use crate::exchange;
 
-/// What [`RawRequestDecoder::poll`] answers.
+/// The results of [`RawRequestDecoder::poll`].
 const NOTHING: u32 = 0;
 const REQUEST: u32 = 1;
 const ERROR: u32 = 2;
 
-/// A request decoder and the places of what it gave out last.
+/// A request decoder and the addresses of its last request.
 #[wasm_bindgen]
 pub struct RawRequestDecoder {
     decoder: RequestDecoder,
-    /// For the other side: where the table is, how many arguments, and whether they came as a line.
+    /// Values for JavaScript: the address of `table`, the argument count, and whether the request was inline.
     report: Box<[u32; 3]>,
     /// Address, length and class of each argument.
     table: Vec<u32>,
@@ -29,7 +29,7 @@ pub struct RawRequestDecoder {
 
 #[wasm_bindgen]
 impl RawRequestDecoder {
-    /// Limits are numbers from 0; -1 is the default, -2 is none.
+    /// Creates a decoder. Each limit is a non-negative number, -1 for the default, or -2 for no limit.
     #[wasm_bindgen(constructor)]
     pub fn new(max_args: f64, max_bulk: f64, max_line: f64, authenticated: bool) -> Self {
         let default = RequestLimits::default();
@@ -48,24 +48,24 @@ impl RawRequestDecoder {
         }
     }
 
-    /// Where the report is. It does not move.
+    /// Returns the address of the report array, which never moves.
     pub fn report(&self) -> *const u32 {
         self.report.as_ptr()
     }
 
-    /// Makes room for `len` bytes of input, to be written at the address that is returned.
+    /// Reserves `len` bytes for input, and returns the address to write them to.
     pub fn reserve(&mut self, len: usize) -> *mut u8 {
         let tail = self.decoder.reserve(len);
         self.reserved = tail.len();
         tail.as_mut_ptr()
     }
 
-    /// How much room the last `reserve` made.
+    /// Returns the number of bytes that the last `reserve` made available.
     pub fn reserved(&self) -> usize {
         self.reserved
     }
 
-    /// Takes in the first `len` bytes of the room. False, with an error reported, if that is more than there is.
+    /// Appends the first `len` reserved bytes to the input. Returns false and reports an error if fewer were reserved.
     pub fn commit(&mut self, len: usize) -> bool {
         match self.decoder.commit(len) {
             Ok(()) => true,
@@ -76,7 +76,7 @@ impl RawRequestDecoder {
         }
     }
 
-    /// Reads the next request and reports where its arguments are.
+    /// Decodes the next request, and stores the address of its argument table in the report array.
     pub fn poll(&mut self) -> u32 {
         let request = match self.decoder.poll() {
             Ok(Some(request)) => request,
@@ -92,38 +92,38 @@ impl RawRequestDecoder {
         REQUEST
     }
 
-    /// Where the last request starts. Exact up to 2^53.
+    /// Returns the stream offset of the last request. Exact up to 2^53.
     pub fn request_offset(&self) -> f64 {
         self.offset as f64
     }
 
-    /// Whether the client has logged in, from now on.
+    /// Sets whether the client is authenticated.
     pub fn set_authenticated(&mut self, authenticated: bool) {
         self.decoder.set_authenticated(authenticated);
     }
 
-    /// Forgets everything but the limits, as for a new connection.
+    /// Resets everything except the limits, as for a new connection.
     pub fn reset(&mut self) {
         self.decoder.reset();
         self.reserved = 0;
     }
 
-    /// The least number of bytes that could bring news.
+    /// Returns the minimum number of bytes needed to make progress.
     pub fn needed(&self) -> usize {
         self.decoder.needed()
     }
 
-    /// How many bytes are not given out.
+    /// Returns the number of unread bytes.
     pub fn buffered(&self) -> usize {
         self.decoder.buffered()
     }
 
-    /// Where the first of them is. Exact up to 2^53.
+    /// Returns the stream offset of the first unread byte. Exact up to 2^53.
     pub fn offset(&self) -> f64 {
         self.decoder.offset() as f64
     }
 
-    /// Whether there is an error; it is reported then.
+    /// Returns whether decoding has failed, and if so reports the error.
     pub fn failed(&self) -> bool {
         self.decoder.error().is_some_and(|error| {
             report(error);
@@ -131,18 +131,18 @@ impl RawRequestDecoder {
         })
     }
 
-    /// The hash of the state.
+    /// Returns the hash of the decoder's state.
     pub fn state_hash(&self) -> u64 {
         self.decoder.state_hash()
     }
 }
 
 thread_local! {
-    /// The words of the last line that was split, and where they lie.
+    /// The words of the last line that was split, and the table of their addresses.
     static WORDS: RefCell<(Vec<Vec<u8>>, Vec<u32>)> = const { RefCell::new((Vec::new(), Vec::new())) };
 }
 
-/// Splits the line in the inbox and returns how many words it has; -1, with an error reported, where its quotes do not match.
+/// Splits the line in the inbox, and returns the word count. Returns -1 and reports an error for unbalanced quotes.
 #[wasm_bindgen]
 pub fn split_inline(len: usize) -> i32 {
     let words = match exchange::read(len, split) {
@@ -159,7 +159,7 @@ pub fn split_inline(len: usize) -> i32 {
     })
 }
 
-/// Where the table of the last line's words is.
+/// Returns the address of the table of the last line's words.
 #[wasm_bindgen]
 pub fn words() -> *const u32 {
     WORDS.with_borrow(|(_, table)| table.as_ptr())

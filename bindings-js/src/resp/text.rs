@@ -1,13 +1,13 @@
-//! What each string is: the other side then decodes it right at the first try.
+//! Classifies strings by encoding, so that JavaScript picks the right decoder on the first try.
 
-/// A string of ASCII: a character for each byte.
+/// ASCII: one character per byte.
 const ASCII: u8 = 0;
-/// Other UTF-8.
+/// Valid UTF-8 that is not ASCII.
 const UTF8: u8 = 1;
-/// Neither: it stays bytes.
+/// Invalid UTF-8, which stays bytes.
 const BYTES: u8 = 2;
 
-/// What `bytes` are.
+/// Returns the encoding class of `bytes`.
 pub(super) fn classify(bytes: &[u8]) -> u8 {
     if is_ascii(bytes) {
         ASCII
@@ -18,7 +18,7 @@ pub(super) fn classify(bytes: &[u8]) -> u8 {
     }
 }
 
-/// As the method of slices, but in words of 64 bits, which WebAssembly has though its pointers have 32: twice as fast there.
+/// Like `<[u8]>::is_ascii`, but twice as fast on WebAssembly, which has 64-bit integers despite its 32-bit pointers.
 pub(super) fn is_ascii(bytes: &[u8]) -> bool {
     const HIGH: u64 = 0x8080_8080_8080_8080;
     let (blocks, rest) = bytes.as_chunks::<32>();

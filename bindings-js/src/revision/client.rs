@@ -1,5 +1,5 @@
-//! The clients, all behind one class: the facade knows which is which.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The etcd client recipes. They share one exported class, and the wrapper tracks each one's kind.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::revision::client::{
     CacheConfig, CallFailure, Client, Election, Failure, Fence, Isolation, LeaderKey, Mutex, Observer, Output, Read,
@@ -10,12 +10,12 @@ use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::store::report;
-use super::{given, leave};
+use super::{read_encoded, write_encoded};
 use crate::macros::state_methods;
-use crate::parts::Arguments;
+use crate::marshal::Arguments;
 use crate::{error, exchange, saved};
 
-/// A client.
+/// A client of any kind.
 #[wasm_bindgen]
 pub struct RawClient {
     pub(super) client: Client,
@@ -27,39 +27,39 @@ fn raw(client: impl Into<Client>) -> RawClient {
 
 #[wasm_bindgen]
 pub fn session_of(len: usize) -> Option<RawClient> {
-    given::<SessionConfig>(len).map(|config| raw(Session::new(config)))
+    read_encoded::<SessionConfig>(len).map(|config| raw(Session::new(config)))
 }
 
-/// The inbox is the name.
+/// The inbox holds the name.
 #[wasm_bindgen]
 pub fn mutex_of(len: usize, lease: i64) -> Option<RawClient> {
-    by_lease(lease).then(|| raw(exchange::read(len, |name| Mutex::new(name, lease))))
+    check_lease(lease).then(|| raw(exchange::read(len, |name| Mutex::new(name, lease))))
 }
 
-/// The inbox is the name.
+/// The inbox holds the name.
 #[wasm_bindgen]
 pub fn election_of(len: usize, lease: i64) -> Option<RawClient> {
-    by_lease(lease).then(|| raw(exchange::read(len, |name| Election::new(name, lease))))
+    check_lease(lease).then(|| raw(exchange::read(len, |name| Election::new(name, lease))))
 }
 
-/// Whether that is a lease; else it is reported.
-fn by_lease(lease: i64) -> bool {
-    taken(if lease == 0 { Err(Failure::NoLease) } else { Ok(()) })
+/// Returns whether `lease` is a lease ID, and reports an error if it is 0.
+fn check_lease(lease: i64) -> bool {
+    succeeded(if lease == 0 { Err(Failure::NoLease) } else { Ok(()) })
 }
 
-fn taken(result: Result<(), Failure>) -> bool {
+fn succeeded(result: Result<(), Failure>) -> bool {
     result
         .map_err(|failure| error::report_plain(failure.code(), &failure))
         .is_ok()
 }
 
-/// The inbox is a `LeaderKey`.
+/// The inbox holds a `LeaderKey`.
 #[wasm_bindgen]
 pub fn election_resumed(len: usize) -> Option<RawClient> {
-    given::<LeaderKey>(len).map(|leader| raw(Election::resume(leader)))
+    read_encoded::<LeaderKey>(len).map(|leader| raw(Election::resume(leader)))
 }
 
-/// The inbox is the name.
+/// The inbox holds the name.
 #[wasm_bindgen]
 pub fn observer_of(len: usize) -> RawClient {
     raw(exchange::read(len, Observer::new))
@@ -77,40 +77,40 @@ pub fn stm_of(isolation: u8) -> RawClient {
 
 #[wasm_bindgen]
 pub fn tracker_of(len: usize) -> Option<RawClient> {
-    given::<TrackerConfig>(len).map(|config| raw(WatchTracker::new(config)))
+    read_encoded::<TrackerConfig>(len).map(|config| raw(WatchTracker::new(config)))
 }
 
 #[wasm_bindgen]
 pub fn cache_of(len: usize) -> Option<RawClient> {
-    given::<CacheConfig>(len).map(|config| raw(WatchCache::new(config)))
+    read_encoded::<CacheConfig>(len).map(|config| raw(WatchCache::new(config)))
 }
 
-/// Makes a client of the state in the inbox.
+/// Restores a client from the state in the inbox.
 #[wasm_bindgen]
 pub fn client_from_state(len: usize) -> Option<RawClient> {
     saved::read(len).map(|client| RawClient { client })
 }
 
-/// What a client says, with its requests as text.
+/// A client's output as the wrapper decodes it, with requests as JSON text.
 #[derive(Serialize)]
-enum Said<'a> {
+enum JsOutput<'a> {
     Call { id: u64, path: &'a str, body: String },
     Watch { body: String },
     Failed { code: &'a str, message: String },
     Else(&'a Output),
 }
 
-fn said(output: &Output) -> Said<'_> {
+fn to_js(output: &Output) -> JsOutput<'_> {
     match output {
-        Output::Call(call) => Said::Call {
+        Output::Call(call) => JsOutput::Call {
             id: call.id,
             path: call.path(),
             body: call.body(),
         },
-        Output::Watch(request) => Said::Watch {
+        Output::Watch(request) => JsOutput::Watch {
             body: request.to_json(),
         },
-        Output::Failed(failure) => Said::Failed {
+        Output::Failed(failure) => JsOutput::Failed {
             code: Failure::code(failure),
             message: failure.to_string(),
         },
@@ -133,13 +133,13 @@ fn said(output: &Output) -> Said<'_> {
         | Output::Relisting { .. }
         | Output::Changed { .. }
         | Output::Progress { .. }
-        | Output::Restarted { .. } => Said::Else(output),
-        _ => Said::Else(output),
+        | Output::Restarted { .. } => JsOutput::Else(output),
+        _ => JsOutput::Else(output),
     }
 }
 
-/// What only one kind of client does is nothing to the others; the facade asks none for it.
-macro_rules! each {
+/// Evaluates `$act` if the client is of this kind. Returns `None` for other kinds.
+macro_rules! if_kind {
     ($self:ident, $kind:ident($client:ident) => $act:expr) => {
         match &mut $self.client {
             Client::$kind($client) => Some($act),
@@ -148,10 +148,10 @@ macro_rules! each {
     };
 }
 
-/// Times and numbers of calls are exact up to 2^53.
+/// Times and call IDs are exact up to 2^53.
 #[wasm_bindgen]
 impl RawClient {
-    /// Which kind it is: its place in the facade's list.
+    /// Returns the client's kind, as an index into the wrapper's list.
     pub fn kind(&self) -> u8 {
         match &self.client {
             Client::Session(_) => 0,
@@ -166,7 +166,7 @@ impl RawClient {
         }
     }
 
-    /// The inbox is the body of the answer.
+    /// The inbox holds the response body.
     pub fn answer(&mut self, id: f64, len: usize, now: f64) -> bool {
         let Some(request) = self.client.asked(id as u64) else {
             return true;
@@ -185,7 +185,7 @@ impl RawClient {
         self.client.answer(id as u64, Err(CallFailure::Lost), now as u64);
     }
 
-    /// The inbox is a line of the gateway's stream.
+    /// The inbox holds a line of the gateway's stream.
     pub fn watched(&mut self, len: usize, now: f64) -> bool {
         match exchange::read(len, WatchResponse::from_json) {
             Ok(response) => self.client.watched(&response, now as u64),
@@ -197,9 +197,9 @@ impl RawClient {
         true
     }
 
-    /// The inbox is a `WatchResponse`.
+    /// The inbox holds a `WatchResponse`.
     pub fn news(&mut self, len: usize, now: f64) -> bool {
-        let response = given::<WatchResponse>(len);
+        let response = read_encoded::<WatchResponse>(len);
         response
             .map(|response| self.client.watched(&response, now as u64))
             .is_some()
@@ -217,7 +217,7 @@ impl RawClient {
         self.client.tick(now as u64);
     }
 
-    /// Not a number for nothing.
+    /// Returns NaN if no tick is needed.
     pub fn next_tick_ms(&self) -> f64 {
         self.client.next_tick_ms().map_or(f64::NAN, |at| at as f64)
     }
@@ -230,20 +230,20 @@ impl RawClient {
         self.client.needs_token()
     }
 
-    /// A session becomes a part of a lock. The inbox is the name.
+    /// Turns a session into a mutex that owns it. The inbox holds the lock's name.
     pub fn become_mutex(&mut self, len: usize) -> bool {
-        taken(exchange::read(len, |name| self.client.become_mutex(name)))
+        succeeded(exchange::read(len, |name| self.client.become_mutex(name)))
     }
 
-    /// A session becomes a part of a candidate. The inbox is the name.
+    /// Turns a session into a candidate that owns it. The inbox holds the election's name.
     pub fn become_election(&mut self, len: usize) -> bool {
-        taken(exchange::read(len, |name| self.client.become_election(name)))
+        succeeded(exchange::read(len, |name| self.client.become_election(name)))
     }
 
-    /// Leaves the next `max` outputs.
+    /// Writes up to `max` outputs to the outbox.
     pub fn drain(&mut self, max: usize) {
         let outputs: Vec<Output> = std::iter::from_fn(|| self.client.poll()).take(max).collect();
-        leave(&outputs.iter().map(said).collect::<Vec<_>>());
+        write_encoded(&outputs.iter().map(to_js).collect::<Vec<_>>());
     }
 
     // ---- sessions
@@ -279,60 +279,67 @@ impl RawClient {
     // ---- locks and elections
 
     pub fn lock(&mut self) {
-        each!(self, Mutex(mutex) => mutex.lock());
+        if_kind!(self, Mutex(mutex) => mutex.lock());
     }
 
     pub fn try_lock(&mut self) {
-        each!(self, Mutex(mutex) => mutex.try_lock());
+        if_kind!(self, Mutex(mutex) => mutex.try_lock());
     }
 
-    /// The inbox is the value.
+    /// The inbox holds the value.
     pub fn campaign(&mut self, len: usize) {
-        exchange::read(len, |value| each!(self, Election(election) => election.campaign(value)));
+        exchange::read(
+            len,
+            |value| if_kind!(self, Election(election) => election.campaign(value)),
+        );
     }
 
-    /// The inbox is the value.
+    /// The inbox holds the value.
     pub fn proclaim(&mut self, len: usize) {
-        exchange::read(len, |value| each!(self, Election(election) => election.proclaim(value)));
+        exchange::read(
+            len,
+            |value| if_kind!(self, Election(election) => election.proclaim(value)),
+        );
     }
 
-    /// Gives back a lock, or stops to lead.
+    /// Releases a lock, or resigns from an election.
     pub fn leave(&mut self) {
-        each!(self, Mutex(mutex) => mutex.unlock());
-        each!(self, Election(election) => election.resign());
+        if_kind!(self, Mutex(mutex) => mutex.unlock());
+        if_kind!(self, Election(election) => election.resign());
     }
 
     pub fn is_first(&mut self) -> bool {
-        let held = each!(self, Mutex(mutex) => mutex.is_held());
-        let leads = each!(self, Election(election) => election.is_leader());
+        let held = if_kind!(self, Mutex(mutex) => mutex.is_held());
+        let leads = if_kind!(self, Election(election) => election.is_leader());
         held.or(leads).unwrap_or(false)
     }
 
-    /// Leaves a lock's key.
+    /// Writes the lock's key to the outbox.
     pub fn key(&mut self) {
-        let key = each!(self, Mutex(mutex) => mutex.key().to_vec());
-        exchange::leave(key.unwrap_or_default());
+        let key = if_kind!(self, Mutex(mutex) => mutex.key().to_vec());
+        exchange::set_outbox(key.unwrap_or_default());
     }
 
-    /// Leaves a `LeaderKey`.
+    /// Writes a `LeaderKey` to the outbox.
     pub fn leader_key(&mut self) {
-        leave(&each!(self, Election(election) => election.leader_key()).unwrap_or_default());
+        write_encoded(&if_kind!(self, Election(election) => election.leader_key()).unwrap_or_default());
     }
 
-    /// Leaves a `Compare`.
+    /// Writes a `Compare` to the outbox.
     pub fn guard(&mut self) {
-        let held = each!(self, Mutex(mutex) => mutex.guard());
-        let leads = each!(self, Election(election) => election.guard());
-        leave(&held.or(leads).unwrap_or_default());
+        let held = if_kind!(self, Mutex(mutex) => mutex.guard());
+        let leads = if_kind!(self, Election(election) => election.guard());
+        write_encoded(&held.or(leads).unwrap_or_default());
     }
 
     // ---- transactions
 
-    /// The inbox is the key. 0 if it has to be asked for, 1 if there is none, 2 if its value was left.
+    /// The inbox holds the key. Returns 0 if it must be fetched first, 1 if it does not exist, or 2 if its value is in
+    /// the outbox.
     pub fn read(&mut self, len: usize) -> u32 {
-        match exchange::read(len, |key| each!(self, Stm(stm) => stm.read(key))) {
+        match exchange::read(len, |key| if_kind!(self, Stm(stm) => stm.read(key))) {
             Some(Read::Value(Some(value))) => {
-                exchange::leave(value);
+                exchange::set_outbox(value);
                 2
             }
             Some(Read::Value(None)) => 1,
@@ -340,65 +347,66 @@ impl RawClient {
         }
     }
 
-    /// The inbox is the key and the value.
+    /// The inbox holds the key and the value.
     pub fn write(&mut self, len: usize, lease: i64) {
         Arguments::read(len, |arguments| {
             let key = arguments.next().unwrap_or_default();
             let value = arguments.next().unwrap_or_default();
-            each!(self, Stm(stm) => stm.write(key, value, lease));
+            if_kind!(self, Stm(stm) => stm.write(key, value, lease));
         });
     }
 
-    /// The inbox is the key.
+    /// The inbox holds the key.
     pub fn delete(&mut self, len: usize) {
-        exchange::read(len, |key| each!(self, Stm(stm) => stm.delete(key)));
+        exchange::read(len, |key| if_kind!(self, Stm(stm) => stm.delete(key)));
     }
 
-    /// The inbox is the key and the range end. Leaves the pairs, if they are known.
+    /// The inbox holds the key and the range end. Writes the key-value pairs to the outbox, if they were already
+    /// fetched.
     pub fn read_range(&mut self, len: usize) {
         let found = Arguments::read(
             len,
-            |range| each!(self, Stm(stm) => stm.read_range(range.next().unwrap_or_default(), range.next().unwrap_or_default())),
+            |range| if_kind!(self, Stm(stm) => stm.read_range(range.next().unwrap_or_default(), range.next().unwrap_or_default())),
         );
-        leave(&found.flatten());
+        write_encoded(&found.flatten());
     }
 
     pub fn delete_range(&mut self, len: usize) {
         Arguments::read(
             len,
-            |range| each!(self, Stm(stm) => stm.delete_range(range.next().unwrap_or_default(), range.next().unwrap_or_default())),
+            |range| if_kind!(self, Stm(stm) => stm.delete_range(range.next().unwrap_or_default(), range.next().unwrap_or_default())),
         );
     }
 
     pub fn commit(&mut self) {
-        each!(self, Stm(stm) => stm.commit());
+        if_kind!(self, Stm(stm) => stm.commit());
     }
 
     // ---- watches
 
     pub fn revision(&mut self) -> f64 {
-        let told = each!(self, WatchTracker(tracker) => tracker.revision());
-        let copied = each!(self, WatchCache(cache) => cache.as_of().0);
-        told.or(copied).unwrap_or(0) as f64
+        let tracked = if_kind!(self, WatchTracker(tracker) => tracker.revision());
+        let cached = if_kind!(self, WatchCache(cache) => cache.as_of().0);
+        tracked.or(cached).unwrap_or(0) as f64
     }
 
     pub fn heard_ms(&mut self) -> f64 {
-        let told = each!(self, WatchTracker(tracker) => tracker.heard_ms());
-        let copied = each!(self, WatchCache(cache) => cache.as_of().1);
-        told.or(copied).unwrap_or(0) as f64
+        let tracked = if_kind!(self, WatchTracker(tracker) => tracker.heard_ms());
+        let cached = if_kind!(self, WatchCache(cache) => cache.as_of().1);
+        tracked.or(cached).unwrap_or(0) as f64
     }
 
     pub fn is_live(&mut self) -> bool {
-        each!(self, WatchTracker(tracker) => tracker.is_live()).unwrap_or(false)
+        if_kind!(self, WatchTracker(tracker) => tracker.is_live()).unwrap_or(false)
     }
 
-    /// The inbox is a `RangeRequest`; leaves the answer.
+    /// The inbox holds a `RangeRequest`. Writes the response to the outbox.
     pub fn range(&mut self, len: usize) -> bool {
-        let Some(request) = given::<RangeRequest>(len) else {
+        let Some(request) = read_encoded::<RangeRequest>(len) else {
             return false;
         };
-        match each!(self, WatchCache(cache) => cache.store().range(&request)) {
-            Some(Ok(response)) => leave(&response),
+        match if_kind!(self, WatchCache(cache) => cache.store().range(&request)) {
+            Some(Ok(response)) => write_encoded(&response),
             Some(Err(error)) => {
                 report(error);
                 return false;
@@ -408,48 +416,49 @@ impl RawClient {
         true
     }
 
-    /// The inbox is a `WatchCreateRequest`.
+    /// The inbox holds a `WatchCreateRequest`.
     pub fn watch(&mut self, stream: f64, len: usize) -> bool {
-        let Some(request) = given::<WatchCreateRequest>(len) else {
+        let Some(request) = read_encoded::<WatchCreateRequest>(len) else {
             return false;
         };
-        each!(self, WatchCache(cache) => cache.watch(stream as u64, &request)).is_some()
+        if_kind!(self, WatchCache(cache) => cache.watch(stream as u64, &request)).is_some()
     }
 
     pub fn refresh(&mut self) {
-        each!(self, WatchCache(cache) => cache.refresh());
+        if_kind!(self, WatchCache(cache) => cache.refresh());
     }
 
     pub fn claim(&mut self, unix_ms: f64, now: f64) {
-        each!(self, Worker(worker) => worker.claim(unix_ms as u64, now as u64));
+        if_kind!(self, Worker(worker) => worker.claim(unix_ms as u64, now as u64));
     }
 
     pub fn release(&mut self, now: f64) {
-        each!(self, Worker(worker) => worker.release(now as u64));
+        if_kind!(self, Worker(worker) => worker.release(now as u64));
     }
 
     pub fn next_id(&mut self, unix_ms: f64, now: f64) -> Option<u64> {
-        super::ids::made(each!(self, Worker(worker) => worker.next_id(unix_ms as u64, now as u64))?)
+        super::ids::or_report(if_kind!(self, Worker(worker) => worker.next_id(unix_ms as u64, now as u64))?)
     }
 
     pub fn number(&mut self) -> Option<u32> {
-        each!(self, Worker(worker) => worker.number())?
+        if_kind!(self, Worker(worker) => worker.number())?
     }
 
     pub fn close_stream(&mut self, stream: f64) {
-        each!(self, WatchCache(cache) => cache.close_stream(stream as u64));
+        if_kind!(self, WatchCache(cache) => cache.close_stream(stream as u64));
     }
 
-    /// Leaves what the watches on the copy are told.
+    /// Writes the outputs of the cache's watches to the outbox.
     pub fn drain_watches(&mut self) {
-        let told = each!(self, WatchCache(cache) => std::iter::from_fn(|| cache.poll_watches()).collect::<Vec<_>>());
-        leave(&told.unwrap_or_default());
+        let outputs =
+            if_kind!(self, WatchCache(cache) => std::iter::from_fn(|| cache.poll_watches()).collect::<Vec<_>>());
+        write_encoded(&outputs.unwrap_or_default());
     }
 }
 
 state_methods!(RawClient, client);
 
-/// What a resource that a lock protects has to do.
+/// The fencing token check for a resource that a lock protects.
 #[wasm_bindgen]
 #[derive(Default)]
 pub struct RawFence {

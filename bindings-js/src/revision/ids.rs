@@ -1,17 +1,17 @@
-//! Snowflake ids, and the worker that makes them.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! Snowflake IDs, and the worker that generates them.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::revision::client::{IdError, Snowflake, SnowflakeConfig, Worker};
 use wasm_bindgen::prelude::*;
 
 use super::client::RawClient;
-use super::{given, leave};
+use super::{read_encoded, write_encoded};
 use crate::error::{self, Report};
 
 #[wasm_bindgen]
 pub fn worker_of(len: usize) -> Option<RawClient> {
-    let (name, ttl_s, config): (Vec<u8>, i64, SnowflakeConfig) = given(len)?;
-    let client = made(Worker::new(&name, ttl_s, config))?.into();
+    let (name, ttl_s, config): (Vec<u8>, i64, SnowflakeConfig) = read_encoded(len)?;
+    let client = or_report(Worker::new(&name, ttl_s, config))?.into();
     Some(RawClient { client })
 }
 
@@ -22,14 +22,14 @@ pub struct RawSnowflake {
 
 #[wasm_bindgen]
 pub fn snowflake_of(len: usize) -> Option<RawSnowflake> {
-    let (worker, after_ms, config) = given(len)?;
-    made(Snowflake::new(config, worker, after_ms)).map(|ids| RawSnowflake { ids })
+    let (worker, after_ms, config) = read_encoded(len)?;
+    or_report(Snowflake::new(config, worker, after_ms)).map(|ids| RawSnowflake { ids })
 }
 
 #[wasm_bindgen]
 impl RawSnowflake {
     pub fn next_id(&mut self, unix_ms: f64) -> Option<u64> {
-        made(self.ids.next_id(unix_ms as u64))
+        or_report(self.ids.next_id(unix_ms as u64))
     }
 
     pub fn last_ms(&self) -> f64 {
@@ -37,7 +37,7 @@ impl RawSnowflake {
     }
 
     pub fn parts(&self, id: u64) {
-        leave(&self.ids.parts(id));
+        write_encoded(&self.ids.parts(id));
     }
 }
 
@@ -45,7 +45,7 @@ impl RawSnowflake {
     clippy::wildcard_enum_match_arm,
     reason = "other errors need only their code and message"
 )]
-pub(super) fn made<T>(result: Result<T, IdError>) -> Option<T> {
+pub(super) fn or_report<T>(result: Result<T, IdError>) -> Option<T> {
     let report = |failed: IdError| Report {
         code: failed.code(),
         message: failed.to_string(),

@@ -1,22 +1,23 @@
-//! What stands between requests and a store: namespaces, users and roles, and requests as text. The inbox has the arguments, in the core's order.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The layers in front of a store: namespaces, users and roles, and requests as JSON. The inbox holds the arguments, in
+//! the core's order.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::revision::{Auth, AuthError, InvalidMessage, Namespace, PermissionType, Request};
 use wasm_bindgen::prelude::*;
 
 use super::store::RawStore;
-use super::{given, leave};
-use crate::parts::Arguments;
+use super::{read_encoded, write_encoded};
+use crate::marshal::Arguments;
 use crate::{error, exchange, saved};
 
 #[wasm_bindgen]
 pub fn request_json(len: usize) -> bool {
-    given::<Request>(len)
-        .map(|request| leave(&(request.path(), request.to_json())))
+    read_encoded::<Request>(len)
+        .map(|request| write_encoded(&(request.path(), request.to_json())))
         .is_some()
 }
 
-/// The inbox is the prefix, the path and the body.
+/// The inbox holds the prefix, the path and the body.
 #[wasm_bindgen]
 pub fn in_namespace(len: usize, is_request: bool) -> bool {
     let rewrite = if is_request {
@@ -31,7 +32,7 @@ pub fn in_namespace(len: usize, is_request: bool) -> bool {
             words.next().unwrap_or_default(),
         )
     });
-    readable(text).map(|text| exchange::leave(text.into())).is_some()
+    or_report(text).map(|text| exchange::set_outbox(text.into())).is_some()
 }
 
 #[wasm_bindgen]
@@ -52,36 +53,36 @@ pub fn auth_from_state(len: usize) -> Option<RawAuth> {
 #[wasm_bindgen]
 impl RawAuth {
     pub fn add_user(&mut self, len: usize) -> bool {
-        allowed(Arguments::read(len, |words| self.auth.add_user(words.text())))
+        succeeded(Arguments::read(len, |words| self.auth.add_user(words.text())))
     }
 
     pub fn delete_user(&mut self, len: usize) -> bool {
-        allowed(Arguments::read(len, |words| self.auth.delete_user(words.text())))
+        succeeded(Arguments::read(len, |words| self.auth.delete_user(words.text())))
     }
 
     pub fn add_role(&mut self, len: usize) -> bool {
-        allowed(Arguments::read(len, |words| self.auth.add_role(words.text())))
+        succeeded(Arguments::read(len, |words| self.auth.add_role(words.text())))
     }
 
     pub fn delete_role(&mut self, len: usize) -> bool {
-        allowed(Arguments::read(len, |words| self.auth.delete_role(words.text())))
+        succeeded(Arguments::read(len, |words| self.auth.delete_role(words.text())))
     }
 
     pub fn grant_role(&mut self, len: usize) -> bool {
-        allowed(Arguments::read(len, |words| {
+        succeeded(Arguments::read(len, |words| {
             self.auth.grant_role(words.text(), words.text())
         }))
     }
 
     pub fn revoke_role(&mut self, len: usize) -> bool {
-        allowed(Arguments::read(len, |words| {
+        succeeded(Arguments::read(len, |words| {
             self.auth.revoke_role(words.text(), words.text())
         }))
     }
 
-    /// Grants the permission of that number; any other takes it back.
+    /// Grants a permission: 0 for read, 1 for write, 2 for both. Any other number revokes it.
     pub fn set_permission(&mut self, len: usize, permission: usize) -> bool {
-        allowed(Arguments::read(len, |words| {
+        succeeded(Arguments::read(len, |words| {
             let (role, key, end) = (
                 words.text(),
                 words.next().unwrap_or_default(),
@@ -103,21 +104,21 @@ impl RawAuth {
                 &store.store,
             )
         });
-        readable(checked).is_some_and(allowed)
+        or_report(checked).is_some_and(succeeded)
     }
 
     pub fn state(&self) {
-        saved::leave(&self.auth);
+        saved::write(&self.auth);
     }
 }
 
-fn allowed(result: Result<(), AuthError>) -> bool {
+fn succeeded(result: Result<(), AuthError>) -> bool {
     result
         .map_err(|failed| error::report_plain(failed.code(), &failed))
         .is_ok()
 }
 
-fn readable<T>(result: Result<T, InvalidMessage>) -> Option<T> {
+fn or_report<T>(result: Result<T, InvalidMessage>) -> Option<T> {
     result
         .map_err(|failed| error::report_plain(failed.code(), &failed))
         .ok()

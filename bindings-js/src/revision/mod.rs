@@ -1,4 +1,4 @@
-//! etcd's history of every key, and what its clients do.
+//! etcd's multi-version store and its client recipes.
 
 pub mod client;
 pub mod ids;
@@ -11,13 +11,13 @@ use serde::de::DeserializeOwned;
 
 use crate::{error, exchange};
 
-/// Leaves plain data, as `ts/revision/codec.ts` reads it.
-fn leave(data: &impl Serialize) {
-    exchange::leave(saved::encode(data));
+/// Writes a value to the outbox, in the compact encoding that `ts/revision/codec.ts` reads.
+fn write_encoded(data: &impl Serialize) {
+    exchange::set_outbox(saved::encode(data));
 }
 
-/// What the facade wrote, which it has checked.
-fn given<T: DeserializeOwned>(len: usize) -> Option<T> {
+/// Decodes a value from the inbox, or reports the error. The wrapper has already validated it.
+fn read_encoded<T: DeserializeOwned>(len: usize) -> Option<T> {
     exchange::read(len, saved::decode)
         .map_err(|failed| error::report_plain(failed.code(), &failed))
         .ok()

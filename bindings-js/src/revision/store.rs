@@ -1,14 +1,14 @@
-//! The store.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The multi-version key-value store.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::revision::{Config, Error, LeaseGrantRequest, Request, Store, WatchCreateRequest};
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::{given, leave};
+use super::{read_encoded, write_encoded};
 use crate::error::{self, Report};
 use crate::macros::state_methods;
-use crate::parts::Arguments;
+use crate::marshal::Arguments;
 use crate::{exchange, saved};
 
 /// A store.
@@ -17,29 +17,29 @@ pub struct RawStore {
     pub(super) store: Store,
 }
 
-/// Makes a store of the settings in the inbox.
+/// Creates a store from the settings in the inbox.
 #[wasm_bindgen]
 pub fn store_of(len: usize) -> Option<RawStore> {
-    let config: Config = given(len)?;
+    let config: Config = read_encoded(len)?;
     Some(RawStore {
         store: Store::new(config),
     })
 }
 
-/// Makes a store of the state in the inbox.
+/// Restores a store from the state in the inbox.
 #[wasm_bindgen]
 pub fn store_from_state(len: usize) -> Option<RawStore> {
     let store = saved::read(len)?;
     Some(RawStore { store })
 }
 
-/// Leaves the range end for all keys that begin with what is in the inbox.
+/// Writes to the outbox the range end that covers all keys with the prefix in the inbox.
 #[wasm_bindgen]
 pub fn prefix_end(len: usize) {
-    exchange::leave(exchange::read(len, quorate::revision::prefix_end));
+    exchange::set_outbox(exchange::read(len, quorate::revision::prefix_end));
 }
 
-/// What etcd says when it refuses, with the number that gRPC has for it.
+/// Reports an etcd error with its gRPC status code.
 pub(super) fn report(error: Error) {
     error::report(Report {
         code: error.code(),
@@ -49,10 +49,10 @@ pub(super) fn report(error: Error) {
     });
 }
 
-/// Leaves an answer, or reports why there is none. Says which.
-fn answered(answer: Result<impl Serialize, Error>) -> bool {
+/// Writes the response to the outbox and returns true, or reports the error and returns false.
+fn write_response(answer: Result<impl Serialize, Error>) -> bool {
     match answer {
-        Ok(response) => leave(&response),
+        Ok(response) => write_encoded(&response),
         Err(error) => {
             report(error);
             return false;
@@ -61,50 +61,50 @@ fn answered(answer: Result<impl Serialize, Error>) -> bool {
     true
 }
 
-/// Calls say whether they were refused; why is reported. Streams and times are exact up to 2^53.
+/// A call that fails returns false and reports the error. Stream IDs and times are exact up to 2^53.
 #[wasm_bindgen]
 impl RawStore {
     pub fn next_lease_checkpoint(&mut self, now: f64) {
-        leave(&self.store.next_lease_checkpoint(now as u64));
+        write_encoded(&self.store.next_lease_checkpoint(now as u64));
     }
 
     pub fn checkpoint_lease(&mut self, id: i64, remaining_s: f64) {
         self.store.checkpoint_lease(id, remaining_s as i64);
     }
 
-    /// The inbox is a request; leaves its answer.
+    /// The inbox holds a request. Writes the response to the outbox.
     pub fn apply(&mut self, len: usize, now: f64) -> bool {
-        let request = given::<Request>(len);
-        request.is_some_and(|request| answered(self.store.apply(&request, now as u64)))
+        let request = read_encoded::<Request>(len);
+        request.is_some_and(|request| write_response(self.store.apply(&request, now as u64)))
     }
 
-    /// The inbox is a `LeaseGrantRequest` to this store alone; leaves its answer.
+    /// The inbox holds a `LeaseGrantRequest` for an unreplicated store. Writes the response to the outbox.
     pub fn lease_grant(&mut self, len: usize, now: f64) -> bool {
-        let request = given::<LeaseGrantRequest>(len);
-        request.is_some_and(|request| answered(self.store.lease_grant(&request, now as u64)))
+        let request = read_encoded::<LeaseGrantRequest>(len);
+        request.is_some_and(|request| write_response(self.store.lease_grant(&request, now as u64)))
     }
 
-    /// The inbox is a path and a body. Leaves the answer's body, and gives its status.
+    /// The inbox holds a path and a request body. Writes the response body to the outbox, and returns the HTTP status.
     pub fn serve(&mut self, len: usize, now: f64) -> u16 {
         let served = Arguments::read(len, |arguments| {
             let path = arguments.text();
             self.store.serve(path, arguments.next().unwrap_or_default(), now as u64)
         });
-        exchange::leave(served.body.into_bytes());
+        exchange::set_outbox(served.body.into_bytes());
         served.status
     }
 
-    /// The inbox is a body.
+    /// The inbox holds a request body.
     pub fn serve_watch(&mut self, stream: f64, len: usize) -> bool {
-        let taken = exchange::read(len, |body| self.store.serve_watch(stream as u64, body));
-        taken
+        let result = exchange::read(len, |body| self.store.serve_watch(stream as u64, body));
+        result
             .map_err(|failed| error::report_plain(failed.code(), &failed))
             .is_ok()
     }
 
-    /// The inbox is a `WatchCreateRequest`.
+    /// The inbox holds a `WatchCreateRequest`.
     pub fn watch(&mut self, stream: f64, len: usize) -> bool {
-        let request = given::<WatchCreateRequest>(len);
+        let request = read_encoded::<WatchCreateRequest>(len);
         request
             .map(|request| self.store.watch(stream as u64, &request))
             .is_some()
@@ -130,20 +130,20 @@ impl RawStore {
         self.store.close_stream(stream as u64);
     }
 
-    /// Leaves the next `max` outputs.
+    /// Writes up to `max` outputs to the outbox.
     pub fn drain(&mut self, max: usize) {
         let outputs: Vec<_> = std::iter::from_fn(|| self.store.poll())
             .filter(has_codec)
             .take(max)
             .collect();
-        leave(&outputs);
+        write_encoded(&outputs);
     }
 
     pub fn tick(&mut self, now: f64) {
         self.store.tick(now as u64);
     }
 
-    /// Not a number for nothing.
+    /// Returns NaN if no tick is needed.
     pub fn next_tick_ms(&self) -> f64 {
         self.store.next_tick_ms().map_or(f64::NAN, |at| at as f64)
     }
@@ -156,7 +156,7 @@ impl RawStore {
         self.store.set_term(term as u64);
     }
 
-    // ---- questions
+    // ---- queries
 
     pub fn revision(&self) -> f64 {
         self.store.revision() as f64
@@ -174,10 +174,10 @@ impl RawStore {
         self.store.size().1
     }
 
-    // ---- as a whole
+    // ---- snapshots
 
     pub fn snapshot(&self) {
-        exchange::leave(self.store.snapshot());
+        exchange::set_outbox(self.store.snapshot());
     }
 
     pub fn restore(&mut self, len: usize) -> bool {

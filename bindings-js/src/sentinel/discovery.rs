@@ -1,18 +1,18 @@
-//! The discovery of clients.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! Client-side discovery of servers through Sentinel.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::sentinel::discovery::{Config, Discovery, Failure, Output, ReadPreference};
 use quorate::sentinel::{Address, Framed};
 use serde::Serialize;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::error::{discovered, taken};
-use super::wires;
+use super::error::{check_received, discovery_or_report};
+use super::reply;
 use crate::macros::state_methods;
-use crate::parts::{Arguments, Outputs, readable, settings};
+use crate::marshal::{Arguments, Outputs, json_or_report, settings};
 use crate::{exchange, json, saved};
 
-/// What a request is answered for with an error.
+/// Returned instead of a request ID on failure.
 const REFUSED: f64 = -1.0;
 
 /// A discovery.
@@ -21,17 +21,17 @@ pub struct RawDiscovery {
     machine: Framed<Discovery>,
 }
 
-/// Makes a discovery of its settings as JSON.
+/// Creates a discovery from the JSON settings in the inbox.
 #[wasm_bindgen]
 pub fn discovery_of(len: usize) -> Option<RawDiscovery> {
     let config = exchange::read(len, config);
-    let core = discovered(Discovery::new(readable(config)?))?;
+    let core = discovery_or_report(Discovery::new(json_or_report(config)?))?;
     Some(RawDiscovery {
         machine: Framed::new(core),
     })
 }
 
-/// Makes a discovery of the state in the inbox.
+/// Restores a discovery from the state in the inbox.
 #[wasm_bindgen]
 pub fn discovery_from_state(len: usize) -> Option<RawDiscovery> {
     let machine = saved::read(len)?;
@@ -40,9 +40,9 @@ pub fn discovery_from_state(len: usize) -> Option<RawDiscovery> {
 
 fn config(text: &[u8]) -> Result<Config, serde_json::Error> {
     let mut config: Config = settings(&Config::default(), serde_json::from_slice(text)?)?;
-    let of_nat = config.nat.iter_mut().flat_map(|(announced, real)| [announced, real]);
-    let of_weights = config.weights.iter_mut().map(|(announced, _)| announced);
-    for address in config.sentinels.iter_mut().chain(of_nat).chain(of_weights) {
+    let nat_addresses = config.nat.iter_mut().flat_map(|(announced, real)| [announced, real]);
+    let weight_addresses = config.weights.iter_mut().map(|(announced, _)| announced);
+    for address in config.sentinels.iter_mut().chain(nat_addresses).chain(weight_addresses) {
         if address.ip.is_empty() {
             *address = Address::new(&address.host, address.port);
         }
@@ -50,20 +50,20 @@ fn config(text: &[u8]) -> Result<Config, serde_json::Error> {
     Ok(config)
 }
 
-/// Calls say whether they were refused; why is reported. Links, requests and times are exact up to 2^53.
+/// A call that fails returns false and reports the error. IDs and times are exact up to 2^53.
 #[wasm_bindgen]
 impl RawDiscovery {
-    /// Leaves the next `max` outputs and says how many there are.
+    /// Writes up to `max` outputs to the outbox, and returns their count.
     pub fn drain(&mut self, max: usize) -> usize {
         let mut outputs = Outputs::default();
         for _ in 0..max {
             let Some(output) = self.machine.poll() else { break };
             put(&output, &mut outputs);
         }
-        outputs.leave()
+        outputs.finish()
     }
 
-    /// The number of the request, or -1.
+    /// Returns the request ID, or -1 on failure.
     pub fn request(&mut self, preference: u8, now: f64) -> f64 {
         let preference = match preference {
             0 => ReadPreference::Primary,
@@ -71,71 +71,71 @@ impl RawDiscovery {
             2 => ReadPreference::ReplicaOrPrimary,
             _ => ReadPreference::Any,
         };
-        discovered(self.machine.request(preference, now as i64)).map_or(REFUSED, |request| request as f64)
+        discovery_or_report(self.machine.request(preference, now as i64)).map_or(REFUSED, |request| request as f64)
     }
 
     pub fn cancel(&mut self, request: f64, now: f64) -> bool {
-        discovered(self.machine.cancel(request as u64, now as i64)).is_some()
+        discovery_or_report(self.machine.cancel(request as u64, now as i64)).is_some()
     }
 
     pub fn connected(&mut self, link: f64, now: f64) -> bool {
-        discovered(self.machine.connected(link as u64, now as i64)).is_some()
+        discovery_or_report(self.machine.connected(link as u64, now as i64)).is_some()
     }
 
     pub fn disconnected(&mut self, link: f64, now: f64) -> bool {
-        discovered(self.machine.disconnected(link as u64, now as i64)).is_some()
+        discovery_or_report(self.machine.disconnected(link as u64, now as i64)).is_some()
     }
 
-    /// The inbox is bytes of the wire.
+    /// The inbox holds the received bytes.
     pub fn received(&mut self, link: f64, len: usize, now: f64) -> bool {
         let result = exchange::read(len, |bytes| self.machine.received(link as u64, bytes, now as i64));
-        taken(result, discovered)
+        check_received(result, discovery_or_report)
     }
 
-    /// The inbox is one value.
+    /// The inbox holds one RESP value.
     pub fn reply(&mut self, link: f64, len: usize, now: f64) -> bool {
-        let value = exchange::read(len, wires::value);
-        discovered(self.machine.reply(link as u64, &value, now as i64)).is_some()
+        let value = exchange::read(len, reply::decode);
+        discovery_or_report(self.machine.reply(link as u64, &value, now as i64)).is_some()
     }
 
-    /// The inbox is the channel and the payload.
+    /// The inbox holds the channel and the payload.
     pub fn message(&mut self, link: f64, len: usize, now: f64) -> bool {
         let core = &mut self.machine;
         let result = Arguments::read(len, |arguments| {
             let channel = arguments.text();
             core.message(link as u64, channel, arguments.next().unwrap_or_default(), now as i64)
         });
-        discovered(result).is_some()
+        discovery_or_report(result).is_some()
     }
 
-    /// The inbox is the error. 0 and 1 for no and yes, 2 for an error.
+    /// The inbox holds the error reply. Returns 1 if it makes the connection unusable, 0 if not, or 2 on failure.
     pub fn refused(&mut self, link: f64, len: usize, now: f64) -> u32 {
         let core = &mut self.machine;
         let result = exchange::read(len, |error| core.refused(link as u64, error, now as i64));
-        discovered(result).map_or(2, u32::from)
+        discovery_or_report(result).map_or(2, u32::from)
     }
 
     pub fn tick(&mut self, now: f64) {
         self.machine.tick(now as i64);
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// Leaves the address, or null.
+    /// Writes the primary's address, or null, to the outbox.
     pub fn primary(&self) {
-        leave(&self.machine.primary());
+        write_json(&self.machine.primary());
     }
 
     pub fn sentinels(&self) {
-        leave(&self.machine.sentinels());
+        write_json(&self.machine.sentinels());
     }
 
-    /// Leaves links, addresses and roles.
+    /// Writes the link ID, address and role of each connection that the caller holds to the outbox.
     pub fn handed_out(&self) {
-        leave(&self.machine.handed_out().collect::<Vec<_>>());
+        write_json(&self.machine.handed_out().collect::<Vec<_>>());
     }
 
-    /// Not a number for nothing.
+    /// Returns NaN if no tick is needed.
     pub fn next_tick_ms(&self) -> f64 {
         self.machine.next_tick_ms().map_or(f64::NAN, |at| at as f64)
     }
@@ -172,13 +172,13 @@ fn put(output: &Output, outputs: &mut Outputs) {
         Output::Invalidate { link, reason } => outputs.begin("invalidate").put("link", link).put("reason", reason),
         Output::PrimaryChanged { from, to } => outputs.begin("primary_changed").put("from", from).put("to", to),
         Output::Trace(trace) => outputs.begin("trace").tagged("trace", trace, "event"),
-        // The core's enum may grow; this module is built with the core that it was written for.
+        // The enum is `non_exhaustive`, but this crate is always built with the matching core.
         other => outputs.begin("unknown").put("text", &format!("{other:?}")),
     }
     .end();
 }
 
-/// What serde says of it, and what it says to people: an object in any case.
+/// Returns a failure's fields and message as a JSON object, even for a variant without fields.
 fn failure_text(failure: &Failure) -> String {
     let fields = json::text(failure, "code");
     let message = json::text(&failure.to_string(), "");
@@ -188,6 +188,6 @@ fn failure_text(failure: &Failure) -> String {
     }
 }
 
-fn leave(value: &impl Serialize) {
-    exchange::leave(json::text(value, "kind").into_bytes());
+fn write_json(value: &impl Serialize) {
+    exchange::set_outbox(json::text(value, "kind").into_bytes());
 }

@@ -1,4 +1,4 @@
-//! Why a sentinel or a discovery refused, with what its error has beside words.
+//! Reports the errors of a sentinel or a discovery, with their additional fields.
 
 use quorate::resp::NotTaken;
 use quorate::sentinel::{Error, discovery};
@@ -6,12 +6,12 @@ use quorate::sentinel::{Error, discovery};
 use crate::error::{self, Report};
 use crate::json;
 
-/// Whether it went well; if not, why is reported.
+/// Returns the value, or reports the error.
 #[expect(
     clippy::wildcard_enum_match_arm,
     reason = "other errors need only their code and message"
 )]
-pub(super) fn status<T>(result: Result<T, Error>) -> Option<T> {
+pub(super) fn or_report<T>(result: Result<T, Error>) -> Option<T> {
     let report = |error: Error| {
         let details = match &error {
             Error::Line { line, text, reason } => {
@@ -30,14 +30,17 @@ pub(super) fn status<T>(result: Result<T, Error>) -> Option<T> {
     result.map_err(report).ok()
 }
 
-/// The same, of a discovery.
-pub(super) fn discovered<T>(result: Result<T, discovery::Error>) -> Option<T> {
+/// Returns a discovery's result, or reports its error.
+pub(super) fn discovery_or_report<T>(result: Result<T, discovery::Error>) -> Option<T> {
     let report = |error: discovery::Error| error::report_plain(error.code(), &error);
     result.map_err(report).ok()
 }
 
-/// The same, of what came over a link.
-pub(super) fn taken<E>(result: Result<(), NotTaken<E>>, refused: impl FnOnce(Result<(), E>) -> Option<()>) -> bool {
+/// Returns whether received bytes were accepted. Reports a protocol error, and passes any other error to `refused`.
+pub(super) fn check_received<E>(
+    result: Result<(), NotTaken<E>>,
+    refused: impl FnOnce(Result<(), E>) -> Option<()>,
+) -> bool {
     match result {
         Ok(()) => true,
         Err(NotTaken::Refused(error)) => refused(Err(error)).is_some(),

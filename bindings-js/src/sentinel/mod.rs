@@ -1,6 +1,6 @@
-//! The sentinel, and the discovery of clients: outputs go out in one crossing.
+//! The sentinel and client-side discovery. One call returns a batch of outputs.
 
 pub mod discovery;
 mod error;
+mod reply;
 pub mod server;
-mod wires;

@@ -1,15 +1,15 @@
-//! The sentinel itself.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The sentinel.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::sentinel::{self, Config, Framed, MasterConfig, Output, ScriptExit, Sentinel};
 use serde::Serialize;
 use serde_json::Value;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use super::error::{status, taken};
-use super::wires;
+use super::error::{check_received, or_report};
+use super::reply;
 use crate::macros::state_methods;
-use crate::parts::{Arguments, Outputs, readable, settings};
+use crate::marshal::{Arguments, Outputs, json_or_report, settings};
 use crate::{exchange, json, saved};
 
 /// A sentinel.
@@ -18,45 +18,45 @@ pub struct RawSentinel {
     machine: Framed<Sentinel>,
 }
 
-/// Makes a sentinel: its settings as JSON, then its lines.
+/// Creates a sentinel. The inbox holds its settings as JSON, then its configuration lines.
 #[wasm_bindgen]
 pub fn sentinel_of(len: usize, now: f64) -> Option<RawSentinel> {
     let (config, lines) = Arguments::read(len, |arguments| {
         let config = config(arguments.text());
         (config, arguments.map(lossy).collect::<Vec<_>>())
     });
-    let core = status(Sentinel::new(readable(config)?, &lines, now as i64))?;
+    let core = or_report(Sentinel::new(json_or_report(config)?, &lines, now as i64))?;
     Some(RawSentinel {
         machine: Framed::new(core),
     })
 }
 
-/// Makes a sentinel of the state in the inbox.
+/// Restores a sentinel from the state in the inbox.
 #[wasm_bindgen]
 pub fn sentinel_from_state(len: usize) -> Option<RawSentinel> {
     let machine = saved::read(len)?;
     Some(RawSentinel { machine })
 }
 
-/// The inbox is the lines. Leaves the directives, unless a line is refused.
+/// The inbox holds configuration lines. Writes the driver's directives to the outbox, unless a line is invalid.
 #[wasm_bindgen]
 pub fn sentinel_driver_directives(len: usize) -> bool {
-    let directives = status(sentinel::driver_directives(&texts(len)));
-    directives.inspect(leave).is_some()
+    let directives = or_report(sentinel::driver_directives(&texts(len)));
+    directives.inspect(write_json).is_some()
 }
 
-/// The inbox is `file_lines` lines of the file, and then the persisted ones. Leaves the new file's.
+/// The inbox holds `file_lines` lines of the file, then the persisted lines. Writes the new file's lines to the outbox.
 #[wasm_bindgen]
 pub fn sentinel_rewrite_config(len: usize, file_lines: usize) {
     let lines = texts(len);
     let (file, persisted) = lines.split_at(file_lines.min(lines.len()));
-    leave(&sentinel::rewrite_config(file, persisted));
+    write_json(&sentinel::rewrite_config(file, persisted));
 }
 
-/// The inbox is the command and its arguments. Leaves the paths.
+/// The inbox holds a command and its arguments. Writes the script paths in it to the outbox.
 #[wasm_bindgen]
 pub fn sentinel_script_paths(len: usize) {
-    leave(&Arguments::read(len, |arguments| {
+    write_json(&Arguments::read(len, |arguments| {
         sentinel::script_paths(&arguments.collect::<Vec<_>>())
     }));
 }
@@ -66,21 +66,23 @@ fn texts(len: usize) -> Vec<String> {
 }
 
 fn config(text: &str) -> Result<Config, serde_json::Error> {
-    let mut given: Value = serde_json::from_str(text)?;
-    let masters = given.as_object_mut().and_then(|given| given.remove("masters"));
-    let mut config = settings(&Config::new("", 0), given)?;
+    let mut overrides: Value = serde_json::from_str(text)?;
+    let masters = overrides
+        .as_object_mut()
+        .and_then(|overrides| overrides.remove("masters"));
+    let mut config = settings(&Config::new("", 0), overrides)?;
     if let Some(Value::Array(masters)) = masters {
-        let plain = MasterConfig::new("", "", 0, 0);
-        let masters = masters.into_iter().map(|master| settings(&plain, master));
+        let defaults = MasterConfig::new("", "", 0, 0);
+        let masters = masters.into_iter().map(|master| settings(&defaults, master));
         config.masters = masters.collect::<Result<_, _>>()?;
     }
     Ok(config)
 }
 
-/// Calls say whether they were refused; why is reported. Links, clients, tickets and times are exact up to 2^53.
+/// A call that fails returns false and reports the error. IDs, tickets and times are exact up to 2^53.
 #[wasm_bindgen]
 impl RawSentinel {
-    /// Leaves the next `max` outputs and says how many there are.
+    /// Writes up to `max` outputs to the outbox, and returns their count.
     pub fn drain(&mut self, max: usize) -> usize {
         let mut outputs = Outputs::default();
         for _ in 0..max {
@@ -89,7 +91,7 @@ impl RawSentinel {
             };
             put(&output, &reply, &mut outputs);
         }
-        outputs.leave()
+        outputs.finish()
     }
 
     pub fn tick(&mut self, now: f64) {
@@ -97,35 +99,35 @@ impl RawSentinel {
     }
 
     pub fn connected(&mut self, link: f64) -> bool {
-        status(self.machine.connected(link as u64)).is_some()
+        or_report(self.machine.connected(link as u64)).is_some()
     }
 
     pub fn disconnected(&mut self, link: f64) -> bool {
-        status(self.machine.disconnected(link as u64)).is_some()
+        or_report(self.machine.disconnected(link as u64)).is_some()
     }
 
-    /// The inbox is bytes of the wire.
+    /// The inbox holds the received bytes.
     pub fn received(&mut self, link: f64, len: usize, now: f64) -> bool {
         let result = exchange::read(len, |bytes| self.machine.received(link as u64, bytes, now as i64));
-        taken(result, status)
+        check_received(result, or_report)
     }
 
-    /// The inbox is one value.
+    /// The inbox holds one RESP value.
     pub fn reply(&mut self, link: f64, len: usize, now: f64) -> bool {
-        let value = exchange::read(len, wires::value);
-        status(self.machine.reply(link as u64, &value, now as i64)).is_some()
+        let value = exchange::read(len, reply::decode);
+        or_report(self.machine.reply(link as u64, &value, now as i64)).is_some()
     }
 
-    /// The inbox is the payload.
+    /// The inbox holds the payload.
     pub fn message(&mut self, link: f64, len: usize, now: f64) -> bool {
         let core = &mut self.machine;
-        status(exchange::read(len, |payload| {
+        or_report(exchange::read(len, |payload| {
             core.message(link as u64, payload, now as i64)
         }))
         .is_some()
     }
 
-    /// The inbox is the command and its arguments.
+    /// The inbox holds the command and its arguments.
     pub fn command(&mut self, client: f64, len: usize, now: f64) {
         Arguments::read(len, |arguments| {
             let argv: Vec<&[u8]> = arguments.collect();
@@ -133,13 +135,13 @@ impl RawSentinel {
         });
     }
 
-    /// The inbox is the address.
+    /// The inbox holds the address.
     pub fn accepted(&mut self, client: f64, len: usize, now: f64) {
         self.machine
             .accepted(client as u64, &exchange::read(len, lossy), now as i64);
     }
 
-    /// The inbox is the path.
+    /// The inbox holds the path.
     pub fn script_missing(&mut self, len: usize) {
         self.machine.script_missing(&exchange::read(len, lossy));
     }
@@ -152,7 +154,7 @@ impl RawSentinel {
         self.machine.client_closed(client as u64);
     }
 
-    /// The inbox has the name, and its address if it has one.
+    /// The inbox holds the host name, then its IP address if it was resolved.
     pub fn resolved(&mut self, len: usize, now: f64) {
         Arguments::read(len, |arguments| {
             let host = arguments.text();
@@ -161,25 +163,26 @@ impl RawSentinel {
         });
     }
 
-    /// How it ended: 0 with a code, 1 by a signal, 2 before it started.
+    /// `how` is 0 if the script exited with the code `number`, 1 if the signal `number` killed it, or 2 if it never
+    /// started.
     pub fn script_finished(&mut self, script: f64, how: u8, number: u8, now: f64) -> bool {
         let exit = match how {
             0 => ScriptExit::Code(number),
             1 => ScriptExit::Signal(number),
             _ => ScriptExit::NotStarted,
         };
-        status(self.machine.script_finished(script as u64, exit, now as i64)).is_some()
+        or_report(self.machine.script_finished(script as u64, exit, now as i64)).is_some()
     }
 
     pub fn persisted(&mut self, ticket: f64) -> bool {
-        status(self.machine.persisted(ticket as u64)).is_some()
+        or_report(self.machine.persisted(ticket as u64)).is_some()
     }
 
     pub fn persist_failed(&mut self, ticket: f64) -> bool {
-        status(self.machine.persist_failed(ticket as u64)).is_some()
+        or_report(self.machine.persist_failed(ticket as u64)).is_some()
     }
 
-    // ---- questions
+    // ---- queries
 
     pub fn id(&self) -> String {
         self.machine.id().to_owned()
@@ -197,23 +200,23 @@ impl RawSentinel {
         self.machine.tick_period() as f64
     }
 
-    /// The inbox is the name. Leaves the address, or null.
+    /// The inbox holds the master's name. Writes its address, or null, to the outbox.
     pub fn master_address(&self, len: usize) {
         let name = exchange::read(len, lossy);
-        leave(&self.machine.master_address(&name));
+        write_json(&self.machine.master_address(&name));
     }
 
-    /// 2 or 3.
+    /// Returns the client's RESP version: 2 or 3.
     pub fn protocol(&self, client: f64) -> u8 {
         self.machine.protocol(client as u64).number()
     }
 
     pub fn status(&self) {
-        leave(&self.machine.status());
+        write_json(&self.machine.status());
     }
 
     pub fn lines(&self) {
-        leave(&self.machine.lines());
+        write_json(&self.machine.lines());
     }
 }
 
@@ -238,7 +241,7 @@ fn put(output: &Output, reply: &[u8], outputs: &mut Outputs) {
         Output::Send { link, argv } => outputs.begin("send").put("link", link).words("argv", argv),
         Output::Persist { ticket, lines } => outputs.begin("persist").put("ticket", ticket).put("lines", lines),
         Output::Reply { client, .. } => outputs.begin("reply").put("client", client).bytes("bytes", reply),
-        // A new kind would break programs whose `switch` covers all.
+        // Not a new output kind, which would break programs with an exhaustive `switch`.
         Output::CloseClient { client } => outputs
             .begin("reply")
             .put("client", client)
@@ -259,7 +262,7 @@ fn put(output: &Output, reply: &[u8], outputs: &mut Outputs) {
         Output::Resolve { host } => outputs.begin("resolve").put("host", host),
         Output::Exit { code } => outputs.begin("exit").put("code", code),
         Output::Trace(trace) => outputs.begin("trace").tagged("trace", trace, "event"),
-        // The core's enum may grow; this module is built with the core that it was written for.
+        // The enum is `non_exhaustive`, but this crate is always built with the matching core.
         other => outputs.begin("unknown").put("text", &format!("{other:?}")),
     }
     .end();
@@ -269,6 +272,6 @@ fn lossy(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-fn leave(value: &impl Serialize) {
-    exchange::leave(json::text(value, "kind").into_bytes());
+fn write_json(value: &impl Serialize) {
+    exchange::set_outbox(json::text(value, "kind").into_bytes());
 }

@@ -1,4 +1,4 @@
-//! Where commands go, and what becomes of their replies.
+//! Command routing and reply handling.
 
 pub mod plan;
 pub mod pubsub;

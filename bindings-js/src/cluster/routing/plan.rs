@@ -1,5 +1,5 @@
-//! Plans: where the parts of a command go, and one reply of all of theirs.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! Plans, which split a command into parts for several nodes, and the merging of their replies.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::cluster::{
     CommandInfo, KeysError, Part, Plan, PlanError, ReadPolicy, ReadRouter, RouteError, Scope, SlotMap, merge, plan,
@@ -7,30 +7,30 @@ use quorate::cluster::{
 use quorate::resp::Decoder;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::cluster::error::status;
+use crate::cluster::error::or_report;
 use crate::cluster::map::RawSlotMap;
 use crate::exchange;
-use crate::parts::{Arguments, given};
-use crate::wire::written;
+use crate::marshal::{Arguments, read_json};
+use crate::wire::encode_reply;
 
-/// Chooses nodes for reads.
+/// A chooser of nodes for reads.
 #[wasm_bindgen]
 #[derive(Clone)]
 pub struct RawReadRouter {
     reads: ReadRouter,
 }
 
-/// Makes one of a policy as JSON.
+/// Creates a read router from the JSON policy in the inbox.
 #[wasm_bindgen]
 pub fn read_router_of(len: usize, seed: u64) -> Option<RawReadRouter> {
-    let policy: ReadPolicy = given(len)?;
+    let policy: ReadPolicy = read_json(len)?;
     let reads = ReadRouter::new(policy, seed);
     Some(RawReadRouter { reads })
 }
 
 #[wasm_bindgen]
 impl RawReadRouter {
-    /// The inbox is the node's name.
+    /// The inbox holds the node's ID, or its address if it has no ID.
     pub fn measured(&mut self, len: usize, microseconds: f64) {
         let measured = |name: &[u8]| {
             let name = String::from_utf8_lossy(name);
@@ -39,7 +39,7 @@ impl RawReadRouter {
         exchange::read(len, measured);
     }
 
-    /// The node's place, 65535 for none.
+    /// Returns the chosen node's index, or 65535 for none.
     pub fn choose(&mut self, map: &RawSlotMap, shard: u16) -> u16 {
         let shard = map.map.shards().get(usize::from(shard));
         let node = shard.and_then(|shard| self.reads.choose(&map.map, shard));
@@ -50,24 +50,24 @@ impl RawReadRouter {
         self.clone()
     }
 
-    /// Plans the command in the inbox: what it is about, how many keys it has, and for each part its slot (65535 for none), its node,
-    /// how many arguments and keys it has, and these. Leaves the command's name.
+    /// Plans the command in the inbox, and writes its name to the outbox. Returns the scope and the key count, then for
+    /// each part: its slot (65535 for none), node, argument count, key count, arguments and keys.
     pub fn plan(&mut self, map: &RawSlotMap, len: usize) -> Option<Vec<u32>> {
-        planned(&map.map, &mut self.reads, len)
+        plan_command(&map.map, &mut self.reads, len)
     }
 }
 
 #[wasm_bindgen]
 impl RawSlotMap {
-    /// The same, for reads of primaries.
+    /// Plans a command like [`RawReadRouter::plan`], but sends reads to primaries.
     pub fn plan(&self, len: usize) -> Option<Vec<u32>> {
-        planned(&self.map, &mut ReadRouter::default(), len)
+        plan_command(&self.map, &mut ReadRouter::default(), len)
     }
 }
 
-fn planned(map: &SlotMap, reads: &mut ReadRouter, len: usize) -> Option<Vec<u32>> {
+fn plan_command(map: &SlotMap, reads: &mut ReadRouter, len: usize) -> Option<Vec<u32>> {
     let plan = Arguments::read(len, |arguments| plan(&arguments.collect::<Vec<_>>(), map, reads));
-    let plan = status(plan)?;
+    let plan = or_report(plan)?;
     let scope = match plan.scope {
         Scope::AnyNode => 0,
         Scope::Slot(_) => 1,
@@ -85,21 +85,24 @@ fn planned(map: &SlotMap, reads: &mut ReadRouter, len: usize) -> Option<Vec<u32>
         words.extend_from_slice(&part.arguments);
         words.extend_from_slice(&part.keys);
     }
-    exchange::leave(plan.command.name.as_bytes().to_vec());
+    exchange::set_outbox(plan.command.name.as_bytes().to_vec());
     Some(words)
 }
 
-/// The number of a scope of several slots.
+/// The number that encodes `Scope::Slots`.
 const SLOTS: u32 = 2;
 
-/// Merges replies, and leaves one. The inbox is what matters of the plan: the command's name, what it is about, how many keys it has, and
-/// how many parts; for each part how many keys it has, and these; then how many replies there are, a byte for each that says whether it
-/// came, and those that came, in RESP3.
+/// Merges the replies to a plan's parts, and writes the result to the outbox. The inbox holds:
+///
+/// 1. The command's name, the scope, the key count and the part count.
+/// 2. For each part, its key count and its keys.
+/// 3. The reply count, then one byte per reply that is 1 if it arrived.
+/// 4. The replies that arrived, in RESP3.
 #[wasm_bindgen]
 pub fn merge_replies(len: usize) -> bool {
     let merged = Arguments::read(len, |arguments| {
         let name = arguments.text();
-        // A subcommand stands behind a bar.
+        // A subcommand follows a `|`.
         let command = CommandInfo::find(&name.split('|').collect::<Vec<_>>()).ok_or(KeysError::UnknownCommand);
         let [scope, keys, count] = [(); 3].map(|()| arguments.number());
         let part = |keys| Part {
@@ -114,20 +117,20 @@ pub fn merge_replies(len: usize) -> bool {
             parts.push(part((0..keys).map(|_| arguments.number()).collect()));
         }
         let count = arguments.number() as usize;
-        let (came, replies) = arguments.rest().split_at(count);
+        let (arrived, replies) = arguments.rest().split_at(count);
         let mut decoder = Decoder::default();
         decoder.feed(replies);
         let mut next = || decoder.poll().ok().flatten().map(|view| view.to_value());
-        let replies = came.iter().map(|came| if *came == 1 { next() } else { None });
+        let replies = arrived.iter().map(|arrived| if *arrived == 1 { next() } else { None });
         let plan = Plan {
             command: command.map_err(PlanError::Keys)?,
-            // Of the others, none differs from another here.
+            // Merging treats all other scopes alike.
             scope: if scope == SLOTS { Scope::Slots } else { Scope::AllNodes },
             parts,
             keys,
         };
         merge(&plan, replies.collect()).map_err(RouteError::Merge)
     });
-    let leave = |reply| exchange::leave(written(&reply));
-    status(merged).map(leave).is_some()
+    let write = |reply| exchange::set_outbox(encode_reply(&reply));
+    or_report(merged).map(write).is_some()
 }

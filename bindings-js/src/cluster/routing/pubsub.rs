@@ -1,12 +1,12 @@
 //! Sharded pub/sub.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::cluster::{Address, ShardSubscriptions, SubscriptionOutput};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use crate::cluster::map::{RawSlotMap, address, value};
 use crate::macros::state_methods;
-use crate::parts::{Arguments, Outputs};
+use crate::marshal::{Arguments, Outputs};
 use crate::saved;
 
 /// Subscriptions to sharded channels.
@@ -29,14 +29,14 @@ impl RawShardSubscriptions {
         Self::default()
     }
 
-    /// The inbox is the channels.
+    /// The inbox holds the channels.
     pub fn subscribe(&mut self, len: usize) {
         Arguments::read(len, |channels| {
             self.subscriptions.subscribe(&channels.collect::<Vec<_>>());
         });
     }
 
-    /// The inbox is the channels.
+    /// The inbox holds the channels.
     pub fn unsubscribe(&mut self, len: usize) {
         Arguments::read(len, |channels| {
             self.subscriptions.unsubscribe(&channels.collect::<Vec<_>>());
@@ -47,7 +47,7 @@ impl RawShardSubscriptions {
         self.subscriptions.topology(&map.map);
     }
 
-    /// The inbox is the node's host and the push.
+    /// The inbox holds the node's host and the push.
     pub fn push(&mut self, len: usize, port: u16) {
         Arguments::read(len, |arguments| {
             let node = Address::new(arguments.text(), port);
@@ -57,7 +57,7 @@ impl RawShardSubscriptions {
         });
     }
 
-    /// The inbox is the node's host and the channels.
+    /// The inbox holds the node's host and the channels.
     pub fn refused(&mut self, len: usize, port: u16) {
         Arguments::read(len, |arguments| {
             let node = Address::new(arguments.text(), port);
@@ -65,27 +65,27 @@ impl RawShardSubscriptions {
         });
     }
 
-    /// The inbox is the node's host.
+    /// The inbox holds the node's host.
     pub fn lost(&mut self, len: usize, port: u16) {
         self.subscriptions.lost(&address(len, port));
     }
 
-    /// Leaves the next `max` outputs and says how many there are.
+    /// Writes up to `max` outputs to the outbox, and returns their count.
     pub fn drain(&mut self, max: usize) -> usize {
         let mut outputs = Outputs::default();
         for _ in 0..max {
             let Some(output) = self.subscriptions.poll() else { break };
             put(&output, &mut outputs);
         }
-        outputs.leave()
+        outputs.finish()
     }
 
-    /// Leaves an output that has the channels.
+    /// Writes one output, which lists the confirmed channels, to the outbox.
     pub fn standing(&self) -> usize {
         let mut outputs = Outputs::default();
         let channels: Vec<&[u8]> = self.subscriptions.standing().collect();
         outputs.begin("standing").words("channels", &channels).end();
-        outputs.leave()
+        outputs.finish()
     }
 }
 
@@ -107,7 +107,7 @@ fn put(output: &SubscriptionOutput, outputs: &mut Outputs) {
             .word("payload", payload),
         SubscriptionOutput::Interrupted { channel } => outputs.begin("interrupted").word("channel", channel),
         SubscriptionOutput::Resubscribed { channel } => outputs.begin("resubscribed").word("channel", channel),
-        // The core's enum may grow; this module is built with the core that it was written for.
+        // The enum is `non_exhaustive`, but this crate is always built with the matching core.
         _ => outputs.begin("unknown"),
     }
     .end();

@@ -1,17 +1,17 @@
-//! The router. What happens at every command goes through as bytes; all else as JSON.
-#![allow(missing_docs, reason = "each does what the core's method of its name does")]
+//! The router. Per-command inputs and outputs are binary; all others are JSON.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::cluster::{Address, Router, RouterOutput};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::cluster::error::{report_of, status};
+use crate::cluster::error::{or_report, report_of};
 use crate::cluster::map::{RawSlotMap, address, value};
 use crate::macros::state_methods;
-use crate::parts::{Arguments, given};
-use crate::wire::{put_sized, written};
+use crate::marshal::{Arguments, read_json};
+use crate::wire::{encode_reply, put_sized};
 use crate::{exchange, json, saved};
 
-/// What a request is answered for with an error.
+/// Returned instead of a request ID on failure.
 const REFUSED: f64 = -1.0;
 
 /// A router.
@@ -20,76 +20,76 @@ pub struct RawRouter {
     router: Router,
 }
 
-/// Makes a router of its settings as JSON.
+/// Creates a router from the JSON settings in the inbox.
 #[wasm_bindgen]
 pub fn router_of(len: usize) -> Option<RawRouter> {
-    // The settings that have methods of their own.
+    // The settings that are applied through methods.
     #[derive(serde::Deserialize)]
-    struct Beside {
+    struct ExtraSettings {
         answer_timeout_ms: Option<u64>,
         #[serde(default)]
         learn: bool,
     }
-    let beside: Beside = given(len)?;
-    let mut router = status(Router::new(given(len)?))?;
-    if let Some(milliseconds) = beside.answer_timeout_ms {
+    let extra: ExtraSettings = read_json(len)?;
+    let mut router = or_report(Router::new(read_json(len)?))?;
+    if let Some(milliseconds) = extra.answer_timeout_ms {
         router.set_answer_timeout_ms(milliseconds);
     }
-    if beside.learn {
+    if extra.learn {
         router.learn();
     }
     Some(RawRouter { router })
 }
 
-/// Makes a router of the state in the inbox.
+/// Restores a router from the state in the inbox.
 #[wasm_bindgen]
 pub fn router_from_state(len: usize) -> Option<RawRouter> {
     let router = saved::read(len)?;
     Some(RawRouter { router })
 }
 
-/// Requests, sends and times are exact up to 2^53. A request is -1 if it is refused; why is reported.
+/// IDs and times are exact up to 2^53. A rejected request returns -1 and reports the error.
 #[wasm_bindgen]
 impl RawRouter {
-    /// The inbox is the command.
+    /// The inbox holds the command.
     pub fn submit(&mut self, len: usize, now: f64) -> f64 {
         let router = &mut self.router;
         let request = Arguments::read(len, |argv| router.submit(&argv.collect::<Vec<_>>(), now as u64));
-        status(request).map_or(REFUSED, |request| request as f64)
+        or_report(request).map_or(REFUSED, |request| request as f64)
     }
 
-    /// The inbox is the command.
+    /// The inbox holds the command.
     pub fn submit_to_slot(&mut self, len: usize, slot: u16, now: f64) -> f64 {
         let router = &mut self.router;
         let submit = |argv: &mut Arguments<'_>| router.submit_to_slot(&argv.collect::<Vec<_>>(), slot, now as u64);
-        status(Arguments::read(len, submit)).map_or(REFUSED, |request| request as f64)
+        or_report(Arguments::read(len, submit)).map_or(REFUSED, |request| request as f64)
     }
 
-    /// The inbox is the commands, each after how many arguments it has.
+    /// The inbox holds the commands, each prefixed with its argument count.
     pub fn submit_transaction(&mut self, len: usize, now: f64) -> f64 {
         let router = &mut self.router;
         let request = Arguments::read(len, |arguments| {
             router.submit_transaction(&arguments.commands(), now as u64)
         });
-        status(request).map_or(REFUSED, |request| request as f64)
+        or_report(request).map_or(REFUSED, |request| request as f64)
     }
 
     pub fn deadline(&mut self, request: f64, at: f64) -> bool {
-        status(self.router.deadline(request as u64, at as u64)).is_some()
+        or_report(self.router.deadline(request as u64, at as u64)).is_some()
     }
 
     pub fn cancel(&mut self, request: f64) -> bool {
-        status(self.router.cancel(request as u64)).is_some()
+        or_report(self.router.cancel(request as u64)).is_some()
     }
 
-    /// The inbox is the reply.
+    /// The inbox holds the reply.
     pub fn reply(&mut self, send: f64, len: usize, now: f64) -> bool {
         let reply = exchange::read(len, value);
-        reply.is_some_and(|reply| status(self.router.reply(send as u64, reply, now as u64)).is_some())
+        reply.is_some_and(|reply| or_report(self.router.reply(send as u64, reply, now as u64)).is_some())
     }
 
     pub fn lost(&mut self, send: f64, sent: bool, now: f64) -> bool {
-        status(self.router.lost(send as u64, sent, now as u64)).is_some()
+        or_report(self.router.lost(send as u64, sent, now as u64)).is_some()
     }
 
     pub fn topology(&mut self, map: &RawSlotMap, now: f64) {
@@ -104,12 +104,12 @@ impl RawRouter {
         self.router.tick(now as u64);
     }
 
-    /// The inbox is the node's host.
+    /// The inbox holds the node's host.
     pub fn measured(&mut self, len: usize, port: u16, microseconds: f64) {
         self.router.measured(&address(len, port), microseconds as u64);
     }
 
-    /// Leaves the next `max` outputs and says how many there are.
+    /// Writes up to `max` outputs to the outbox, and returns their count.
     pub fn drain(&mut self, max: usize) -> usize {
         let (mut bytes, mut count) = (Vec::new(), 0);
         while count < max {
@@ -119,14 +119,14 @@ impl RawRouter {
             count += 1;
         }
         if count > 0 {
-            exchange::leave(bytes);
+            exchange::set_outbox(bytes);
         }
         count
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// Not a number for nothing.
+    /// Returns NaN if no tick is needed.
     pub fn next_tick_ms(&self) -> f64 {
         self.router.next_tick_ms().map_or(f64::NAN, |at| at as f64)
     }
@@ -144,7 +144,7 @@ impl RawRouter {
 
 state_methods!(RawRouter, router);
 
-/// What an output is: the first byte of it. `ts/cluster/router.ts` reads the rest.
+/// The tags that start each output. `ts/cluster/router.ts` decodes the rest.
 const JSON: u8 = 0;
 const SEND: u8 = 1;
 const DONE: u8 = 2;
@@ -170,7 +170,7 @@ fn put(output: RouterOutput, blocking: bool, bytes: &mut Vec<u8>) {
             Ok(reply) => {
                 bytes.push(DONE);
                 bytes.extend((request as f64).to_le_bytes());
-                bytes.extend(written(&reply));
+                bytes.extend(encode_reply(&reply));
             }
             Err(error) => {
                 let report = report_of(&error);

@@ -1,18 +1,19 @@
-//! What a node does with a command.
+//! A node's decision to serve, redirect or reject a command.
 
 use quorate::cluster::{self, Asked, SlotServing};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::cluster::map::leave;
-use crate::parts::given;
+use crate::cluster::map::write_json;
+use crate::marshal::read_json;
 
-/// Leaves the decision, and what it is as an error of the server. The inbox is how the slot is served, and what is asked, as JSON.
+/// Writes the decision and its text as an error reply to the outbox. The inbox holds the slot's state and the command's
+/// properties as JSON.
 #[wasm_bindgen]
 pub fn decide(slot: u16, len: usize) -> bool {
-    let given: Option<(SlotServing, Asked)> = given(len);
+    let input: Option<(SlotServing, Asked)> = read_json(len);
     let decide = |(serving, asked)| {
         let decision = cluster::decide(slot, &serving, &asked);
-        leave(&(&decision, decision.to_string()));
+        write_json(&(&decision, decision.to_string()));
     };
-    given.map(decide).is_some()
+    input.map(decide).is_some()
 }

@@ -1,5 +1,5 @@
-//! What goes in and out piece by piece: arguments in the inbox, and outputs as JSON with their bytes behind it.
-#![allow(dead_code, reason = "no module of the package uses all of it")]
+//! Marshalling: reads arguments from the inbox, and writes outputs as JSON followed by their binary data.
+#![allow(dead_code, reason = "no single WebAssembly module uses all of it")]
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -7,21 +7,21 @@ use serde_json::Value;
 
 use crate::{error, exchange, json};
 
-/// Arguments: each after its length as four bytes, little endian. The facade writes every one whole.
+/// A reader of arguments, each prefixed with its length as a little-endian `u32`. The wrapper never truncates one.
 pub(crate) struct Arguments<'a>(&'a [u8]);
 
 impl<'a> Arguments<'a> {
-    /// Reads what is in the inbox.
+    /// Calls `read` with the arguments in the inbox.
     pub(crate) fn read<T>(len: usize, read: impl FnOnce(&mut Arguments<'_>) -> T) -> T {
         exchange::read(len, |bytes| read(&mut Arguments(bytes)))
     }
 
     pub(crate) fn text(&mut self) -> &'a str {
-        // The facade writes UTF-8.
+        // The wrapper writes UTF-8.
         std::str::from_utf8(self.next().unwrap_or_default()).unwrap_or_default()
     }
 
-    /// Four bytes that are a number, and no length.
+    /// Reads a little-endian `u32`, which has no length prefix.
     pub(crate) fn number(&mut self) -> u32 {
         let Some((number, rest)) = self.0.split_first_chunk() else {
             return 0;
@@ -30,7 +30,7 @@ impl<'a> Arguments<'a> {
         u32::from_le_bytes(*number)
     }
 
-    /// All that is left as commands, each after how many arguments it has.
+    /// Reads the remaining input as commands, each prefixed with its argument count.
     pub(crate) fn commands(&mut self) -> Vec<Vec<&'a [u8]>> {
         let mut commands = Vec::new();
         while !self.is_empty() {
@@ -40,7 +40,7 @@ impl<'a> Arguments<'a> {
         commands
     }
 
-    /// What is left, without a length before it.
+    /// Returns the remaining input, which has no length prefix.
     pub(crate) fn rest(&self) -> &'a [u8] {
         self.0
     }
@@ -62,37 +62,40 @@ impl<'a> Iterator for Arguments<'a> {
     }
 }
 
-/// Settings: what `given` names in place of what `settings` has.
-pub(crate) fn settings<C: Serialize + DeserializeOwned>(settings: &C, given: Value) -> Result<C, serde_json::Error> {
-    // By way of text: reading and writing values too would make the module larger by half.
-    let mut whole = serde_json::from_slice(&serde_json::to_vec(settings)?)?;
-    overlay(&mut whole, given);
-    serde_json::from_slice(&serde_json::to_vec(&whole)?)
+/// Returns `settings` with the fields in `overrides` replaced.
+pub(crate) fn settings<C: Serialize + DeserializeOwned>(
+    settings: &C,
+    overrides: Value,
+) -> Result<C, serde_json::Error> {
+    // Converts through text: converting to and from `Value` directly would make the module 50% larger.
+    let mut merged = serde_json::from_slice(&serde_json::to_vec(settings)?)?;
+    overlay(&mut merged, overrides);
+    serde_json::from_slice(&serde_json::to_vec(&merged)?)
 }
 
-/// What was read of the facade's JSON; if it cannot be read, why is reported.
-pub(crate) fn readable<T>(result: Result<T, serde_json::Error>) -> Option<T> {
+/// Returns the value parsed from the wrapper's JSON, or reports `invalid_config`.
+pub(crate) fn json_or_report<T>(result: Result<T, serde_json::Error>) -> Option<T> {
     let report = |error: serde_json::Error| error::report_plain("invalid_config", &error);
     result.map_err(report).ok()
 }
 
-/// What the inbox says as JSON; if it cannot be read, why is reported.
-pub(crate) fn given<T: DeserializeOwned>(len: usize) -> Option<T> {
-    readable(exchange::read(len, |text| serde_json::from_slice(text)))
+/// Parses the inbox as JSON, or reports `invalid_config`.
+pub(crate) fn read_json<T: DeserializeOwned>(len: usize) -> Option<T> {
+    json_or_report(exchange::read(len, |text| serde_json::from_slice(text)))
 }
 
-fn overlay(settings: &mut Value, given: Value) {
-    match (settings, given) {
-        (Value::Object(settings), Value::Object(given)) => {
-            for (name, value) in given {
+fn overlay(settings: &mut Value, overrides: Value) {
+    match (settings, overrides) {
+        (Value::Object(settings), Value::Object(overrides)) => {
+            for (name, value) in overrides {
                 overlay(settings.entry(name).or_insert(Value::Null), value);
             }
         }
-        (setting, given) => *setting = given,
+        (setting, overrides) => *setting = overrides,
     }
 }
 
-/// Outputs, one after the other.
+/// A writer for a list of outputs.
 #[derive(Default)]
 pub(crate) struct Outputs {
     text: String,
@@ -111,17 +114,17 @@ impl Outputs {
         Fields(self)
     }
 
-    /// Leaves them in the outbox, the length of the JSON first, and says how many there are.
-    pub(crate) fn leave(mut self) -> usize {
+    /// Writes the length of the JSON, the JSON and the binary data to the outbox. Returns the number of outputs.
+    pub(crate) fn finish(mut self) -> usize {
         if self.count > 0 {
             self.text.push(']');
             let length = self.text.len() as u32;
-            exchange::leave([&length.to_le_bytes(), self.text.as_bytes(), &self.bytes].concat());
+            exchange::set_outbox([&length.to_le_bytes(), self.text.as_bytes(), &self.bytes].concat());
         }
         self.count
     }
 
-    /// Bytes stand as the place and the length that they have behind the JSON.
+    /// Appends bytes to the binary data, and their `[offset, length]` there to the JSON.
     fn push_bytes(&mut self, bytes: &[u8]) {
         self.text.push_str(&format!("[{},{}]", self.bytes.len(), bytes.len()));
         self.bytes.extend_from_slice(bytes);
@@ -149,14 +152,14 @@ impl Fields<'_> {
         self.tagged(name, value, "kind")
     }
 
-    /// Its variant's name is in the field `tag`.
+    /// Adds a field. If the value is a variant with fields, its name is written to the field `tag`.
     pub(crate) fn tagged(mut self, name: &str, value: &impl Serialize, tag: &'static str) -> Self {
         self.name(name);
         self.0.text.push_str(&json::text(value, tag));
         self
     }
 
-    /// The fields of an object, as they stand in JSON.
+    /// Adds a field whose value is already JSON text.
     pub(crate) fn json(mut self, name: &str, text: &str) -> Self {
         self.name(name);
         self.0.text.push_str(text);
@@ -169,14 +172,14 @@ impl Fields<'_> {
         self
     }
 
-    /// Text where it is UTF-8.
+    /// Adds a field as text if it is valid UTF-8, and otherwise as bytes.
     pub(crate) fn word(mut self, name: &str, word: &[u8]) -> Self {
         self.name(name);
         self.0.push_word(word);
         self
     }
 
-    /// Words of a command: text where they are UTF-8.
+    /// Adds a command's arguments, each as text if it is valid UTF-8, and otherwise as bytes.
     pub(crate) fn words(mut self, name: &str, words: &[impl AsRef<[u8]>]) -> Self {
         self.name(name);
         for (at, word) in words.iter().enumerate() {

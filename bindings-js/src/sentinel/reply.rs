@@ -1,10 +1,10 @@
-//! Values that the facade wrote.
+//! Decodes replies that the wrapper encoded from JavaScript values.
 
 use quorate::resp::{self, Value};
 
-/// The one value that the facade wrote. Text comes as bulk strings, but for a single line that is a reply of its own, such as
-/// `PONG`: a simple string.
-pub(super) fn value(bytes: &[u8]) -> Value {
+/// Decodes one value. The wrapper encodes all text as bulk strings, so a top-level string of one line, such as `PONG`,
+/// is converted to a simple string.
+pub(super) fn decode(bytes: &[u8]) -> Value {
     let mut decoder = resp::Decoder::default();
     decoder.feed(bytes);
     match decoder.poll().ok().flatten().map(|view| view.to_value()) {
