@@ -94,8 +94,8 @@ impl Config {
     }
 
     /// Returns the number of clients that act on their own.
-    pub(crate) fn busy_clients(&self) -> u64 {
-        self.clients + self.setup.companions()
+    pub(crate) fn active_clients(&self) -> u64 {
+        self.clients + self.setup.extra_clients()
     }
 
     /// Returns the kind of world.

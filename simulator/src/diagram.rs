@@ -21,7 +21,7 @@ pub(crate) fn draw(drawing: &'static Drawing, nodes: u64, events: &[Event], from
         drawing,
         lanes: vec![' '; nodes as usize],
         text: String::new(),
-        quiet: 0,
+        counted: 0,
     };
     diagram.header();
     for event in events {
@@ -38,7 +38,7 @@ struct Diagram {
     lanes: Vec<char>,
     text: String,
     /// The number of messages since the last row that were counted but not drawn.
-    quiet: u64,
+    counted: u64,
 }
 
 impl Diagram {
@@ -83,8 +83,8 @@ impl Diagram {
                 ..
             } => {
                 let kind = kind.to_string();
-                if (self.drawing.is_quiet)(&kind) {
-                    self.quiet += 1;
+                if (self.drawing.is_counted_only)(&kind) {
+                    self.counted += 1;
                     return;
                 }
                 let label = (self.drawing.label)(&kind, text);
@@ -92,7 +92,7 @@ impl Diagram {
             }
             What::Lost { kind, from, to, .. } => {
                 let kind = kind.to_string();
-                if (self.drawing.is_quiet)(&kind) {
+                if (self.drawing.is_counted_only)(&kind) {
                     return;
                 }
                 row.arrow(*from, *to, &kind, 'x', 0);
@@ -121,11 +121,11 @@ impl Diagram {
     }
 
     fn end_quiet(&mut self) {
-        if self.quiet > 0 {
+        if self.counted > 0 {
             let mut row = Row::new(&self.lanes);
-            row.note(&format!("({} {})", self.quiet, self.drawing.quiet));
+            row.note(&format!("({} {})", self.counted, self.drawing.counted_caption));
             self.text += &row.print(&" ".repeat(TIMES - 2));
-            self.quiet = 0;
+            self.counted = 0;
         }
     }
 }

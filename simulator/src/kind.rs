@@ -149,20 +149,20 @@ impl Kind {
     /// Returns the duration of a storm.
     pub(crate) fn storm_duration(self) -> Time {
         match self {
-            Self::Raft => raft::storm::LASTS,
-            Self::Sentinel => sentinel::storm::LASTS,
-            Self::Cluster => cluster::storm::LASTS,
-            Self::Revision => revision::storm::LASTS,
+            Self::Raft => raft::storm::DURATION,
+            Self::Sentinel => sentinel::storm::DURATION,
+            Self::Cluster => cluster::storm::DURATION,
+            Self::Revision => revision::storm::DURATION,
         }
     }
 
     /// Returns the time allowed for recovery after a storm.
     pub(crate) fn recovery_timeout(self) -> Time {
         match self {
-            Self::Raft => raft::storm::PATIENCE,
-            Self::Sentinel => sentinel::storm::PATIENCE,
-            Self::Cluster => cluster::storm::PATIENCE,
-            Self::Revision => revision::storm::PATIENCE,
+            Self::Raft => raft::storm::RECOVERY_TIMEOUT,
+            Self::Sentinel => sentinel::storm::RECOVERY_TIMEOUT,
+            Self::Cluster => cluster::storm::RECOVERY_TIMEOUT,
+            Self::Revision => revision::storm::RECOVERY_TIMEOUT,
         }
     }
 }
@@ -174,9 +174,9 @@ pub(crate) struct Drawing {
     /// Returns the label of an arrow, given the message's kind and text.
     pub(crate) label: fn(&str, &str) -> String,
     /// Returns whether messages of a kind are counted instead of drawn.
-    pub(crate) is_quiet: fn(&str) -> bool,
+    pub(crate) is_counted_only: fn(&str) -> bool,
     /// The caption for the count of such messages.
-    pub(crate) quiet: &'static str,
+    pub(crate) counted_caption: &'static str,
     /// Returns whether a machine's reports on a channel are marked in its lane. Those that repeat its replies are not.
     pub(crate) is_marked: fn(&str) -> bool,
 }
@@ -343,11 +343,11 @@ impl Setup {
     }
 
     /// Returns the number of clients that act on their own, not counting those that only write and read.
-    pub(crate) fn companions(&self) -> u64 {
+    pub(crate) fn extra_clients(&self) -> u64 {
         match self {
             Self::Revision(config) => config.consumers + config.watchers,
-            Self::RevisionExtras(extras) => extras.companions(),
-            Self::WorstDriver(setup) => setup.companions(),
+            Self::RevisionExtras(extras) => extras.extra_clients(),
+            Self::WorstDriver(setup) => setup.extra_clients(),
             _ => 0,
         }
     }
@@ -366,17 +366,17 @@ pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
     match config.setup.without_worst_driver() {
         Setup::Raft(group) => Box::new(raft::Group::new(config, group)),
         #[cfg(feature = "all-kinds")]
-        Setup::Sentinel(settings) => Box::new(sentinel::Site::new(config, settings, false)),
+        Setup::Sentinel(settings) => Box::new(sentinel::SentinelScene::new(config, settings, false)),
         #[cfg(feature = "all-kinds")]
-        Setup::Cluster(settings) => Box::new(cluster::Site::new(config, settings, false)),
+        Setup::Cluster(settings) => Box::new(cluster::ClusterScene::new(config, settings, false)),
         #[cfg(feature = "all-kinds")]
-        Setup::Revision(settings) => Box::new(revision::Site::new(config, &settings.clone().into())),
+        Setup::Revision(settings) => Box::new(revision::RevisionScene::new(config, &settings.clone().into())),
         #[cfg(feature = "all-kinds")]
-        Setup::RevisionExtras(settings) => Box::new(revision::Site::new(config, settings)),
+        Setup::RevisionExtras(settings) => Box::new(revision::RevisionScene::new(config, settings)),
         #[cfg(feature = "all-kinds")]
         Setup::WholeClients(setup) => match &**setup {
-            Setup::Sentinel(settings) => Box::new(sentinel::Site::new(config, settings, true)),
-            Setup::Cluster(settings) => Box::new(cluster::Site::new(config, settings, true)),
+            Setup::Sentinel(settings) => Box::new(sentinel::SentinelScene::new(config, settings, true)),
+            Setup::Cluster(settings) => Box::new(cluster::ClusterScene::new(config, settings, true)),
             // The other kinds have no Redis clients.
             other => scene(&Config {
                 setup: other.clone(),

@@ -45,7 +45,7 @@ impl History {
     }
 
     /// Records the start of an operation. Returns its index.
-    pub(crate) fn ask(&mut self, client: u64, serial: u64, op: Op, now: Time) -> usize {
+    pub(crate) fn start(&mut self, client: u64, serial: u64, op: Op, now: Time) -> usize {
         self.stamp += 1;
         let index = self.operations.len();
         let register = self.registers.entry(op.key().to_string()).or_insert_with(|| Register {
@@ -280,7 +280,7 @@ mod tests {
             match words[0] {
                 "ask" => {
                     let op = Op::parse(words[2]).expect("an operation");
-                    open.insert(client, history.ask(client, 1, op, 0));
+                    open.insert(client, history.start(client, 1, op, 0));
                     true
                 }
                 "end" => {
@@ -337,7 +337,7 @@ mod tests {
                     1 => format!("x+={serial}"),
                     _ => "x?".to_string(),
                 };
-                open.push(history.ask(serial, 1, Op::parse(&text).expect("an operation"), 0));
+                open.push(history.start(serial, 1, Op::parse(&text).expect("an operation"), 0));
                 while !open.is_empty() && random.below(2) == 0 {
                     let index = open.remove(random.below(open.len() as u64) as usize);
                     let op = &history.operations()[index].op;

@@ -12,9 +12,9 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::config::Config;
-use crate::numbered::Numbered;
 use crate::payload::{MessageKind, Payload};
 use crate::random::Random;
+use crate::sequence_map::SequenceMap;
 use crate::time::{Time, print_time};
 use crate::view::{RuleView, Slow};
 
@@ -51,12 +51,12 @@ impl fmt::Display for Address {
 
 /// An allocator of connection IDs. Each endpoint that opens connections has its own range.
 #[derive(Clone, Debug)]
-pub(crate) struct Numbers {
+pub(crate) struct ConnectionIds {
     /// The last ID that was allocated.
     pub(crate) last: u64,
 }
 
-impl Numbers {
+impl ConnectionIds {
     pub(crate) fn of(address: Address) -> Self {
         let owner = match address {
             Address::Node(node) => node,
@@ -74,7 +74,7 @@ impl Numbers {
     }
 
     /// Returns an allocator with a separate range, for another component of the same endpoint.
-    pub(crate) fn others(self) -> Self {
+    pub(crate) fn second_range(self) -> Self {
         Self {
             last: self.last + (1 << 31),
         }
@@ -177,7 +177,7 @@ impl Selector {
 pub(crate) struct Network {
     random: Random,
     next: u64,
-    flights: Numbered<Flight>,
+    flights: SequenceMap<Flight>,
     cuts: BTreeSet<(Address, Address)>,
     slow: BTreeMap<Address, Time>,
     rules: BTreeMap<(Option<MessageKind>, Address, Address), Rule>,
@@ -210,7 +210,7 @@ impl Network {
         Self {
             random: Random::new(seed, 1),
             next: 1,
-            flights: Numbered::new(),
+            flights: SequenceMap::new(),
             cuts: BTreeSet::new(),
             slow: BTreeMap::new(),
             rules: BTreeMap::new(),

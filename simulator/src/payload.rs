@@ -118,7 +118,7 @@ pub(crate) struct Effects {
     /// A wake-up that the client requests: its token and the delay.
     pub(crate) wake: Option<(u64, Time)>,
     /// The events to record.
-    pub(crate) seen: Vec<What>,
+    pub(crate) events: Vec<What>,
     /// Facts for the Raft invariants.
     pub(crate) raft: Vec<raft::Fact>,
     /// Facts for the invariants of Redis servers.
@@ -137,7 +137,7 @@ impl Effects {
         self.writes = 0;
         self.crash_soon = false;
         self.wake = None;
-        self.seen.clear();
+        self.events.clear();
         self.raft.clear();
         self.redis.clear();
         self.sentinel.clear();
@@ -146,11 +146,11 @@ impl Effects {
     }
 
     /// Records an event, if the world is watched.
-    pub(crate) fn see(&mut self, what: impl FnOnce() -> What) {
+    pub(crate) fn record(&mut self, what: impl FnOnce() -> What) {
         match (self.watched, self.is_replay) {
             (false, _) => {}
             (true, true) => self.replayed += 1,
-            (true, false) => self.seen.push(what()),
+            (true, false) => self.events.push(what()),
         }
     }
 }

@@ -57,7 +57,7 @@ impl Recorder {
 
     /// Records the events that a machine or a client emitted while it handled an input.
     pub(crate) fn record_effects(&mut self, effects: &mut Effects, number: u64, at: Time) {
-        for what in effects.seen.drain(..) {
+        for what in effects.events.drain(..) {
             self.record(number, at, || what);
         }
         self.seek(self.position + core::mem::take(&mut effects.replayed));

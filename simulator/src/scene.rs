@@ -23,7 +23,7 @@ use crate::view::{ClientView, StateView};
 
 /// The context that machines and clients get with each input.
 #[derive(Clone, Copy)]
-pub(crate) struct Here<'a> {
+pub(crate) struct Context<'a> {
     pub(crate) now: Time,
     pub(crate) config: &'a Config,
     /// Whether any message was ever duplicated.
@@ -52,7 +52,7 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
     fn is_up(&self, node: u64) -> bool;
 
     /// Starts a machine that is down, from its disk.
-    fn start(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) -> Result<(), Error>;
+    fn start(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) -> Result<(), Error>;
 
     /// Crashes a machine, which loses the writes that were not durable. With `torn`, a prefix of them may survive.
     fn crash(&mut self, node: u64, random: &mut Random, torn: bool, effects: &mut Effects);
@@ -61,35 +61,35 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
     fn wipe(&mut self, node: u64);
 
     /// Returns the time until the machine's next tick, or `None` to use the setting `tick`.
-    fn tick_after(&self, node: u64, here: Here<'_>) -> Option<Time>;
+    fn tick_after(&self, node: u64, context: Context<'_>) -> Option<Time>;
 
-    fn tick(&mut self, node: u64, here: Here<'_>, effects: &mut Effects);
+    fn tick(&mut self, node: u64, context: Context<'_>, effects: &mut Effects);
 
-    fn deliver(&mut self, node: u64, from: Address, payload: Payload, here: Here<'_>, effects: &mut Effects);
+    fn deliver(&mut self, node: u64, from: Address, payload: Payload, context: Context<'_>, effects: &mut Effects);
 
     /// Called when the machine's oldest write has become durable.
-    fn durable(&mut self, node: u64, here: Here<'_>, effects: &mut Effects);
+    fn durable(&mut self, node: u64, context: Context<'_>, effects: &mut Effects);
 
     /// Called with the delivery report for a message that the machine sent to `peer`.
-    fn report(&mut self, node: u64, peer: u64, ok: bool, here: Here<'_>, effects: &mut Effects);
+    fn delivery_report(&mut self, node: u64, peer: u64, ok: bool, context: Context<'_>, effects: &mut Effects);
 
     // ---- clients
 
     fn clients(&self) -> u64;
 
     /// Starts a client that acts on its own.
-    fn begin(&mut self, client: u64, here: Here<'_>, effects: &mut Effects);
+    fn start_client(&mut self, client: u64, context: Context<'_>, effects: &mut Effects);
 
     fn is_waiting(&self, client: u64) -> bool;
 
     /// Makes a client start an operation, on `node` if one is given.
-    fn ask(&mut self, client: u64, op: &Op, node: Option<u64>, here: Here<'_>, effects: &mut Effects);
+    fn start_operation(&mut self, client: u64, op: &Op, node: Option<u64>, context: Context<'_>, effects: &mut Effects);
 
     /// Delivers a message to a client.
-    fn answer(&mut self, client: u64, payload: Payload, here: Here<'_>, effects: &mut Effects);
+    fn deliver_to_client(&mut self, client: u64, payload: Payload, context: Context<'_>, effects: &mut Effects);
 
     /// Called when a client's timer expires. Returns whether the client did anything.
-    fn wake(&mut self, client: u64, token: u64, here: Here<'_>, effects: &mut Effects) -> bool;
+    fn wake(&mut self, client: u64, token: u64, context: Context<'_>, effects: &mut Effects) -> bool;
 
     /// Stops the clients from starting new operations on their own.
     fn stop_clients(&mut self);
@@ -97,16 +97,16 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
     // ---- actions of this kind of world
 
     /// Checks that the action applies to its targets in their current state.
-    fn check(&self, deed: &Deed) -> Result<(), Error>;
+    fn check_action(&self, deed: &Deed) -> Result<(), Error>;
 
     /// Applies the action. Returns [`Error::Refused`] if a machine rejects it.
-    fn act(&mut self, deed: &Deed, here: Here<'_>, effects: &mut Effects) -> Result<(), Error>;
+    fn act(&mut self, deed: &Deed, context: Context<'_>, effects: &mut Effects) -> Result<(), Error>;
 
     // ---- invariants
 
     /// Checks the invariants after an input to a machine or a client, and records any events that concern the whole
     /// system.
-    fn look(&mut self, target: Address, effects: &mut Effects);
+    fn check_invariants(&mut self, target: Address, effects: &mut Effects);
 
     /// Returns the first violation of each invariant.
     fn violations(&self) -> &[Violation];
@@ -114,7 +114,7 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
     // ---- queries
 
     /// Returns a rough measure of the state's size, which sets the interval between checkpoints.
-    fn parts(&self) -> u64 {
+    fn state_size(&self) -> u64 {
         1
     }
 

@@ -213,13 +213,13 @@ pub(crate) type Fault = (Vec<Action>, Option<Action>);
 
 /// The frequency and duration of a storm's faults.
 #[derive(Clone, Copy)]
-pub(crate) struct Pace {
+pub(crate) struct FaultSchedule {
     /// The duration of the storm.
-    pub(crate) lasts: Time,
+    pub(crate) duration: Time,
     /// The choices for the mean time between two faults, in milliseconds.
-    pub(crate) calm: [u64; 3],
+    pub(crate) mean_gaps_ms: [u64; 3],
     /// The maximum duration of a fault.
-    pub(crate) fault: Time,
+    pub(crate) max_fault_duration: Time,
 }
 
 /// The random generator for a storm.
@@ -247,22 +247,22 @@ impl Draw {
     pub(crate) fn faults(
         &mut self,
         config: &Config,
-        pace: Pace,
+        schedule: FaultSchedule,
         fault: fn(&mut Self, &Config) -> Fault,
     ) -> Vec<(Time, Action)> {
         let mut actions = Vec::new();
-        let calm = self.pick(&pace.calm) * MILLISECOND;
+        let mean_gap = self.pick(&schedule.mean_gaps_ms) * MILLISECOND;
         let mut at = 100 * MILLISECOND;
         loop {
-            at += self.0.below(2 * calm);
-            if at >= pace.lasts {
+            at += self.0.below(2 * mean_gap);
+            if at >= schedule.duration {
                 actions.sort_by_key(|(at, _)| *at);
                 return actions;
             }
-            let lasts = at + self.0.below(pace.fault);
+            let ends_at = at + self.0.below(schedule.max_fault_duration);
             let (begin, end) = fault(self, config);
             actions.extend(begin.into_iter().map(|action| (at, action)));
-            actions.extend(end.map(|action| (lasts.min(pace.lasts), action)));
+            actions.extend(end.map(|action| (ends_at.min(schedule.duration), action)));
         }
     }
 
@@ -277,7 +277,7 @@ impl Draw {
         let (left, right) = (1..=config.setup.machines()).partition::<Vec<u64>, _>(|node| sides >> node & 1 == 1);
         let addresses = |nodes: Vec<u64>| nodes.into_iter().map(Address::Node).collect();
         let clients = |parity| {
-            (1..=config.busy_clients())
+            (1..=config.active_clients())
                 .filter(move |client| client % 2 == parity)
                 .map(Address::Client)
         };
@@ -290,7 +290,7 @@ impl Draw {
     }
 
     /// Returns an action that drops, duplicates, delivers or delays all messages in flight on a link.
-    pub(crate) fn surgery(&mut self, from: Address, to: Address) -> Action {
+    pub(crate) fn disturb_link(&mut self, from: Address, to: Address) -> Action {
         let which = Selector::Matching {
             kind: None,
             from: Vec::from([from]),

@@ -101,7 +101,7 @@ impl World {
     pub fn watched(config: Config, watched: bool) -> Result<Self, Error> {
         let mut recorder = Recorder::new(watched);
         let engine = Engine::new(config.clone(), &mut recorder)?;
-        let checkpoints = Checkpoints::new(engine.scene.parts(), watched);
+        let checkpoints = Checkpoints::new(engine.scene.state_size(), watched);
         let mut world = Self {
             config,
             engine,

@@ -15,11 +15,11 @@ use quorate::resp::{Bytes, Value};
 use super::action::Order;
 use super::config::ClusterConfig;
 use super::{Fact, address, machine_at};
-use crate::network::{Address, Numbers};
+use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{command, send, text};
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// How long to wait for a reply, and between two attempts.
@@ -59,7 +59,7 @@ enum Task {
 #[derive(Clone, Debug)]
 pub(crate) struct Administrator {
     config: ClusterConfig,
-    numbers: Numbers,
+    connection_ids: ConnectionIds,
     tasks: VecDeque<Task>,
     /// The connection on which the first task is in flight.
     connection: Option<(u64, Address)>,
@@ -81,7 +81,7 @@ impl Administrator {
     pub(super) fn new(id: u64, config: &ClusterConfig) -> Self {
         Self {
             config: config.clone(),
-            numbers: Numbers::of(Address::Client(id)),
+            connection_ids: ConnectionIds::of(Address::Client(id)),
             tasks: VecDeque::new(),
             connection: None,
             attempts: 0,
@@ -107,7 +107,7 @@ impl Administrator {
 
     // ---- inputs
 
-    pub(super) fn submit(&mut self, order: Order, here: Here<'_>, effects: &mut Effects) {
+    pub(super) fn submit(&mut self, order: Order, context: Context<'_>, effects: &mut Effects) {
         let was_idle = self.connection.is_none() && self.steps() == 0;
         if was_idle {
             self.tasks.clear();
@@ -118,27 +118,27 @@ impl Administrator {
             order => self.tasks.push_back(Task::Plan(order)),
         }
         if was_idle {
-            self.begin(here, effects);
+            self.start_task(context, effects);
         }
-        self.schedule(here, effects);
+        self.schedule(context, effects);
     }
 
-    pub(super) fn wake(&mut self, token: u64, here: Here<'_>, effects: &mut Effects) -> bool {
+    pub(super) fn wake(&mut self, token: u64, context: Context<'_>, effects: &mut Effects) -> bool {
         if token != self.token {
             return false;
         }
         if self.due.take().is_some() {
             if self.connection.is_some() {
-                self.fail(here, effects);
+                self.fail(context, effects);
             } else {
-                self.begin(here, effects);
+                self.start_task(context, effects);
             }
         }
-        self.schedule(here, effects);
+        self.schedule(context, effects);
         true
     }
 
-    pub(super) fn answer(&mut self, payload: Payload, here: Here<'_>, effects: &mut Effects) {
+    pub(super) fn deliver(&mut self, payload: Payload, context: Context<'_>, effects: &mut Effects) {
         if self
             .connection
             .is_none_or(|(connection, _)| connection != payload.connection)
@@ -153,32 +153,32 @@ impl Administrator {
             }
             Body::Reply(_, value) => {
                 if value.is_error() || !self.on_reply(&value, effects) {
-                    self.fail(here, effects);
+                    self.fail(context, effects);
                 } else {
                     self.close(effects);
                     if self.epoch_reports.is_empty() {
                         self.attempts = 0;
                     }
-                    self.begin(here, effects);
+                    self.start_task(context, effects);
                 }
             }
             Body::Close => {
                 self.connection = None;
-                self.fail(here, effects);
+                self.fail(context, effects);
             }
             _ => {}
         }
-        self.schedule(here, effects);
+        self.schedule(context, effects);
     }
 
     // ---- running tasks
 
     /// Opens a connection for the first task. Each connection carries one command.
-    fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn start_task(&mut self, context: Context<'_>, effects: &mut Effects) {
         if self.tasks.is_empty() {
             // Let the cluster settle, then check whether it needs a fix: a restarted server may have lost its last
             // change.
-            self.due = Some(here.now + CHECK_INTERVAL);
+            self.due = Some(context.now + CHECK_INTERVAL);
             self.survey.clear();
             self.tasks.push_back(Task::Survey { is_repair: false });
             return;
@@ -191,9 +191,9 @@ impl Administrator {
         else {
             return;
         };
-        let connection = (self.numbers.next(), Address::Node(node));
+        let connection = (self.connection_ids.next(), Address::Node(node));
         self.connection = Some(connection);
-        self.due = Some(here.now + REPLY_TIMEOUT);
+        self.due = Some(context.now + REPLY_TIMEOUT);
         send(connection.1, connection.0, Body::Connect, effects);
     }
 
@@ -204,7 +204,7 @@ impl Administrator {
     }
 
     /// Handles a failed task: retries it, or abandons the plan.
-    fn fail(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn fail(&mut self, context: Context<'_>, effects: &mut Effects) {
         self.close(effects);
         // A repair continues without a master that does not answer, as `redis-cli` does.
         if !self.maps.is_empty() && matches!(self.tasks.front(), Some(Task::Inspect(_))) {
@@ -212,24 +212,24 @@ impl Administrator {
             if self.tasks.is_empty() {
                 self.count_keys(effects);
             }
-            return self.begin(here, effects);
+            return self.start_task(context, effects);
         }
         self.attempts += 1;
-        self.due = Some(here.now + RETRY_DELAY);
+        self.due = Some(context.now + RETRY_DELAY);
         if self.attempts >= MAX_ATTEMPTS {
             self.attempts = 0;
             self.tasks.clear();
             self.epoch_reports.clear();
             self.needs_fix = true;
             self.due = None;
-            self.begin(here, effects);
+            self.start_task(context, effects);
         }
     }
 
-    fn schedule(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn schedule(&mut self, context: Context<'_>, effects: &mut Effects) {
         if let Some(due) = self.due {
             self.token += 1;
-            effects.wake = Some((self.token, due.max(here.now + 1) - here.now));
+            effects.wake = Some((self.token, due.max(context.now + 1) - context.now));
         }
     }
 

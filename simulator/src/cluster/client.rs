@@ -17,12 +17,12 @@ use super::config::ClusterConfig;
 use super::{Fact, address, machine_at};
 use crate::config::Config;
 use crate::event::What;
-use crate::network::{Address, Numbers};
+use crate::network::{Address, ConnectionIds};
 use crate::operation::{Fate, Op, Operation};
 use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{AnyClient, RedisClient, Workload, command, send};
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::{MILLISECOND, Time};
 use crate::view::ClientView;
 
@@ -55,7 +55,7 @@ struct Outbound {
 pub(crate) struct Client {
     workload: Workload,
     router: Option<Router>,
-    numbers: Numbers,
+    connection_ids: ConnectionIds,
     outbound: BTreeMap<u64, Outbound>,
     /// The nodes to try next for a slot map, if the current one does not answer.
     maps: VecDeque<NodeAddress>,
@@ -116,7 +116,7 @@ impl Client {
             workload: Workload::new(id, config),
             // There is always a seed.
             router: router.ok(),
-            numbers: Numbers::of(Address::Client(id)),
+            connection_ids: ConnectionIds::of(Address::Client(id)),
             outbound: BTreeMap::new(),
             maps: VecDeque::new(),
             target: 0,
@@ -143,19 +143,19 @@ impl Client {
         &mut self,
         op: Op,
         to: Option<u64>,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut Vec<Operation>,
         effects: &mut Effects,
     ) {
         self.attempts = 0;
-        self.began = here.now;
+        self.began = context.now;
         let slot = key_slot(op.key().as_bytes());
-        let argv = self.workload.begin(op, here, history, effects);
-        let now = here.now / MILLISECOND;
+        let argv = self.workload.start_operation(op, context, history, effects);
+        let now = context.now / MILLISECOND;
         match (to, &mut self.router) {
             (Some(node), _) => {
                 let connection = self.connection_to(node, effects);
-                self.send_command(connection, argv, Expected::Direct, here, effects);
+                self.send_command(connection, argv, Expected::Direct, context, effects);
             }
             (None, Some(router)) => {
                 let read = argv.len() == 2;
@@ -165,10 +165,10 @@ impl Client {
                     router.submit_to_slot(&argv, slot, now)
                 };
                 if taken.is_err() {
-                    self.workload.end(Fate::Refused, here, history, effects);
+                    self.workload.end(Fate::Refused, context, history, effects);
                 }
             }
-            (None, None) => self.workload.end(Fate::Refused, here, history, effects),
+            (None, None) => self.workload.end(Fate::Refused, context, history, effects),
         }
     }
 
@@ -181,7 +181,7 @@ impl Client {
             return;
         };
         let name = String::from_utf8_lossy(error.split(|byte| *byte == b' ').next().unwrap_or_default());
-        effects.see(|| What::Learned {
+        effects.record(|| What::Learned {
             client: self.workload.client(),
             channel: "redirected",
             text: match redirect {
@@ -195,7 +195,7 @@ impl Client {
     }
 
     /// Handles a closed connection, and fails the requests that were pending on it.
-    fn closed(&mut self, connection: u64, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
+    fn closed(&mut self, connection: u64, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
         let Some(outbound) = self.outbound.remove(&connection) else {
             return;
         };
@@ -205,7 +205,7 @@ impl Client {
                 Expected::Send(id) if last != Some(id) => {
                     last = Some(id);
                     if let Some(router) = &mut self.router {
-                        let _ = router.lost(id, outbound.is_connected, here.now / MILLISECOND);
+                        let _ = router.lost(id, outbound.is_connected, context.now / MILLISECOND);
                     }
                 }
                 Expected::Direct => {
@@ -214,9 +214,9 @@ impl Client {
                     } else {
                         Fate::Refused
                     };
-                    self.workload.end(fate, here, history, effects);
+                    self.workload.end(fate, context, history, effects);
                 }
-                Expected::Map => self.ask_for_map(here, effects),
+                Expected::Map => self.ask_for_map(context, effects),
                 Expected::Send(_) | Expected::Nothing => {}
             }
         }
@@ -225,7 +225,7 @@ impl Client {
     // ---- outputs
 
     /// Processes the router's outputs and schedules the next wake-up.
-    fn drive(&mut self, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
+    fn drive(&mut self, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
         while let Some(output) = self.router.as_mut().and_then(Router::poll) {
             match output {
                 RouterOutput::Send {
@@ -234,12 +234,12 @@ impl Client {
                     bytes,
                     readonly,
                     ..
-                } => self.send(id, &node, &bytes, readonly, here, effects),
+                } => self.send(id, &node, &bytes, readonly, context, effects),
                 RouterOutput::Refresh { nodes } => {
                     self.maps = nodes.into();
-                    self.ask_for_map(here, effects);
+                    self.ask_for_map(context, effects);
                 }
-                RouterOutput::Done { reply, .. } => self.done(reply, here, history, effects),
+                RouterOutput::Done { reply, .. } => self.done(reply, context, history, effects),
                 _ => {}
             }
         }
@@ -248,18 +248,18 @@ impl Client {
         let router = self.router.as_ref().and_then(Router::next_tick_ms);
         let router = router.map(|at| at.saturating_mul(MILLISECOND));
         let due = [replies, self.workload.next(), router].into_iter().flatten().min();
-        let due = due.map(|due| due.max(here.now + 1));
+        let due = due.map(|due| due.max(context.now + 1));
         if due.is_some() && due != self.wake_at {
             self.wake_at = due;
             self.token += 1;
-            effects.wake = due.map(|due| (self.token, due - here.now));
+            effects.wake = due.map(|due| (self.token, due - context.now));
         }
     }
 
     fn done(
         &mut self,
         reply: Result<Value, RouteError>,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut [Operation],
         effects: &mut Effects,
     ) {
@@ -275,7 +275,7 @@ impl Client {
                 Fate::Refused
             }
         };
-        self.workload.end(fate, here, history, effects);
+        self.workload.end(fate, context, history, effects);
     }
 
     fn send(
@@ -284,12 +284,12 @@ impl Client {
         node: &NodeAddress,
         bytes: &[u8],
         readonly: bool,
-        here: Here<'_>,
+        context: Context<'_>,
         effects: &mut Effects,
     ) {
         let Some(to) = machine_at(node) else {
             if let Some(router) = &mut self.router {
-                let _ = router.lost(id, false, here.now / MILLISECOND);
+                let _ = router.lost(id, false, context.now / MILLISECOND);
             }
             return;
         };
@@ -297,7 +297,7 @@ impl Client {
         self.attempts += 1;
         let connection = self.connection_to(to, effects);
         if readonly && !self.outbound.get(&connection).is_some_and(|outbound| outbound.readonly) {
-            self.send_command(connection, command(&["READONLY"]), Expected::Nothing, here, effects);
+            self.send_command(connection, command(&["READONLY"]), Expected::Nothing, context, effects);
             if let Some(outbound) = self.outbound.get_mut(&connection) {
                 outbound.readonly = true;
             }
@@ -306,22 +306,22 @@ impl Client {
         requests.feed(bytes);
         while let Ok(Some(request)) = requests.poll() {
             let argv = request.args().map(Bytes::from).collect();
-            self.send_command(connection, argv, Expected::Send(id), here, effects);
+            self.send_command(connection, argv, Expected::Send(id), context, effects);
         }
     }
 
-    fn ask_for_map(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn ask_for_map(&mut self, context: Context<'_>, effects: &mut Effects) {
         match self.maps.pop_front() {
             Some(node) => {
                 if let Some(node) = machine_at(&node) {
                     let connection = self.connection_to(node, effects);
                     let argv = command(&["CLUSTER", "SLOTS"]);
-                    self.send_command(connection, argv, Expected::Map, here, effects);
+                    self.send_command(connection, argv, Expected::Map, context, effects);
                 }
             }
             None => {
                 if let Some(router) = &mut self.router {
-                    router.topology_failed(here.now / MILLISECOND);
+                    router.topology_failed(context.now / MILLISECOND);
                 }
             }
         }
@@ -331,7 +331,7 @@ impl Client {
         if let Some((connection, _)) = self.outbound.iter().find(|(_, outbound)| outbound.to == node) {
             return *connection;
         }
-        let connection = self.numbers.next();
+        let connection = self.connection_ids.next();
         let outbound = Outbound {
             to: node,
             is_connected: false,
@@ -349,7 +349,7 @@ impl Client {
         connection: u64,
         argv: Vec<Bytes>,
         expected: Expected,
-        here: Here<'_>,
+        context: Context<'_>,
         effects: &mut Effects,
     ) {
         let Some(outbound) = self.outbound.get_mut(&connection) else {
@@ -357,7 +357,7 @@ impl Client {
         };
         outbound
             .expected
-            .push_back((expected, here.now + here.config.timeout.max(1)));
+            .push_back((expected, context.now + context.config.timeout.max(1)));
         match outbound.is_connected {
             true => send(Address::Node(outbound.to), connection, Body::Command(argv), effects),
             false => outbound.unsent.push(argv),
@@ -379,22 +379,34 @@ impl RedisClient for Client {
         self.workload.view(self.target, attempts, history)
     }
 
-    fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
-        self.workload.think(here);
-        self.drive(here, &mut [], effects);
+    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
+        self.workload.think(context);
+        self.drive(context, &mut [], effects);
     }
 
-    fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) {
-        self.begin_op(op.clone(), node, here, history, effects);
-        self.drive(here, history, effects);
+    fn start_operation(
+        &mut self,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) {
+        self.begin_op(op.clone(), node, context, history, effects);
+        self.drive(context, history, effects);
     }
 
-    fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
+    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
         if token != self.token {
             return false;
         }
         self.wake_at = None;
-        let late = |outbound: &Outbound| outbound.expected.front().is_some_and(|(_, until)| *until <= here.now);
+        let late = |outbound: &Outbound| {
+            outbound
+                .expected
+                .front()
+                .is_some_and(|(_, until)| *until <= context.now)
+        };
         let late: Vec<u64> = self
             .outbound
             .iter()
@@ -405,19 +417,19 @@ impl RedisClient for Client {
             if let Some(outbound) = self.outbound.get(&connection) {
                 send(Address::Node(outbound.to), connection, Body::Close, effects);
             }
-            self.closed(connection, here, history, effects);
+            self.closed(connection, context, history, effects);
         }
-        if let Some(op) = self.workload.due(here) {
-            self.begin_op(op, None, here, history, effects);
+        if let Some(op) = self.workload.due(context) {
+            self.begin_op(op, None, context, history, effects);
         }
         if let Some(router) = &mut self.router {
-            router.tick(here.now / MILLISECOND);
+            router.tick(context.now / MILLISECOND);
         }
-        self.drive(here, history, effects);
+        self.drive(context, history, effects);
         true
     }
 
-    fn answer(&mut self, payload: Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
+    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
         let connection = payload.connection;
         let Some(outbound) = self.outbound.get_mut(&connection) else {
             return;
@@ -429,34 +441,34 @@ impl RedisClient for Client {
                     send(Address::Node(outbound.to), connection, Body::Command(argv), effects);
                 }
             }
-            Body::Close => self.closed(connection, here, history, effects),
+            Body::Close => self.closed(connection, context, history, effects),
             Body::Reply(_, value) => {
                 let to = outbound.to;
                 match outbound.expected.pop_front().map(|(expected, _)| expected) {
                     Some(Expected::Send(id)) => {
                         self.show_redirect(to, &value, effects);
                         if let Some(router) = &mut self.router {
-                            let _ = router.reply(id, value, here.now / MILLISECOND);
+                            let _ = router.reply(id, value, context.now / MILLISECOND);
                         }
                     }
                     Some(Expected::Direct) => {
                         let fate = self.workload.fate(&value);
-                        self.workload.end(fate, here, history, effects);
+                        self.workload.end(fate, context, history, effects);
                     }
                     Some(Expected::Map) => match SlotMap::from_slots(&value, &address(to)) {
                         Ok(map) => {
                             self.maps.clear();
                             if let Some(router) = &mut self.router {
-                                router.topology(map, here.now / MILLISECOND);
+                                router.topology(map, context.now / MILLISECOND);
                             }
                         }
-                        Err(_) => self.ask_for_map(here, effects),
+                        Err(_) => self.ask_for_map(context, effects),
                     },
                     Some(Expected::Nothing) | None => {}
                 }
             }
             _ => {}
         }
-        self.drive(here, history, effects);
+        self.drive(context, history, effects);
     }
 }

@@ -8,8 +8,8 @@ use crate::kind::Drawing;
 pub(crate) const DRAWING: Drawing = Drawing {
     lane,
     label,
-    is_quiet,
-    quiet: "pings, pongs and the like",
+    is_counted_only,
+    counted_caption: "pings, pongs and the like",
     is_marked: |_| true,
 };
 
@@ -21,7 +21,7 @@ fn lane(role: &str) -> char {
 }
 
 /// Hides all messages except those that decide a failover, slot updates, migrations and client operations.
-fn is_quiet(kind: &str) -> bool {
+fn is_counted_only(kind: &str) -> bool {
     !matches!(
         kind,
         "Fail"

@@ -75,7 +75,7 @@ impl Checker {
         self.winners.iter().map(|(epoch, node)| (*epoch, *node))
     }
 
-    fn violated(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, text: String) {
+    fn add_violation(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, text: String) {
         if self.violations.iter().any(|violation| violation.invariant == invariant) {
             return;
         }
@@ -116,14 +116,14 @@ impl Checker {
                         self.check_window(member, history, now);
                     }
                 }
-                redis::Fact::Broken(text) => self.violated(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+                redis::Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, text.clone()),
                 _ => {}
             }
         }
         if !effects.redis.is_empty()
             && let Some((nodes, text)) = self.tracker.record(node, effects, servers, now)
         {
-            self.violated(Invariant::LedgerTruth, nodes, 0, text);
+            self.add_violation(Invariant::LedgerTruth, nodes, 0, text);
         }
         for fact in &effects.cluster {
             match fact {
@@ -133,7 +133,7 @@ impl Checker {
                 Fact::BumpedEpoch { epoch } => _ = self.taken.insert((node, *epoch)),
                 Fact::TooManyRedirects { write, slot, since } => self.check_redirects(*write, *slot, *since),
                 Fact::Reassigns { slots, surveyed } => self.check_reassigned(slots, surveyed, servers, members),
-                Fact::Broken(text) => self.violated(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+                Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, text.clone()),
             }
         }
     }
@@ -160,7 +160,7 @@ impl Checker {
                 let (key, slot, node) = (redis::text(key), key_slot(key), server.id);
                 let text =
                     format!("a repair gives away slot {slot}, whose key {key} is on the unreachable node {node}");
-                self.violated(Invariant::Fence, Vec::from([node]), 0, text);
+                self.add_violation(Invariant::Fence, Vec::from([node]), 0, text);
             }
         }
     }
@@ -192,7 +192,7 @@ impl Checker {
         }
         if let Some((other, slot)) = twice {
             let text = format!("nodes {other} and {node} both own slot {slot} since epoch {epoch}");
-            self.violated(Invariant::OneOwner, Vec::from([other, node]), epoch, text);
+            self.add_violation(Invariant::OneOwner, Vec::from([other, node]), epoch, text);
         }
     }
 
@@ -203,7 +203,7 @@ impl Checker {
         let first = *self.winners.entry(epoch).or_insert(node);
         if first != node && self.votes.get(&(first, epoch)) != Some(&node) {
             let text = format!("nodes {first} and {node} were both elected in epoch {epoch}");
-            self.violated(Invariant::OneWinner, Vec::from([first, node]), epoch, text);
+            self.add_violation(Invariant::OneWinner, Vec::from([first, node]), epoch, text);
         }
     }
 
@@ -211,7 +211,7 @@ impl Checker {
         let first = *self.votes.entry((node, epoch)).or_insert(to);
         if first != to {
             let text = format!("node {node} voted for {first} and for {to} in epoch {epoch}");
-            self.violated(Invariant::OneVote, Vec::from([node]), epoch, text);
+            self.add_violation(Invariant::OneVote, Vec::from([node]), epoch, text);
         }
     }
 
@@ -222,7 +222,7 @@ impl Checker {
             return;
         }
         let text = format!("{} exceeded the redirect limit", write_name(write));
-        self.violated(Invariant::ReachesOwner, Vec::new(), 0, text);
+        self.add_violation(Invariant::ReachesOwner, Vec::new(), 0, text);
     }
 
     // ---- writes
@@ -263,7 +263,7 @@ impl Checker {
             write_name(write),
             print_time(window)
         );
-        self.violated(Invariant::NoLateWrites, Vec::from([member.id]), 0, text);
+        self.add_violation(Invariant::NoLateWrites, Vec::from([member.id]), 0, text);
     }
 
     /// Checks that a replica that fails over automatically lacks no acknowledged write older than its data may be. The
@@ -287,6 +287,6 @@ impl Checker {
             print_time(now - acknowledged),
             print_time(window)
         );
-        self.violated(Invariant::BoundedLoss, Vec::from([member.id]), 0, text);
+        self.add_violation(Invariant::BoundedLoss, Vec::from([member.id]), 0, text);
     }
 }

@@ -21,7 +21,7 @@ use crate::error::Error;
 use crate::event::What;
 use crate::hash::optional;
 use crate::network::GUESTS;
-use crate::network::{Address, Numbers};
+use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::random::Random;
 use crate::redis::gate::{self, Gate};
@@ -63,7 +63,7 @@ pub(crate) struct Member {
     /// The node ID.
     pub(super) name: NodeId,
     starts: u64,
-    pub(super) numbers: Numbers,
+    pub(super) connection_ids: ConnectionIds,
     /// The number of emitted events, by channel.
     event_count: BTreeMap<&'static str, u64>,
     /// The last reply to an operator's command.
@@ -96,7 +96,7 @@ impl Member {
             process: None,
             name: name(id, 0),
             starts: 0,
-            numbers: Numbers::of(Address::Node(id)).others(),
+            connection_ids: ConnectionIds::of(Address::Node(id)).second_range(),
             event_count: BTreeMap::new(),
             reply: String::new(),
             last_heard: LastHeard::new(config.machines()),
@@ -528,7 +528,7 @@ impl Member {
         match output {
             Output::Connect { link, ip, .. } => match node_at(&ip) {
                 Some(node) => {
-                    let (connection, to) = (self.numbers.next(), Address::Node(node));
+                    let (connection, to) = (self.connection_ids.next(), Address::Node(node));
                     process.links.insert(link, (connection, to));
                     process.link_ids.insert(connection, link);
                     send(to, connection, Body::ConnectBus, effects);
@@ -685,7 +685,7 @@ impl Member {
     fn emit(&mut self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
         *self.event_count.entry(channel).or_insert(0) += 1;
         let node = self.id;
-        effects.see(|| What::Told {
+        effects.record(|| What::Told {
             node,
             channel,
             text: text(),

@@ -59,7 +59,7 @@ impl Member {
             return Some(Value::SimpleString("NOKEY".into()));
         }
         let migration = Migration {
-            connection: self.numbers.next(),
+            connection: self.connection_ids.next(),
             to: Address::Node(node),
             client,
             argv: argv.to_vec(),

@@ -11,8 +11,8 @@ pub(crate) mod last_heard;
 mod member;
 mod migration;
 pub(crate) mod questions;
+mod scene;
 mod serving;
-mod site;
 pub(crate) mod storm;
 pub(crate) mod view;
 
@@ -24,7 +24,7 @@ use quorate::cluster::bus::{NodeId, SlotSet};
 
 use crate::redis::{SERVER_PORT, host, node_at, run_id};
 use crate::time::Time;
-pub(crate) use site::Site;
+pub(crate) use scene::ClusterScene;
 
 /// An observation about the cluster, for the invariant checker.
 #[derive(Clone, Debug)]

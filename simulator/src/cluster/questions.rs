@@ -11,7 +11,7 @@ use quorate::cluster::{SLOTS, key_slot};
 
 use super::machine;
 use super::member::Member;
-use super::site::Site;
+use super::scene::ClusterScene;
 use crate::predicate::{list, or_none, yes_or_no};
 use crate::redis::{self, Redis};
 
@@ -59,8 +59,8 @@ pub(crate) const QUESTIONS: [(&str, usize); 40] = [
     ("good", 1),
 ];
 
-pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
-    let member = |word: &str| site.member(word.parse().ok()?);
+pub(crate) fn answer(scene: &ClusterScene, words: &[&str]) -> Option<String> {
+    let member = |word: &str| scene.member(word.parse().ok()?);
     let node = |word: &str| member(word).map(Member::node);
     let number = |word: &str, of: fn(&Node) -> u64| node(word).map(|node| or_none(node.map(of)));
     let flag = |viewer: &str, about: &str, flag: NodeFlags| {
@@ -68,7 +68,8 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         Some(yes_or_no(flags.is_some_and(|flags| flags.any(flag))))
     };
     let client = |word: &str| {
-        site.clients
+        scene
+            .clients
             .get(word.strip_prefix('c')?.parse::<usize>().ok()?.checked_sub(1)?)
     };
     Some(match words {
@@ -76,7 +77,7 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         ["owner", viewer, slot] => or_none(owner(node(viewer)?, slot_of(slot)?)),
         ["owners", slot] => {
             let slot = slot_of(slot)?;
-            let known: BTreeSet<Option<u64>> = up(site).map(|node| owner(Some(node), slot)).collect();
+            let known: BTreeSet<Option<u64>> = up(scene).map(|node| owner(Some(node), slot)).collect();
             list(known.into_iter().map(or_none))
         }
         ["slots", node] => own_slots(member(node)?).map_or(0, SlotSet::len).to_string(),
@@ -93,10 +94,10 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         }
         ["keys", node, slot] => {
             let slot = slot_of(slot)?;
-            let keys = site.server(node.parse().ok()?)?.data().keys().map(crate::redis::text);
+            let keys = scene.server(node.parse().ok()?)?.data().keys().map(crate::redis::text);
             keys.filter(|key| key_slot(key.as_bytes()) == slot).count().to_string()
         }
-        ["masters"] => list(masters(site).into_iter().map(|node| node.to_string())),
+        ["masters"] => list(masters(scene).into_iter().map(|node| node.to_string())),
         ["state", viewer] => match node(viewer)?.map(Node::state) {
             None => "down",
             Some(ClusterState::Ok) => "ok",
@@ -108,7 +109,7 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         ["fail", viewer, about] => flag(viewer, about, NodeFlags::FAIL)?,
         ["failed", about] => {
             let about = member(about)?;
-            let viewers = site.members.iter().filter(|viewer| {
+            let viewers = scene.members.iter().filter(|viewer| {
                 let flags = flags(viewer, about);
                 flags.is_some_and(|flags| flags.any(NodeFlags::FAIL))
             });
@@ -119,20 +120,20 @@ pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
         ["vote-epoch", viewer] => number(viewer, Node::last_vote_epoch)?,
         ["known", viewer] => number(viewer, |node| node.known_nodes().count() as u64)?,
         ["size", viewer] => number(viewer, |node| node.size().into())?,
-        ["elected"] => or_none(site.checker.winners().last().map(|(_, node)| node)),
-        ["elections"] => list(site.checker.winners().map(|(epoch, node)| format!("{node}@{epoch}"))),
+        ["elected"] => or_none(scene.checker.winners().last().map(|(_, node)| node)),
+        ["elections"] => list(scene.checker.winners().map(|(epoch, node)| format!("{node}@{epoch}"))),
         ["told", viewer, channel] => member(viewer)?.event_count(channel).to_string(),
         ["reply", node] => member(node)?.reply.clone(),
         ["map", name, slot] => or_none(client(name)?.owner(slot_of(slot)?)),
         ["attempts", name] => client(name)?.attempts().to_string(),
-        ["steps"] => site.administrator.steps().to_string(),
-        ["undone"] => redis::undone(&site.servers, &site.history),
-        words => return redis::answer(&site.servers, site.checker.tracker(), words),
+        ["steps"] => scene.administrator.steps().to_string(),
+        ["undone"] => redis::undone(&scene.servers, &scene.history),
+        words => return redis::answer(&scene.servers, scene.checker.tracker(), words),
     })
 }
 
-fn up(site: &Site) -> impl Iterator<Item = &Node> {
-    site.members.iter().filter_map(Member::node)
+fn up(scene: &ClusterScene) -> impl Iterator<Item = &Node> {
+    scene.members.iter().filter_map(Member::node)
 }
 
 fn slot_of(word: &str) -> Option<u16> {
@@ -170,8 +171,8 @@ fn flags(viewer: &Member, about: &Member) -> Option<NodeFlags> {
 }
 
 /// Returns the nodes that consider themselves masters with slots.
-fn masters(site: &Site) -> Vec<u64> {
-    let masters = site
+fn masters(scene: &ClusterScene) -> Vec<u64> {
+    let masters = scene
         .members
         .iter()
         .filter(|member| own_slots(member).is_some_and(|slots| !slots.is_empty()));
@@ -180,29 +181,30 @@ fn masters(site: &Site) -> Vec<u64> {
 
 /// Returns whether all members are up and serving, all agree on the slot owners, no slot is open, no node is suspected,
 /// and replicas have their masters' data. Cheap checks come first.
-pub(super) fn converged(site: &Site) -> bool {
-    let all_serving = site.members.iter().all(|member| member.node().is_some_and(is_serving));
-    if !all_serving || !site.administrator.is_idle() {
+pub(super) fn converged(scene: &ClusterScene) -> bool {
+    let all_serving = scene.members.iter().all(|member| member.node().is_some_and(is_serving));
+    if !all_serving || !scene.administrator.is_idle() {
         return false;
     }
-    let masters = masters(site);
+    let masters = masters(scene);
     let follows = |server: &Redis| {
         let Some(master) = server.follows() else {
             return true;
         };
-        let first = site.server(master).map(Redis::data);
+        let first = scene.server(master).map(Redis::data);
         let linked = server.server().is_some_and(|server| server.link_is_up());
         masters.contains(&master) && linked && first == Some(server.data())
     };
-    if !site.servers.iter().all(follows) || up(site).any(|node| !open_slots(node).is_empty()) {
+    if !scene.servers.iter().all(follows) || up(scene).any(|node| !open_slots(node).is_empty()) {
         return false;
     }
     let down = NodeFlags::PFAIL.with(NodeFlags::FAIL).with(NodeFlags::HANDSHAKE);
-    up(site).all(|node| {
+    up(scene).all(|node| {
         let agrees = |master: &u64| {
-            let claim = site.member(*master).and_then(Member::claim);
+            let claim = scene.member(*master).and_then(Member::claim);
             claim.is_some_and(|(_, slots)| {
-                site.member(*master)
+                scene
+                    .member(*master)
                     .is_some_and(|it| node.slots_of(it.name) == Some(slots))
             })
         };

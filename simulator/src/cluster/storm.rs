@@ -14,28 +14,28 @@ use crate::kind::Setup;
 use crate::network::{Address, Rule};
 use crate::payload::MessageKind;
 use crate::sentinel::action::SentinelAction;
-use crate::storm::{Draw, Fault, Pace, Storm};
+use crate::storm::{Draw, Fault, FaultSchedule, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The time before the first fault. Masters wait two seconds after a start before they serve.
 const WARM_UP: Time = 3 * SECOND;
 
 /// The duration of a storm, including the warm-up.
-pub(crate) const LASTS: Time = WARM_UP + 12 * SECOND;
+pub(crate) const DURATION: Time = WARM_UP + 12 * SECOND;
 
 /// The time allowed for convergence after the faults end.
-pub(crate) const PATIENCE: Time = 90 * SECOND;
+pub(crate) const RECOVERY_TIMEOUT: Time = 90 * SECOND;
 
 /// Generates the storm for a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
-    let pace = Pace {
-        lasts: LASTS - WARM_UP,
-        calm: [300, 600, 1_500],
-        fault: 4 * SECOND,
+    let schedule = FaultSchedule {
+        duration: DURATION - WARM_UP,
+        mean_gaps_ms: [300, 600, 1_500],
+        max_fault_duration: 4 * SECOND,
     };
-    let actions = draw.faults(&config, pace, fault);
+    let actions = draw.faults(&config, schedule, fault);
     let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (WARM_UP + at, action)).collect();
     // Chosen without a random draw, so that the other seeds keep their storms.
     if seed.is_multiple_of(12) {
@@ -44,7 +44,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
             .iter()
             .filter(|(_, action)| matches!(action, Action::Crash(_) | Action::Pause(_)));
         let times: Vec<Time> = outages
-            .map(|(at, _)| (at + draw.below(500 * MILLISECOND)).min(LASTS))
+            .map(|(at, _)| (at + draw.below(500 * MILLISECOND)).min(DURATION))
             .collect();
         actions.extend(
             times
@@ -153,7 +153,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
                 Some(Action::Restart(master)),
             )
         }
-        24 => (Vec::from([draw.surgery(one, two)]), None),
+        24 => (Vec::from([draw.disturb_link(one, two)]), None),
         25 => {
             let kind = MessageKind::named(draw.pick(&["Ping", "Pong", "Fail", "VoteRequest", "Vote", "Stream"]));
             let (from, to) = (Vec::from([one]), Vec::from([two]));

@@ -10,7 +10,7 @@ use crate::event::What;
 use crate::network::{Address, GUESTS, Loss, Rule, Selector};
 use crate::payload::MessageKind;
 use crate::recorder::Recorder;
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::Time;
 
 impl Engine {
@@ -21,7 +21,7 @@ impl Engine {
         #[cfg(feature = "all-kinds")]
         if let Action::Guest(link, action) = action {
             self.guests
-                .act(*link, action, &*self.scene, here!(self), &mut recorder.effects);
+                .act(*link, action, &*self.scene, context!(self), &mut recorder.effects);
             self.apply_effects(GUESTS, recorder);
             return Ok(());
         }
@@ -47,7 +47,8 @@ impl Engine {
             }
             Action::Resume(node) => self.resume(*node, recorder),
             Action::Ask { client, op, node } => {
-                self.scene.ask(*client, op, *node, here!(self), &mut recorder.effects);
+                self.scene
+                    .start_operation(*client, op, *node, context!(self), &mut recorder.effects);
                 self.apply_effects(Address::Client(*client), recorder);
             }
             Action::Cut { from, to } => self.network.cut(*from, *to),
@@ -139,7 +140,7 @@ impl Engine {
             Action::Guest(..) => {}
             Action::StopClients => self.scene.stop_clients(),
             Action::Deed(deed) => {
-                let result = self.scene.act(deed, here!(self), &mut recorder.effects);
+                let result = self.scene.act(deed, context!(self), &mut recorder.effects);
                 let last = Address::Client(self.scene.clients());
                 self.apply_effects(deed.address().unwrap_or(last), recorder);
                 result?;
@@ -180,7 +181,7 @@ impl Engine {
                 Some(client) => address(&client),
                 None => Ok(()),
             }
-            .and_then(|()| self.scene.check(deed)),
+            .and_then(|()| self.scene.check_action(deed)),
             Action::SlowDisk { node, .. } | Action::Drift { node, .. } => host(*node).map(drop),
             Action::Slow { address: target, .. } => address(target),
             Action::Cut { from, to } | Action::Mend { from, to } => address(from).and_then(|()| address(to)),

@@ -26,7 +26,7 @@ impl Engine {
         }
         #[cfg(feature = "all-kinds")]
         self.guests.observe(target, &effects);
-        self.scene.look(target, &mut effects);
+        self.scene.check_invariants(target, &mut effects);
         recorder.record_effects(&mut effects, self.events, self.now);
         self.record_violations(recorder);
         recorder.recycle(effects);

@@ -5,12 +5,12 @@ use crate::error::Error;
 use crate::network::{Address, Loss};
 use crate::queue::Task;
 use crate::recorder::Recorder;
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::Time;
 
 impl Engine {
     pub(super) fn start(&mut self, node: u64, recorder: &mut Recorder) -> Result<(), Error> {
-        self.scene.start(node, here!(self), &mut recorder.effects)?;
+        self.scene.start(node, context!(self), &mut recorder.effects)?;
         let (now, tick) = (self.now, self.config.tick);
         let host = &mut self.hosts[node as usize - 1];
         host.incarnation += 1;
@@ -29,7 +29,7 @@ impl Engine {
         let host = &self.hosts[node as usize - 1];
         let incarnation = host.incarnation;
         let million = 1_000_000i128;
-        let tick = self.scene.tick_after(node, here!(self)).unwrap_or(self.config.tick);
+        let tick = self.scene.tick_after(node, context!(self)).unwrap_or(self.config.tick);
         let tick = i128::from(tick) * million / (million + i128::from(host.drift)).max(1);
         let at = self.now + (tick.clamp(1, i128::from(crate::config::MAX_TIME)) as Time);
         self.queue.push(at, Task::Tick { node, incarnation });

@@ -8,7 +8,7 @@ use crate::network::{Address, Flight, GUESTS, Loss};
 use crate::payload::Payload;
 use crate::queue::Task;
 use crate::recorder::Recorder;
-use crate::scene::Here;
+use crate::scene::Context;
 
 impl Engine {
     pub(super) fn send(&mut self, from: Address, to: Address, payload: Payload, recorder: &mut Recorder) {
@@ -95,10 +95,10 @@ impl Engine {
         self.report(payload.is_reported(), from, to, true);
         let effects = &mut recorder.effects;
         match to {
-            Address::Node(node) => self.scene.deliver(node, from, payload, here!(self), effects),
+            Address::Node(node) => self.scene.deliver(node, from, payload, context!(self), effects),
             #[cfg(feature = "all-kinds")]
-            GUESTS => self.guests.deliver(payload, &*self.scene, here!(self), effects),
-            Address::Client(client) => self.scene.answer(client, payload, here!(self), effects),
+            GUESTS => self.guests.deliver(payload, &*self.scene, context!(self), effects),
+            Address::Client(client) => self.scene.deliver_to_client(client, payload, context!(self), effects),
         }
         self.apply_effects(to, recorder);
         true

@@ -12,7 +12,7 @@ use crate::network::{Address, GUESTS, Network};
 use crate::queue::{Queue, Task};
 use crate::random::Random;
 use crate::recorder::Recorder;
-use crate::scene::{Here, Scene};
+use crate::scene::{Context, Scene};
 use crate::time::Time;
 
 /// The simulated host of one machine: its faults, its disk timing and its random stream.
@@ -49,9 +49,9 @@ pub(crate) struct Engine {
 }
 
 /// Builds the context that machines and clients get with each input. A macro borrows only the fields that it uses.
-macro_rules! here {
+macro_rules! context {
     ($engine:ident) => {
-        Here {
+        Context {
             now: $engine.now,
             config: &$engine.config,
             duplicated: $engine.network.has_duplicated(),
@@ -59,7 +59,7 @@ macro_rules! here {
     };
 }
 
-// Declared after `here!`, which they use.
+// Declared after `context!`, which they use.
 mod actions;
 mod effects;
 mod machines;
@@ -94,8 +94,8 @@ impl Engine {
         for id in 1..=machines {
             engine.start(id, recorder)?;
         }
-        for id in 1..=engine.config.busy_clients() {
-            engine.scene.begin(id, here!(engine), &mut recorder.effects);
+        for id in 1..=engine.config.active_clients() {
+            engine.scene.start_client(id, context!(engine), &mut recorder.effects);
             engine.apply_effects(Address::Client(id), recorder);
         }
         Ok(engine)
@@ -134,7 +134,7 @@ impl Engine {
                 if !self.is_current(node, incarnation) {
                     return false;
                 }
-                self.scene.tick(node, here!(self), &mut recorder.effects);
+                self.scene.tick(node, context!(self), &mut recorder.effects);
                 self.schedule_tick(node);
                 self.apply_effects(Address::Node(node), recorder);
                 #[cfg(feature = "all-kinds")]
@@ -144,7 +144,7 @@ impl Engine {
                 if !self.is_current(node, incarnation) {
                     return false;
                 }
-                self.scene.durable(node, here!(self), &mut recorder.effects);
+                self.scene.durable(node, context!(self), &mut recorder.effects);
                 self.apply_effects(Address::Node(node), recorder);
             }
             Task::Crash { node, incarnation } => {
@@ -170,12 +170,13 @@ impl Engine {
                 if !self.is_up(node) {
                     return false;
                 }
-                self.scene.report(node, peer, ok, here!(self), &mut recorder.effects);
+                self.scene
+                    .delivery_report(node, peer, ok, context!(self), &mut recorder.effects);
                 self.apply_effects(Address::Node(node), recorder);
             }
             Task::Deliver { flight } => return self.arrive(flight, recorder),
             Task::Wake { client, token } => {
-                let counts = self.scene.wake(client, token, here!(self), &mut recorder.effects);
+                let counts = self.scene.wake(client, token, context!(self), &mut recorder.effects);
                 self.apply_effects(Address::Client(client), recorder);
                 return counts;
             }
@@ -199,7 +200,7 @@ impl Engine {
     #[cfg(feature = "all-kinds")]
     fn notify_guests(&mut self, node: u64, recorder: &mut Recorder) {
         self.guests
-            .node_changed(node, &*self.scene, here!(self), &mut recorder.effects);
+            .node_changed(node, &*self.scene, context!(self), &mut recorder.effects);
         if !recorder.effects.sends.is_empty() {
             self.apply_effects(GUESTS, recorder);
         }

@@ -12,9 +12,9 @@ use super::journal::Journal;
 use super::redis::RedisConnection;
 use crate::error::Error;
 use crate::kind::Kind;
-use crate::network::{Address, GUESTS, Numbers};
+use crate::network::{Address, ConnectionIds, GUESTS};
 use crate::payload::{Effects, Payload};
-use crate::scene::{Here, Scene};
+use crate::scene::{Context, Scene};
 use crate::time::{MILLISECOND, Time};
 
 /// The time that a guest is assumed to wait before it retries.
@@ -67,7 +67,7 @@ pub(super) struct GuestContext<'a> {
     pub(super) node: u64,
     pub(super) shared: &'a mut Shared,
     pub(super) scene: &'a dyn Scene,
-    pub(super) here: Here<'a>,
+    pub(super) context: Context<'a>,
     pub(super) effects: &'a mut Effects,
 }
 
@@ -86,13 +86,13 @@ impl GuestContext<'_> {
 
     /// Lets time advance for the guest's backoff, after a failure that it can only wait out.
     pub(super) fn back_off(&mut self) {
-        self.shared.busy_until = self.here.now + BACKOFF;
+        self.shared.busy_until = self.context.now + BACKOFF;
     }
 }
 
 /// Returns the network's ID for a guest's connection or stream.
 pub(super) fn network_id(number: u64) -> u64 {
-    Numbers::of(GUESTS).last + number
+    ConnectionIds::of(GUESTS).last + number
 }
 
 impl Guests {
@@ -118,11 +118,11 @@ impl Guests {
         number: u64,
         action: &GuestAction,
         scene: &dyn Scene,
-        here: Here<'_>,
+        context: Context<'_>,
         effects: &mut Effects,
     ) {
         if let GuestAction::Connect(node) = *action {
-            let connection = match here.config.kind() {
+            let connection = match context.config.kind() {
                 Kind::Revision => Connection::Etcd(Box::default()),
                 _ => Connection::Redis(Box::new(RedisConnection::new())),
             };
@@ -133,24 +133,24 @@ impl Guests {
         self.shared.busy_until = self
             .shared
             .busy_until
-            .max(here.now + 2 * (here.config.latency + here.config.jitter));
-        self.with_connection(number, scene, here, effects, |connection, context| match connection {
-            Connection::Redis(connection) => connection.act(action, context),
-            Connection::Etcd(connection) => connection.act(action, context),
+            .max(context.now + 2 * (context.config.latency + context.config.jitter));
+        self.with_connection(number, scene, context, effects, |connection, guest| match connection {
+            Connection::Redis(connection) => connection.act(action, guest),
+            Connection::Etcd(connection) => connection.act(action, guest),
         });
     }
 
-    pub(crate) fn deliver(&mut self, payload: Payload, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
+    pub(crate) fn deliver(&mut self, payload: Payload, scene: &dyn Scene, context: Context<'_>, effects: &mut Effects) {
         let id = payload.connection().unwrap_or(0).wrapping_sub(network_id(0));
         let number = match payload {
             Payload::Revision(_) => self.shared.streams.get(&id).copied().unwrap_or(0),
             _ => id,
         };
-        self.with_connection(number, scene, here, effects, |connection, context| {
+        self.with_connection(number, scene, context, effects, |connection, guest| {
             match (connection, payload) {
-                (Connection::Redis(connection), Payload::Redis(payload)) => connection.deliver(payload.body, context),
+                (Connection::Redis(connection), Payload::Redis(payload)) => connection.deliver(payload.body, guest),
                 (Connection::Etcd(connection), Payload::Revision(payload)) => {
-                    connection.deliver(id, payload.body, context)
+                    connection.deliver(id, payload.body, guest)
                 }
                 _ => true,
             }
@@ -158,22 +158,22 @@ impl Guests {
     }
 
     /// Called when a machine has ticked or crashed. An etcd gateway is part of its member, so it does the same.
-    pub(crate) fn node_changed(&mut self, node: u64, scene: &dyn Scene, here: Here<'_>, effects: &mut Effects) {
+    pub(crate) fn node_changed(&mut self, node: u64, scene: &dyn Scene, context: Context<'_>, effects: &mut Effects) {
         if !scene.is_up(node) {
             // Let the crash reach the guests before they do anything else.
             self.shared.busy_until = self
                 .shared
                 .busy_until
-                .max(here.now + here.config.latency + here.config.jitter);
+                .max(context.now + context.config.latency + context.config.jitter);
         }
         let at_node = self
             .connections
             .iter()
             .filter(|(_, (at, connection))| *at == node && matches!(connection, Connection::Etcd(_)));
         for number in Vec::from_iter(at_node.map(|(number, _)| *number)) {
-            self.with_connection(number, scene, here, effects, |connection, context| {
+            self.with_connection(number, scene, context, effects, |connection, guest| {
                 if let Connection::Etcd(connection) = connection {
-                    connection.node_changed(context)
+                    connection.node_changed(guest)
                 } else {
                     true
                 }
@@ -202,7 +202,7 @@ impl Guests {
         &mut self,
         number: u64,
         scene: &dyn Scene,
-        here: Here<'_>,
+        context: Context<'_>,
         effects: &mut Effects,
         handle: impl FnOnce(&mut Connection, &mut GuestContext<'_>) -> bool,
     ) {
@@ -216,7 +216,7 @@ impl Guests {
                 node: *node,
                 shared: &mut self.shared,
                 scene,
-                here,
+                context,
                 effects,
             },
         ) {

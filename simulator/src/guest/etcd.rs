@@ -32,34 +32,34 @@ impl EtcdConnection {
         !self.calls.is_empty()
     }
 
-    pub(super) fn act(&mut self, action: &GuestAction, context: &mut GuestContext<'_>) -> bool {
+    pub(super) fn act(&mut self, action: &GuestAction, guest: &mut GuestContext<'_>) -> bool {
         match action {
-            GuestAction::Connect(node) if context.scene.is_up(*node) => {
-                context.emit(GuestOutput::Connected(context.number));
+            GuestAction::Connect(node) if guest.scene.is_up(*node) => {
+                guest.emit(GuestOutput::Connected(guest.number));
             }
-            GuestAction::Connect(_) => return self.node_changed(context),
+            GuestAction::Connect(_) => return self.node_changed(guest),
             GuestAction::Write(bytes) => self.front.received(bytes),
             GuestAction::Close => self.front.closed(),
         }
-        self.drain(context)
+        self.drain(guest)
     }
 
-    pub(super) fn node_changed(&mut self, context: &mut GuestContext<'_>) -> bool {
-        if !context.scene.is_up(context.node) {
-            context.back_off();
-            context.emit(GuestOutput::Closed(context.number));
+    pub(super) fn node_changed(&mut self, guest: &mut GuestContext<'_>) -> bool {
+        if !guest.scene.is_up(guest.node) {
+            guest.back_off();
+            guest.emit(GuestOutput::Closed(guest.number));
             return false;
         }
-        let late = self.calls.iter().filter(|(_, (.., until))| *until <= context.here.now);
+        let late = self.calls.iter().filter(|(_, (.., until))| *until <= guest.context.now);
         for stream in Vec::from_iter(late.map(|(stream, _)| *stream)) {
-            self.deliver(stream, Body::Answer(Err(Error::Timeout)), context);
+            self.deliver(stream, Body::Response(Err(Error::Timeout)), guest);
         }
-        self.front.tick(context.here.now / MILLISECOND);
-        self.drain(context)
+        self.front.tick(guest.context.now / MILLISECOND);
+        self.drain(guest)
     }
 
-    pub(super) fn deliver(&mut self, stream: u64, body: Body, context: &mut GuestContext<'_>) -> bool {
-        let now = context.here.now / MILLISECOND;
+    pub(super) fn deliver(&mut self, stream: u64, body: Body, guest: &mut GuestContext<'_>) -> bool {
+        let now = guest.context.now / MILLISECOND;
         match (self.calls.remove(&stream), body, self.watch) {
             // A follower forwards a request that only the leader can serve.
             (Some(call), Body::Refusal { lead }, _) if lead != 0 => {
@@ -67,42 +67,42 @@ impl EtcdConnection {
                     Address::Node(lead),
                     network_id(stream),
                     Body::Call(call.1.clone()),
-                    context.effects,
+                    guest.effects,
                 );
                 self.calls.insert(stream, call);
             }
             (Some((gateway_stream, ..)), body, _) => {
-                context.shared.streams.remove(&stream);
-                if !matches!(body, Body::Answer(_)) {
-                    context.back_off();
+                guest.shared.streams.remove(&stream);
+                if !matches!(body, Body::Response(_)) {
+                    guest.back_off();
                 }
                 self.front.reply(gateway_stream, body.into_reply(), now);
             }
-            (_, Body::News(response), _) if self.cancelled.contains(&response.watch_id) => {}
+            (_, Body::WatchResponse(response), _) if self.cancelled.contains(&response.watch_id) => {}
             (_, body, Some((_, gateway_stream))) => self.front.reply(gateway_stream, body.into_reply(), now),
             _ => {}
         }
-        self.drain(context)
+        self.drain(guest)
     }
 
-    fn drain(&mut self, context: &mut GuestContext<'_>) -> bool {
+    fn drain(&mut self, guest: &mut GuestContext<'_>) -> bool {
         while let Some(output) = self.front.poll() {
             match output {
-                FrontOutput::Send(bytes) => context.emit(GuestOutput::Data(context.number, bytes)),
-                FrontOutput::Close => context.emit(GuestOutput::Closed(context.number)),
-                FrontOutput::Ask { stream, ask, .. } => self.ask(stream, ask, context),
+                FrontOutput::Send(bytes) => guest.emit(GuestOutput::Data(guest.number, bytes)),
+                FrontOutput::Close => guest.emit(GuestOutput::Closed(guest.number)),
+                FrontOutput::Ask { stream, ask, .. } => self.ask(stream, ask, guest),
             }
         }
         !self.front.is_over()
     }
 
-    fn ask(&mut self, gateway_stream: u32, ask: Ask, context: &mut GuestContext<'_>) {
-        let now = context.here.now;
+    fn ask(&mut self, gateway_stream: u32, ask: Ask, guest: &mut GuestContext<'_>) {
+        let now = guest.context.now;
         let stream = match &ask {
             Ask::Other { path, body } => {
                 return self
                     .front
-                    .reply(gateway_stream, about(path, body, context), now / MILLISECOND);
+                    .reply(gateway_stream, about(path, body, guest), now / MILLISECOND);
             }
             &Ask::Cancel(watch_id) => {
                 self.cancelled.insert(watch_id);
@@ -116,48 +116,45 @@ impl EtcdConnection {
                     .reply(gateway_stream, Reply::News(response), now / MILLISECOND);
             }
             Ask::Call(request) => {
-                let stream = open(context);
+                let stream = open(guest);
                 self.calls
                     .insert(stream, (gateway_stream, request.clone(), now + TIMEOUT));
                 stream
             }
-            _ => self.watch.get_or_insert_with(|| (open(context), gateway_stream)).0,
+            _ => self.watch.get_or_insert_with(|| (open(guest), gateway_stream)).0,
         };
         if ask == Ask::Close {
             (self.watch, self.cancelled) = Default::default();
-            context.shared.streams.remove(&stream);
+            guest.shared.streams.remove(&stream);
         }
         // Gateway clients do not require a leader, so a partitioned member keeps their watches open.
         send(
-            Address::Node(context.node),
+            Address::Node(guest.node),
             network_id(stream),
-            Body::of(ask, false),
-            context.effects,
+            Body::from_ask(ask, false),
+            guest.effects,
         );
     }
 }
 
-fn open(context: &mut GuestContext<'_>) -> u64 {
-    context.shared.last_stream += 1;
-    context
-        .shared
-        .streams
-        .insert(context.shared.last_stream, context.number);
-    context.shared.last_stream
+fn open(guest: &mut GuestContext<'_>) -> u64 {
+    guest.shared.last_stream += 1;
+    guest.shared.streams.insert(guest.shared.last_stream, guest.number);
+    guest.shared.last_stream
 }
 
-fn about(path: &str, body: &[u8], context: &GuestContext<'_>) -> Reply {
-    let Some((store, leader)) = context.scene.store(context.node) else {
+fn about(path: &str, body: &[u8], guest: &GuestContext<'_>) -> Reply {
+    let Some((store, leader)) = guest.scene.store(guest.node) else {
         return Reply::Lost;
     };
-    let url = |node| match context.shared.ports.of(node) {
+    let url = |node| match guest.shared.ports.of(node) {
         Some(port) => format!("http://127.0.0.1:{port}"),
         None => format!("http://{}:2379", crate::redis::host(node)),
     };
     let mut about = About::default();
     (about.leader, about.members) = (
         leader,
-        (1..=context.here.config.setup.machines())
+        (1..=guest.context.config.setup.machines())
             .map(|node| (node, url(node)))
             .collect(),
     );

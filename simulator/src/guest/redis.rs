@@ -51,10 +51,10 @@ impl RedisConnection {
         self.pending.front().is_some_and(|pending| !pending.blocks)
     }
 
-    pub(super) fn act(&mut self, action: &GuestAction, context: &mut GuestContext<'_>) -> bool {
+    pub(super) fn act(&mut self, action: &GuestAction, guest: &mut GuestContext<'_>) -> bool {
         match action {
-            GuestAction::Connect(_) => send_to_node(Body::Connect, context),
-            GuestAction::Close => send_to_node(Body::Close, context),
+            GuestAction::Connect(_) => send_to_node(Body::Connect, guest),
+            GuestAction::Close => send_to_node(Body::Close, guest),
             GuestAction::Write(bytes) => self.requests.feed(bytes),
         }
         while self.protocol_error.is_none() {
@@ -67,13 +67,13 @@ impl RedisConnection {
                 }
             };
             if !argv.is_empty() {
-                self.command(argv, context);
+                self.command(argv, guest);
             }
         }
-        *action != GuestAction::Close && self.stays_open(context)
+        *action != GuestAction::Close && self.stays_open(guest)
     }
 
-    fn command(&mut self, argv: Vec<Bytes>, context: &mut GuestContext<'_>) {
+    fn command(&mut self, argv: Vec<Bytes>, guest: &mut GuestContext<'_>) {
         let info = CommandInfo::find(&argv);
         let name = info.map_or("", |info| info.name);
         self.pending.push_back(PendingCommand {
@@ -94,37 +94,34 @@ impl RedisConnection {
         }
         self.sent += 1;
         let request = Request {
-            connection: context.number,
-            node: context.node,
-            at: context.here.now,
+            connection: guest.number,
+            node: guest.node,
+            at: guest.context.now,
             text,
         };
-        context
-            .shared
-            .journal
-            .sent(guest_write(context.number, self.sent), request);
-        send_to_node(Body::Command(argv), context);
+        guest.shared.journal.sent(guest_write(guest.number, self.sent), request);
+        send_to_node(Body::Command(argv), guest);
     }
 
-    pub(super) fn deliver(&mut self, body: Body, context: &mut GuestContext<'_>) -> bool {
+    pub(super) fn deliver(&mut self, body: Body, guest: &mut GuestContext<'_>) -> bool {
         match body {
-            Body::Accept => context.emit(GuestOutput::Connected(context.number)),
-            Body::Message(value) => self.emit_value(&value, false, context),
-            Body::Reply(MESSAGE, value) => self.emit_value(&value, false, context),
-            Body::Reply(_, value) => self.reply(&value, context),
+            Body::Accept => guest.emit(GuestOutput::Connected(guest.number)),
+            Body::Message(value) => self.emit_value(&value, false, guest),
+            Body::Reply(MESSAGE, value) => self.emit_value(&value, false, guest),
+            Body::Reply(_, value) => self.reply(&value, guest),
             _ => {
-                context.back_off();
-                context.emit(GuestOutput::Closed(context.number));
+                guest.back_off();
+                guest.emit(GuestOutput::Closed(guest.number));
                 return false;
             }
         }
-        self.stays_open(context)
+        self.stays_open(guest)
     }
 
-    fn reply(&mut self, value: &Value, context: &mut GuestContext<'_>) {
+    fn reply(&mut self, value: &Value, guest: &mut GuestContext<'_>) {
         // A sentinel confirms each channel with a reply of its own.
         let Some(pending) = self.pending.pop_front() else {
-            return self.emit_value(value, false, context);
+            return self.emit_value(value, false, guest);
         };
         let refusal = if let Value::SimpleError(reason) = value {
             text(reason)
@@ -135,19 +132,19 @@ impl RedisConnection {
         let redirect = matches!(code, "MOVED" | "ASK").then_some(&*refusal);
         match code {
             "" => self.protocol = pending.switches_to.unwrap_or(self.protocol),
-            "CLUSTERDOWN" | "MASTERDOWN" | "NOREPLICAS" | "TRYAGAIN" => context.back_off(),
+            "CLUSTERDOWN" | "MASTERDOWN" | "NOREPLICAS" | "TRYAGAIN" => guest.back_off(),
             _ => {}
         }
-        let write = guest_write(context.number, self.sent - self.pending.len() as u64);
-        if context.shared.journal.answered(write, redirect) {
-            context.effects.redis.push(Fact::Acknowledged(write));
+        let write = guest_write(guest.number, self.sent - self.pending.len() as u64);
+        if guest.shared.journal.answered(write, redirect) {
+            guest.effects.redis.push(Fact::Acknowledged(write));
         }
-        self.emit_value(value, pending.names_machines || redirect.is_some(), context);
+        self.emit_value(value, pending.names_machines || redirect.is_some(), guest);
     }
 
-    fn emit_value(&self, value: &Value, names_machines: bool, context: &mut GuestContext<'_>) {
-        let is_sentinel = context.node > context.scene.servers().len() as u64;
-        let announced = (names_machines || is_sentinel).then(|| context.shared.ports.announce(value));
+    fn emit_value(&self, value: &Value, names_machines: bool, guest: &mut GuestContext<'_>) {
+        let is_sentinel = guest.node > guest.scene.servers().len() as u64;
+        let announced = (names_machines || is_sentinel).then(|| guest.shared.ports.announce(value));
         let mut encoder = Encoder::new(self.protocol);
         if let Err(cause) = encoder.value(announced.as_ref().unwrap_or(value)) {
             // This happens for an error that contains a line break, or a subscription inside a transaction.
@@ -157,28 +154,23 @@ impl RedisConnection {
                     cause.code()
                 )),
                 false,
-                context,
+                guest,
             );
         }
-        context.emit(GuestOutput::Data(context.number, encoder.take()));
+        guest.emit(GuestOutput::Data(guest.number, encoder.take()));
     }
 
-    fn stays_open(&self, context: &mut GuestContext<'_>) -> bool {
+    fn stays_open(&self, guest: &mut GuestContext<'_>) -> bool {
         let Some(protocol_error) = self.protocol_error.as_ref().filter(|_| self.pending.is_empty()) else {
             return true;
         };
-        self.emit_value(&error(protocol_error), false, context);
-        context.emit(GuestOutput::Closed(context.number));
-        send_to_node(Body::Close, context);
+        self.emit_value(&error(protocol_error), false, guest);
+        guest.emit(GuestOutput::Closed(guest.number));
+        send_to_node(Body::Close, guest);
         false
     }
 }
 
-fn send_to_node(body: Body, context: &mut GuestContext<'_>) {
-    send(
-        Address::Node(context.node),
-        network_id(context.number),
-        body,
-        context.effects,
-    );
+fn send_to_node(body: Body, guest: &mut GuestContext<'_>) {
+    send(Address::Node(guest.node), network_id(guest.number), body, guest.effects);
 }

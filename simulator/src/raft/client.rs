@@ -10,7 +10,7 @@ use crate::invariant::Violation;
 use crate::linearizable::History;
 use crate::operation::{Fate, Op};
 use crate::random::Random;
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::Time;
 use crate::view::ClientView;
 
@@ -97,7 +97,14 @@ impl Client {
     }
 
     /// Starts an operation, on `node` if one is given.
-    pub(crate) fn ask(&mut self, op: Op, node: Option<u64>, config: &Config, history: &mut History, now: Time) -> Next {
+    pub(crate) fn start_operation(
+        &mut self,
+        op: Op,
+        node: Option<u64>,
+        config: &Config,
+        history: &mut History,
+        now: Time,
+    ) -> Next {
         self.serial += 1;
         if let Some(node) = node {
             self.target = node;
@@ -109,7 +116,7 @@ impl Client {
         };
         self.pending = Some(Pending {
             request: request.clone(),
-            history_index: history.ask(self.id, self.serial, op, now),
+            history_index: history.start(self.id, self.serial, op, now),
             attempts: 1,
         });
         Next::Send(self.target, request, config.timeout)
@@ -134,7 +141,7 @@ impl Client {
             return (Next::Idle, None);
         }
         let op = Op::draw(&mut self.random, config, self.id, self.serial + 1);
-        (self.ask(op, None, config, history, now), None)
+        (self.start_operation(op, None, config, history, now), None)
     }
 
     /// Handles a reply.
@@ -142,14 +149,14 @@ impl Client {
         &mut self,
         serial: u64,
         outcome: Outcome,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
     ) -> (Next, Option<Violation>) {
-        let Here {
+        let Context {
             now,
             config,
             duplicated,
-        } = here;
+        } = context;
         let Some(pending) = self.pending.as_ref().filter(|pending| pending.request.serial == serial) else {
             return (Next::Idle, None);
         };

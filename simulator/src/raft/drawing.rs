@@ -8,8 +8,8 @@ use crate::kind::Drawing;
 pub(crate) const DRAWING: Drawing = Drawing {
     lane,
     label,
-    is_quiet: |kind| kind.starts_with("Heartbeat"),
-    quiet: "heartbeats and answers",
+    is_counted_only: |kind| kind.starts_with("Heartbeat"),
+    counted_caption: "heartbeats and answers",
     is_marked: |_| false,
 };
 

@@ -207,7 +207,7 @@ impl<S: Replicated> RaftMachine<S> {
         let Some(write) = self.disk.complete() else {
             return;
         };
-        effects.see(|| What::Durable { node: self.id });
+        effects.record(|| What::Durable { node: self.id });
         if let Some(HardState { term, vote, .. }) = write.hard_state {
             effects.raft.push(Fact::Voted { term, vote });
         }
@@ -237,7 +237,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.state.load(&snapshot.data);
         (self.applied, self.members) = (snapshot.metadata.index, snapshot.metadata.conf_state.clone());
         let (node, index) = (self.id, self.applied);
-        effects.see(|| What::Snapshot { node, index });
+        effects.record(|| What::Snapshot { node, index });
         self.applies.drain(..).collect()
     }
 
@@ -285,7 +285,7 @@ impl<S: Replicated> RaftMachine<S> {
     fn apply_entry(&mut self, entry: &Entry, effects: &mut Effects) {
         let (id, index) = (self.id, entry.index);
         self.applied = index;
-        effects.see(|| What::Applied {
+        effects.record(|| What::Applied {
             node: id,
             index,
             text: describe_entry(entry),
@@ -300,7 +300,7 @@ impl<S: Replicated> RaftMachine<S> {
         {
             let config = super::membership(&members);
             self.members = members;
-            effects.see(|| What::Configured {
+            effects.record(|| What::Configured {
                 node: id,
                 index,
                 text: config.to_string(),

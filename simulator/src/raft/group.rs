@@ -22,7 +22,7 @@ use crate::network::Address;
 use crate::operation::{Fate, Op, Operation};
 use crate::payload::{self, Effects};
 use crate::random::Random;
-use crate::scene::{Here, Scene};
+use crate::scene::{Context, Scene};
 use crate::time::Time;
 use crate::view::{ClientView, StateView};
 
@@ -71,31 +71,31 @@ impl Group {
     }
 
     /// Proposes an operation without waiting for a reply. Unless the node refuses it, its outcome is unknown.
-    fn propose(&mut self, node: u64, op: &Op, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
+    fn propose(&mut self, node: u64, op: &Op, context: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
         self.proposals += 1;
         let (client, serial) = (ANONYMOUS + self.proposals, 1);
         let op = op.clone();
-        let history_index = self.history.ask(client, serial, op.clone(), here.now);
+        let history_index = self.history.start(client, serial, op.clone(), context.now);
         let command = Command::Propose(Request { client, serial, op }.to_string().into_bytes());
         let result = self.at(node).command(&command, effects);
         let fate = match result {
             Ok(()) => Fate::Unknown,
             Err(_) => Fate::Refused,
         };
-        self.history.end(history_index, fate, here.now);
+        self.history.end(history_index, fate, context.now);
         result
     }
 
     /// Performs a client's next step, and records the end of its operation if `ended` is true.
     fn advance_client(&mut self, client: u64, ended: bool, next: Next, effects: &mut Effects) {
         if ended && let Some(operation) = self.history.last_of(client) {
-            effects.see(|| operation.answered());
+            effects.record(|| operation.answered());
         }
         let wait = match next {
             Next::Idle => return,
             Next::Wait(wait) => wait,
             Next::Send(node, request, wait) => {
-                effects.see(|| What::Asked {
+                effects.record(|| What::Asked {
                     client,
                     serial: request.serial,
                     text: format!("{}", request.op),
@@ -109,7 +109,7 @@ impl Group {
 
     fn record_violation(&mut self, violation: Option<Violation>) {
         if let Some(violation) = violation {
-            self.checker.violated(violation);
+            self.checker.add_violation(violation);
         }
     }
 }
@@ -123,7 +123,7 @@ impl Scene for Group {
         self.machine(node).is_some_and(|machine| machine.node().is_some())
     }
 
-    fn start(&mut self, node: u64, _: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
+    fn start(&mut self, node: u64, _: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
         self.at(node).start(effects)
     }
 
@@ -135,34 +135,34 @@ impl Scene for Group {
         self.at(node).wipe();
     }
 
-    fn tick_after(&self, _: u64, _: Here<'_>) -> Option<Time> {
+    fn tick_after(&self, _: u64, _: Context<'_>) -> Option<Time> {
         None
     }
 
-    fn tick(&mut self, node: u64, _: Here<'_>, effects: &mut Effects) {
+    fn tick(&mut self, node: u64, _: Context<'_>, effects: &mut Effects) {
         self.at(node).tick(effects);
     }
 
-    fn deliver(&mut self, node: u64, from: Address, payload: payload::Payload, _: Here<'_>, effects: &mut Effects) {
+    fn deliver(&mut self, node: u64, from: Address, payload: payload::Payload, _: Context<'_>, effects: &mut Effects) {
         if let payload::Payload::Raft(payload) = payload {
             self.at(node).deliver(from, payload, effects);
         }
     }
 
-    fn durable(&mut self, node: u64, _: Here<'_>, effects: &mut Effects) {
+    fn durable(&mut self, node: u64, _: Context<'_>, effects: &mut Effects) {
         self.at(node).durable(effects);
     }
 
-    fn report(&mut self, node: u64, peer: u64, ok: bool, _: Here<'_>, effects: &mut Effects) {
-        self.at(node).report(peer, ok, effects);
+    fn delivery_report(&mut self, node: u64, peer: u64, ok: bool, _: Context<'_>, effects: &mut Effects) {
+        self.at(node).delivery_report(peer, ok, effects);
     }
 
     fn clients(&self) -> u64 {
         self.clients.len() as u64
     }
 
-    fn begin(&mut self, client: u64, here: Here<'_>, effects: &mut Effects) {
-        let next = self.clients[client as usize - 1].think(here.config);
+    fn start_client(&mut self, client: u64, context: Context<'_>, effects: &mut Effects) {
+        let next = self.clients[client as usize - 1].think(context.config);
         self.advance_client(client, false, next, effects);
     }
 
@@ -170,13 +170,26 @@ impl Scene for Group {
         self.clients[client as usize - 1].is_waiting()
     }
 
-    fn ask(&mut self, client: u64, op: &Op, node: Option<u64>, here: Here<'_>, effects: &mut Effects) {
+    fn start_operation(
+        &mut self,
+        client: u64,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        effects: &mut Effects,
+    ) {
         let state = &mut self.clients[client as usize - 1];
-        let next = state.ask(op.clone(), node, here.config, &mut self.history, here.now);
+        let next = state.start_operation(op.clone(), node, context.config, &mut self.history, context.now);
         self.advance_client(client, false, next, effects);
     }
 
-    fn answer(&mut self, client: u64, payload: payload::Payload, here: Here<'_>, effects: &mut Effects) {
+    fn deliver_to_client(
+        &mut self,
+        client: u64,
+        payload: payload::Payload,
+        context: Context<'_>,
+        effects: &mut Effects,
+    ) {
         let payload::Payload::Raft(Payload::Reply { serial, outcome }) = payload else {
             return;
         };
@@ -184,18 +197,18 @@ impl Scene for Group {
             return;
         };
         let waited = state.is_waiting();
-        let (next, violation) = state.answered(serial, outcome, here, &mut self.history);
+        let (next, violation) = state.answered(serial, outcome, context, &mut self.history);
         let ended = waited && !state.is_waiting();
         self.record_violation(violation);
         self.advance_client(client, ended, next, effects);
     }
 
-    fn wake(&mut self, client: u64, token: u64, here: Here<'_>, effects: &mut Effects) -> bool {
+    fn wake(&mut self, client: u64, token: u64, context: Context<'_>, effects: &mut Effects) -> bool {
         let Some(state) = self.clients.get_mut((client as usize).wrapping_sub(1)) else {
             return false;
         };
         let waited = state.is_waiting();
-        let (next, violation) = state.wake(token, here.config, &mut self.history, here.now);
+        let (next, violation) = state.wake(token, context.config, &mut self.history, context.now);
         let ended = waited && !state.is_waiting();
         let counts = ended || !matches!(next, Next::Idle);
         self.record_violation(violation);
@@ -207,7 +220,7 @@ impl Scene for Group {
         self.clients.iter_mut().for_each(Client::stop);
     }
 
-    fn check(&self, deed: &Deed) -> Result<(), Error> {
+    fn check_action(&self, deed: &Deed) -> Result<(), Error> {
         // The node itself refuses any Raft action that it cannot perform.
         match deed {
             Deed::Raft(_) => Ok(()),
@@ -217,12 +230,12 @@ impl Scene for Group {
         }
     }
 
-    fn act(&mut self, deed: &Deed, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
+    fn act(&mut self, deed: &Deed, context: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
         let Deed::Raft(action) = deed else {
-            return self.check(deed);
+            return self.check_action(deed);
         };
         if let RaftAction::Propose { node, op } = action {
-            return self.propose(*node, op, here, effects);
+            return self.propose(*node, op, context, effects);
         }
         let Some(command) = Command::of(action) else {
             return Ok(());
@@ -230,7 +243,7 @@ impl Scene for Group {
         self.at(action.node()).command(&command, effects)
     }
 
-    fn look(&mut self, target: Address, effects: &mut Effects) {
+    fn check_invariants(&mut self, target: Address, effects: &mut Effects) {
         if let Address::Node(node) = target {
             let machine = self.machines.get((node as usize).wrapping_sub(1));
             self.checker
@@ -239,7 +252,7 @@ impl Scene for Group {
     }
 
     fn violations(&self) -> &[Violation] {
-        self.checker.found()
+        self.checker.violations()
     }
 
     fn converged(&self) -> bool {

@@ -95,7 +95,7 @@ pub(crate) struct Checker {
     applied: Vec<Applied>,
     configs: BTreeMap<u64, (Membership, u64)>,
     /// The first violation of each kind.
-    found: Vec<Violation>,
+    violations: Vec<Violation>,
 }
 
 impl Checker {
@@ -116,23 +116,27 @@ impl Checker {
                 node: 0,
             }],
             configs: BTreeMap::new(),
-            found: Vec::new(),
+            violations: Vec::new(),
         }
     }
 
-    pub(crate) fn found(&self) -> &[Violation] {
-        &self.found
+    pub(crate) fn violations(&self) -> &[Violation] {
+        &self.violations
     }
 
-    pub(crate) fn violated(&mut self, violation: Violation) {
-        if !self.found.iter().any(|other| other.invariant == violation.invariant) {
-            self.found.push(violation);
+    pub(crate) fn add_violation(&mut self, violation: Violation) {
+        if !self
+            .violations
+            .iter()
+            .any(|other| other.invariant == violation.invariant)
+        {
+            self.violations.push(violation);
         }
     }
 
     fn violate(&mut self, invariant: Invariant, nodes: &[u64], term: u64, index: u64, text: String) {
         let nodes = nodes.to_vec();
-        self.violated(Violation {
+        self.add_violation(Violation {
             invariant,
             nodes,
             term,

@@ -322,7 +322,7 @@ impl<S: Replicated> RaftMachine<S> {
         accepted
     }
 
-    pub(crate) fn report(&mut self, peer: u64, ok: bool, effects: &mut Effects) {
+    pub(crate) fn delivery_report(&mut self, peer: u64, ok: bool, effects: &mut Effects) {
         if let Some(node) = &mut self.node
             && self.pace.reports_snapshots()
         {
@@ -360,7 +360,7 @@ impl<S: Replicated> RaftMachine<S> {
         match result {
             Ok(()) => {}
             Err(error @ RaftError::Corrupt { .. }) => effects.raft.push(Fact::Broken(error.to_string())),
-            Err(error) => effects.see(|| What::Refused {
+            Err(error) => effects.record(|| What::Refused {
                 node,
                 reason: error.to_string(),
             }),
@@ -374,7 +374,7 @@ impl<S: Replicated> RaftMachine<S> {
         let (soft_state, hard_state) = (node.soft_state(), node.hard_state());
         let id = self.id;
         if soft_state != self.soft_state || hard_state.term != self.hard_state.term {
-            effects.see(|| What::Role {
+            effects.record(|| What::Role {
                 node: id,
                 role: role_name(soft_state.role),
                 term: hard_state.term,
@@ -390,7 +390,7 @@ impl<S: Replicated> RaftMachine<S> {
         }
         if hard_state.commit != self.hard_state.commit {
             let index = hard_state.commit;
-            effects.see(|| What::Committed { node: id, index });
+            effects.record(|| What::Committed { node: id, index });
         }
         (self.soft_state, self.hard_state) = (soft_state, hard_state);
     }
@@ -423,7 +423,7 @@ impl<S: Replicated> RaftMachine<S> {
             // An error means that the index is already compacted, which is harmless.
             let _ = node.compact(index.saturating_sub(self.config.snapshot_keep));
             let node = self.id;
-            effects.see(|| What::Snapshot { node, index });
+            effects.record(|| What::Snapshot { node, index });
         }
     }
 

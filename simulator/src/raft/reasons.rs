@@ -21,7 +21,7 @@ pub(super) fn explain(node: u64, trace: &Trace, effects: &mut Effects) {
         Trace::ConfChangeIgnored { .. } => "refuses members",
         _ => return,
     };
-    effects.see(|| What::Told {
+    effects.record(|| What::Told {
         node,
         channel,
         text: text(trace),

@@ -56,7 +56,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.state.load(&state.data);
         (self.applied, self.members) = (state.applied, state.members);
         (self.soft_state, self.hard_state) = (node.soft_state(), node.hard_state());
-        effects.see(|| What::Started { node: self.id });
+        effects.record(|| What::Started { node: self.id });
         let log = node
             .entries(start.0 + 1, node.last().index + 1)
             .iter()
@@ -143,7 +143,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.state.crash();
         self.applied = 0;
         self.applies.clear();
-        effects.see(|| What::Crashed { node: self.id });
+        effects.record(|| What::Crashed { node: self.id });
         let HardState { term, vote, .. } = self.disk.stored().hard_state;
         effects.raft.push(Fact::Voted { term, vote });
     }

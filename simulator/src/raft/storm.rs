@@ -14,14 +14,14 @@ use crate::kind::Setup;
 use crate::network::{Address, Rule};
 use crate::operation::Op;
 use crate::payload::MessageKind;
-use crate::storm::{Draw, Fault, Pace, Storm};
+use crate::storm::{Draw, Fault, FaultSchedule, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The duration of a storm.
-pub(crate) const LASTS: Time = 2 * SECOND;
+pub(crate) const DURATION: Time = 2 * SECOND;
 
 /// The time allowed for recovery after a storm.
-pub(crate) const PATIENCE: Time = 10 * SECOND;
+pub(crate) const RECOVERY_TIMEOUT: Time = 10 * SECOND;
 
 /// Returns the storm for a seed. Of every eight seeds, one changes leaders rapidly, one reboots candidates, one changes
 /// the membership continuously, and five mix all faults. The reboots, the membership changes and two of the mixed
@@ -40,12 +40,12 @@ pub(crate) fn draw(seed: u64) -> Storm {
 
 fn mixed(draw: &mut Draw, seed: u64) -> Storm {
     let config = config(draw, seed);
-    let pace = Pace {
-        lasts: LASTS,
-        calm: [40, 100, 200],
-        fault: 600 * MILLISECOND,
+    let schedule = FaultSchedule {
+        duration: DURATION,
+        mean_gaps_ms: [40, 100, 200],
+        max_fault_duration: 600 * MILLISECOND,
     };
-    let actions = draw.faults(&config, pace, fault);
+    let actions = draw.faults(&config, schedule, fault);
     Storm { config, actions }
 }
 
@@ -68,7 +68,7 @@ fn leader_churn(draw: &mut Draw, seed: u64) -> Storm {
     };
     let mut actions = Vec::new();
     let mut at = 0;
-    while at < LASTS - 200 * MILLISECOND {
+    while at < DURATION - 200 * MILLISECOND {
         let node = draw.node(&config);
         let part = |draw: &mut Draw| draw.below(70 * MILLISECOND);
         let silent = if draw.one_in(2) { 0 } else { part(draw) };
@@ -88,7 +88,7 @@ fn leader_churn(draw: &mut Draw, seed: u64) -> Storm {
         at += ends + draw.below(20 * MILLISECOND);
     }
     actions.sort_by_key(|(at, _)| *at);
-    actions.extend((1..=3).map(|node| (LASTS, Action::Restart(node))));
+    actions.extend((1..=3).map(|node| (DURATION, Action::Restart(node))));
     Storm { config, actions }
 }
 
@@ -111,7 +111,7 @@ fn reboots(draw: &mut Draw, seed: u64) -> Storm {
     };
     let mut actions = Vec::new();
     let mut at = 200 * MILLISECOND;
-    while at < LASTS - 600 * MILLISECOND {
+    while at < DURATION - 600 * MILLISECOND {
         let node = draw.node(&config);
         let kind = MessageKind::named(draw.pick(&["App", "Vote", "VoteResp"]));
         let (from, to) = (Vec::from([Address::Node(draw.node(&config))]), Vec::new());
@@ -159,12 +159,12 @@ fn reconfigurations(draw: &mut Draw, seed: u64) -> Storm {
         think: 20 * MILLISECOND,
         ..group.into()
     };
-    let pace = Pace {
-        lasts: LASTS,
-        calm: [5, 10, 20],
-        fault: 400 * MILLISECOND,
+    let schedule = FaultSchedule {
+        duration: DURATION,
+        mean_gaps_ms: [5, 10, 20],
+        max_fault_duration: 400 * MILLISECOND,
     };
-    let mut actions = draw.faults(&config, pace, |draw, config| {
+    let mut actions = draw.faults(&config, schedule, |draw, config| {
         let node = draw.node(config);
         match draw.below(20) {
             0 => (Vec::from([Action::Crash(node)]), Some(Action::Restart(node))),
@@ -174,7 +174,7 @@ fn reconfigurations(draw: &mut Draw, seed: u64) -> Storm {
     });
     // One machine after another falls behind, and often crashes while it catches up.
     let mut at = 400 * MILLISECOND;
-    while at < LASTS - 800 * MILLISECOND {
+    while at < DURATION - 800 * MILLISECOND {
         let node = draw.node(&config);
         let (kind, from, to) = (MessageKind::named("App"), Vec::new(), Vec::from([Address::Node(node)]));
         let release = Action::Release {
@@ -312,7 +312,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
         16..18 => (Vec::from([RaftAction::Timeout(node).into()]), None),
         18 => (Vec::from([RaftAction::Transfer { node, to: other }.into()]), None),
         19 => (Vec::from([RaftAction::Snapshot(node).into()]), None),
-        20 => (Vec::from([draw.surgery(one, two)]), None),
+        20 => (Vec::from([draw.disturb_link(one, two)]), None),
         21 => {
             let kind = MessageKind::named(draw.pick(&["App", "AppResp", "VoteResp", "Heartbeat", "Snap"]));
             let (from, to) = (Vec::from([one]), Vec::from([two]));

@@ -183,7 +183,7 @@ impl WriteTracker {
             } else {
                 node
             };
-            effects.see(|| What::Told {
+            effects.record(|| What::Told {
                 node,
                 channel: "loses",
                 text: format!("{gone} write{}", if gone == 1 { "" } else { "s" }),

@@ -11,10 +11,10 @@ use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 use super::payload::{Body, Payload};
 use super::{SERVER_PORT, Workload, host, node_at, send};
 use crate::config::Config;
-use crate::network::{Address, Numbers};
+use crate::network::{Address, ConnectionIds};
 use crate::operation::{Fate, Op, Operation};
 use crate::payload::Effects;
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::{MILLISECOND, Time};
 use crate::view::ClientView;
 
@@ -26,13 +26,20 @@ pub(crate) trait RedisClient {
     fn stop(&mut self);
     /// Returns `None` for a client that generates no operations and has never run one.
     fn view(&self, history: &[Operation]) -> Option<ClientView>;
-    fn begin(&mut self, here: Here<'_>, effects: &mut Effects);
+    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects);
     /// Starts an operation, on `node` if one is given.
-    fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects);
+    fn start_operation(
+        &mut self,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    );
     /// Handles a timer. Returns false if `token` is stale.
-    fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool;
+    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool;
     /// Handles an incoming message.
-    fn answer(&mut self, payload: Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects);
+    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects);
 }
 
 /// A client built on a router or a discovery (`client parts`), or the real client (`client whole`).
@@ -64,20 +71,27 @@ impl<P: RedisClient> RedisClient for AnyClient<P> {
         delegate!(self, one => one.view(history))
     }
 
-    fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
-        delegate!(self, one => one.begin(here, effects));
+    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
+        delegate!(self, one => one.start_workload(context, effects));
     }
 
-    fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) {
-        delegate!(self, one => one.ask(op, node, here, history, effects));
+    fn start_operation(
+        &mut self,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) {
+        delegate!(self, one => one.start_operation(op, node, context, history, effects));
     }
 
-    fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
-        delegate!(self, one => one.wake(token, here, history, effects))
+    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
+        delegate!(self, one => one.wake(token, context, history, effects))
     }
 
-    fn answer(&mut self, payload: Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
-        delegate!(self, one => one.answer(payload, here, history, effects));
+    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
+        delegate!(self, one => one.deliver(payload, context, history, effects));
     }
 }
 
@@ -97,7 +111,7 @@ pub(crate) struct WholeClient {
     /// The main client under `None`, and one client for each node that a script addressed directly.
     clients: BTreeMap<Option<u64>, client::Client>,
     outbound: BTreeMap<u64, Outbound>,
-    numbers: Numbers,
+    connection_ids: ConnectionIds,
     target: u64,
     /// The number of sends since the last operation started.
     attempts: u64,
@@ -120,7 +134,7 @@ impl WholeClient {
             clients: BTreeMap::from([(None, client::Client::new(config.clone()))]),
             config,
             outbound: BTreeMap::new(),
-            numbers: Numbers::of(Address::Client(id)),
+            connection_ids: ConnectionIds::of(Address::Client(id)),
             target: 0,
             attempts: 0,
             token: 0,
@@ -143,32 +157,32 @@ impl WholeClient {
         &mut self,
         op: Op,
         node: Option<u64>,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut Vec<Operation>,
         effects: &mut Effects,
     ) {
         self.attempts = 0;
         let key = Bytes::from(op.key());
-        let argv = self.workload.begin(op, here, history, effects);
+        let argv = self.workload.start_operation(op, context, history, effects);
         let client = self.clients.entry(node).or_insert_with(|| {
             let mut config = self.config.clone();
             config.servers = Servers::One(NodeAddress::new(host(node.unwrap_or(0)), SERVER_PORT));
             client::Client::new(config)
         });
-        let now = here.now / MILLISECOND;
+        let now = context.now / MILLISECOND;
         let taken = match argv.len() {
             2 => client.submit(&argv, now),
             // The write's name is an extra argument, so the command table cannot find the key.
             _ => client.submit_for(&key, &argv, now),
         };
         if taken.is_err() {
-            self.workload.end(Fate::Refused, here, history, effects);
+            self.workload.end(Fate::Refused, context, history, effects);
         }
     }
 
     /// Processes the outputs of the clients and schedules the next wake-up.
-    fn drive(&mut self, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
-        let now = here.now / MILLISECOND;
+    fn drive(&mut self, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
+        let now = context.now / MILLISECOND;
         let mut outcomes = Vec::new();
         for (&client_key, client) in &mut self.clients {
             loop {
@@ -177,7 +191,7 @@ impl WholeClient {
                     None => break,
                     Some(Output::Connect { link, address, .. }) => match node_at(&address.host) {
                         Some(to) => {
-                            let connection = self.numbers.next();
+                            let connection = self.connection_ids.next();
                             let end = (client_key, link);
                             self.outbound.insert(connection, Outbound { end, to });
                             send(Address::Node(to), connection, Body::Connect, effects);
@@ -221,16 +235,16 @@ impl WholeClient {
             }
         }
         for fate in outcomes {
-            self.workload.end(fate, here, history, effects);
+            self.workload.end(fate, context, history, effects);
         }
         let clients = self.clients.values().filter_map(client::Client::next_tick_ms).min();
         let clients = clients.map(|at| at.saturating_mul(MILLISECOND));
         let due = [self.workload.next(), clients].into_iter().flatten().min();
-        let due = due.map(|due| due.max(here.now + 1));
+        let due = due.map(|due| due.max(context.now + 1));
         if due.is_some() && due != self.wake_at {
             self.wake_at = due;
             self.token += 1;
-            effects.wake = due.map(|due| (self.token, due - here.now));
+            effects.wake = due.map(|due| (self.token, due - context.now));
         }
     }
 }
@@ -249,33 +263,40 @@ impl RedisClient for WholeClient {
         self.workload.view(self.target, attempts, history)
     }
 
-    fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
-        self.workload.think(here);
-        self.drive(here, &mut [], effects);
+    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
+        self.workload.think(context);
+        self.drive(context, &mut [], effects);
     }
 
-    fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) {
-        self.begin_op(op.clone(), node, here, history, effects);
-        self.drive(here, history, effects);
+    fn start_operation(
+        &mut self,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) {
+        self.begin_op(op.clone(), node, context, history, effects);
+        self.drive(context, history, effects);
     }
 
-    fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
+    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
         if token != self.token {
             return false;
         }
         self.wake_at = None;
         for client in self.clients.values_mut() {
-            client.tick(here.now / MILLISECOND);
+            client.tick(context.now / MILLISECOND);
         }
-        if let Some(op) = self.workload.due(here) {
-            self.begin_op(op, None, here, history, effects);
+        if let Some(op) = self.workload.due(context) {
+            self.begin_op(op, None, context, history, effects);
         }
-        self.drive(here, history, effects);
+        self.drive(context, history, effects);
         true
     }
 
-    fn answer(&mut self, payload: Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
-        let (connection, now) = (payload.connection, here.now / MILLISECOND);
+    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
+        let (connection, now) = (payload.connection, context.now / MILLISECOND);
         let Some(&Outbound {
             end: (client_key, link),
             ..
@@ -297,7 +318,7 @@ impl RedisClient for WholeClient {
             Body::Message(value) => client.received(link, &encode(&value), now),
             _ => Ok(()),
         };
-        self.drive(here, history, effects);
+        self.drive(context, history, effects);
     }
 }
 

@@ -12,7 +12,7 @@ use crate::event::What;
 use crate::operation::{Fate, Op, Operation};
 use crate::payload::Effects;
 use crate::random::Random;
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::Time;
 use crate::view::ClientView;
 
@@ -77,19 +77,19 @@ impl Workload {
     }
 
     /// Schedules the next operation after a random think time.
-    pub(crate) fn think(&mut self, here: Here<'_>) {
+    pub(crate) fn think(&mut self, context: Context<'_>) {
         if self.busy {
-            self.next = Some(here.now + 1 + self.random.below(here.config.think));
+            self.next = Some(context.now + 1 + self.random.below(context.config.think));
         }
     }
 
     /// Generates the next operation, if it is due.
-    pub(crate) fn due(&mut self, here: Here<'_>) -> Option<Op> {
-        if self.next.is_none_or(|next| next > here.now) || self.is_waiting() {
+    pub(crate) fn due(&mut self, context: Context<'_>) -> Option<Op> {
+        if self.next.is_none_or(|next| next > context.now) || self.is_waiting() {
             return None;
         }
         self.next = None;
-        let key = format!("k{}", self.random.below(here.config.keys) + 1);
+        let key = format!("k{}", self.random.below(context.config.keys) + 1);
         Some(match self.random.below(8) {
             0 => Op::Get { key },
             _ => Op::Put {
@@ -101,17 +101,17 @@ impl Workload {
 
     /// Starts an operation and returns its command. A write carries its name as an extra argument, which real Redis
     /// would reject, so that it can be tracked across servers.
-    pub(crate) fn begin(
+    pub(crate) fn start_operation(
         &mut self,
         op: Op,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut Vec<Operation>,
         effects: &mut Effects,
     ) -> Vec<Bytes> {
         self.next = None;
         self.serial += 1;
         let (client, serial) = (self.client, self.serial);
-        effects.see(|| What::Asked {
+        effects.record(|| What::Asked {
             client,
             serial,
             text: format!("{op}"),
@@ -120,7 +120,7 @@ impl Workload {
             client,
             serial,
             op: op.clone(),
-            asked: here.now,
+            asked: context.now,
             ended: None,
             fate: Fate::Pending,
             call: history.len() as u64,
@@ -152,7 +152,7 @@ impl Workload {
     }
 
     /// Completes the pending operation, if there is one.
-    pub(crate) fn end(&mut self, fate: Fate, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
+    pub(crate) fn end(&mut self, fate: Fate, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
         let Some(pending) = self.pending.take() else {
             return;
         };
@@ -164,16 +164,16 @@ impl Workload {
             Fate::Done(value) if !value.is_empty() => format!(" {value}"),
             _ => String::new(),
         };
-        effects.see(|| What::Answered {
+        effects.record(|| What::Answered {
             client,
             serial,
             text: format!("{} {fate}{value}", pending.op),
         });
         if let Some(operation) = history.get_mut(pending.history_index) {
-            operation.ended = Some(here.now);
+            operation.ended = Some(context.now);
             operation.fate = fate;
         }
-        self.think(here);
+        self.think(context);
     }
 
     /// Returns `None` for a client that generates no operations and has never run one.

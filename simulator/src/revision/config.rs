@@ -268,7 +268,7 @@ impl RevisionExtras {
     }
 
     /// Returns the number of active clients other than those that generate reads and writes.
-    pub(crate) fn companions(&self) -> u64 {
+    pub(crate) fn extra_clients(&self) -> u64 {
         self.consumers + self.watchers + self.candidates + self.workers + u64::from(self.proxy)
     }
 

@@ -8,13 +8,13 @@ use crate::raft::drawing::DRAWING as RAFT;
 pub(crate) const DRAWING: Drawing = Drawing {
     lane: RAFT.lane,
     label,
-    is_quiet,
-    quiet: RAFT.quiet,
+    is_counted_only,
+    counted_caption: RAFT.counted_caption,
     is_marked: |channel| channel == "lease ended",
 };
 
-fn is_quiet(kind: &str) -> bool {
-    matches!(kind, "Progress") || (RAFT.is_quiet)(kind)
+fn is_counted_only(kind: &str) -> bool {
+    matches!(kind, "Progress") || (RAFT.is_counted_only)(kind)
 }
 
 fn label(kind: &str, text: &str) -> String {

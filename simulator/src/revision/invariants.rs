@@ -73,7 +73,7 @@ impl Checker {
     }
 
     pub(super) fn violations(&self) -> &[Violation] {
-        self.raft.found()
+        self.raft.violations()
     }
 
     pub(super) fn reference(&self) -> &ReferenceStore {
@@ -89,12 +89,12 @@ impl Checker {
         self.guarantees.stop_clients(now);
     }
 
-    pub(super) fn violated(&mut self, violation: Violation) {
-        self.raft.violated(violation);
+    pub(super) fn add_violation(&mut self, violation: Violation) {
+        self.raft.add_violation(violation);
     }
 
     fn violate(&mut self, invariant: Invariant, nodes: Vec<u64>, text: String) {
-        self.violated(Violation {
+        self.add_violation(Violation {
             invariant,
             nodes,
             term: 0,

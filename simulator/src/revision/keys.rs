@@ -78,7 +78,7 @@ impl Keys {
     fn execute(&mut self, number: u64, request: &Request, effects: &mut Effects) {
         let answer = self.store.apply(request, self.now);
         if let Some((client, stream)) = self.waiting.remove(&number) {
-            send(client, stream, Body::Answer(answer), effects);
+            send(client, stream, Body::Response(answer), effects);
         }
     }
 

@@ -172,7 +172,7 @@ impl Member {
                     watch_id: -1,
                     ..WatchResponse::default()
                 };
-                send(from, stream, Body::News(response), effects);
+                send(from, stream, Body::WatchResponse(response), effects);
             }
             Body::Progress if self.streams.contains_key(&stream) => store.request_progress(stream),
             // The stream predates the member's restart.
@@ -181,7 +181,7 @@ impl Member {
                 self.streams.remove(&stream);
                 store.close_stream(stream);
             }
-            Body::Answer(_) | Body::Refusal { .. } | Body::News(_) => {}
+            Body::Response(_) | Body::Refusal { .. } | Body::WatchResponse(_) => {}
         }
         self.process_outputs(raft, effects);
     }
@@ -198,7 +198,7 @@ impl Member {
                 }
                 Output::LeaseEnded { id } => {
                     let node = raft.id();
-                    effects.see(|| What::Told {
+                    effects.record(|| What::Told {
                         node,
                         channel: "lease ended",
                         text: format!("c{}", owner(id)),
@@ -259,7 +259,7 @@ impl Member {
                     false => Error::LeaderChanged,
                 };
                 if let Some((client, stream)) = raft.state_mut().forget(number) {
-                    send(client, stream, Body::Answer(Err(error)), effects);
+                    send(client, stream, Body::Response(Err(error)), effects);
                 }
             }
         }
@@ -275,7 +275,7 @@ impl Member {
                 false if now >= call.until => Error::Timeout,
                 false => return self.delays.keep(call, now),
             };
-            return send(call.client, call.stream, Body::Answer(Err(error)), effects);
+            return send(call.client, call.stream, Body::Response(Err(error)), effects);
         }
         let (from, stream, request) = (call.client, call.stream, &call.request);
         let refuse = |lead, effects: &mut Effects| send(from, stream, Body::Refusal { lead }, effects);
@@ -293,7 +293,7 @@ impl Member {
         if is_local {
             let keys = raft.state_mut();
             let answer = keys.store.apply(request, keys.now);
-            return send(from, stream, Body::Answer(answer), effects);
+            return send(from, stream, Body::Response(answer), effects);
         }
         let (number, context) = raft.state_mut().entry(request, Some((from, stream)));
         if let Err(lead) = raft.read_index(&context, effects) {
@@ -329,7 +329,7 @@ impl Member {
         let Some(response) = self.apply_broken_rules(client, stream, response, effects) else {
             return;
         };
-        send(client, stream, Body::News(response), effects);
+        send(client, stream, Body::WatchResponse(response), effects);
     }
 
     /// Applies the broken watch rules to a response. Returns `None` to drop it.
@@ -360,7 +360,7 @@ impl Member {
             .count();
         if self.is_broken(Broken::SplitNews) && count > 1 {
             let rest = response.events.split_off(response.events.len() - 1);
-            send(client, stream, Body::News(response.clone()), effects);
+            send(client, stream, Body::WatchResponse(response.clone()), effects);
             response.events = rest;
         }
         Some(response)

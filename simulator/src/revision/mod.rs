@@ -11,7 +11,7 @@ pub(crate) mod keys;
 mod member;
 pub(crate) mod payload;
 pub(crate) mod questions;
-mod site;
+mod scene;
 pub(crate) mod storm;
 pub(crate) mod view;
 mod watch_guarantees;
@@ -24,7 +24,7 @@ use quorate::revision::{Event, Request};
 
 use crate::time::Time;
 
-pub(crate) use site::Site;
+pub(crate) use scene::RevisionScene;
 
 /// An observation about etcd members or clients, for the invariant checker.
 #[derive(Clone, Debug)]

@@ -33,7 +33,7 @@ pub(crate) enum Body {
     /// A client's request.
     Call(Request),
     /// The store's response or error.
-    Answer(Result<Response, Error>),
+    Response(Result<Response, Error>),
     /// The member rejected the request without executing it. `lead` is the leader, or 0.
     Refusal { lead: u64 },
     /// A request to create a watch.
@@ -45,13 +45,13 @@ pub(crate) enum Body {
     /// A request for a progress notification.
     Progress,
     /// A watch response: events or a progress notification.
-    News(WatchResponse),
+    WatchResponse(WatchResponse),
     /// The stream was closed by either side, or reset by the host if the peer is down.
     End,
 }
 
 impl Body {
-    pub(crate) fn of(ask: Ask, hasleader: bool) -> Self {
+    pub(crate) fn from_ask(ask: Ask, hasleader: bool) -> Self {
         match ask {
             Ask::Call(request) => Self::Call(request),
             Ask::Watch(request) => Self::Watch { request, hasleader },
@@ -62,8 +62,8 @@ impl Body {
 
     pub(crate) fn into_reply(self) -> Reply {
         match self {
-            Self::Answer(answer) => Reply::Answer(answer),
-            Self::News(response) => Reply::News(response),
+            Self::Response(answer) => Reply::Answer(answer),
+            Self::WatchResponse(response) => Reply::News(response),
             Self::Refusal { .. } => Reply::Unreachable,
             _ => Reply::Lost,
         }
@@ -76,11 +76,11 @@ impl Payload {
             FIRST
                 + match self.body {
                     Body::Call(_) => 0,
-                    Body::Answer(_) => 1,
+                    Body::Response(_) => 1,
                     Body::Refusal { .. } => 2,
                     Body::Watch { .. } => 3,
                     Body::Progress => 4,
-                    Body::News(_) => 5,
+                    Body::WatchResponse(_) => 5,
                     Body::End => 6,
                 },
         )
@@ -100,15 +100,19 @@ impl fmt::Display for Payload {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.body {
             Body::Call(request) => f.write_str(&describe(request)),
-            Body::Answer(Ok(response)) => f.write_str(&answer(response)),
-            Body::Answer(Err(error)) => f.write_str(error.code()),
+            Body::Response(Ok(response)) => f.write_str(&answer(response)),
+            Body::Response(Err(error)) => f.write_str(error.code()),
             Body::Refusal { lead: 0 } => f.write_str("nobody leads"),
             Body::Refusal { lead } => write!(f, "ask {lead}"),
             Body::Watch { request, .. } => write!(f, "watch {} from {}", text(&request.key), request.start_revision),
             Body::Progress => f.write_str("how far?"),
-            Body::News(response) if response.canceled => write!(f, "ended, compacted {}", response.compact_revision),
-            Body::News(response) if response.events.is_empty() => write!(f, "all up to {}", response.header.revision),
-            Body::News(response) => f.write_str(&changes(&response.events)),
+            Body::WatchResponse(response) if response.canceled => {
+                write!(f, "ended, compacted {}", response.compact_revision)
+            }
+            Body::WatchResponse(response) if response.events.is_empty() => {
+                write!(f, "all up to {}", response.header.revision)
+            }
+            Body::WatchResponse(response) => f.write_str(&changes(&response.events)),
             Body::End => f.write_str("end"),
         }
     }

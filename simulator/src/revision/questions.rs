@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use quorate::revision::{KeyValue, LeaseStatus, RangeRequest, SortOrder, SortTarget, Store};
 
 use super::client::Client;
-use super::site::Site;
+use super::scene::RevisionScene;
 use super::{ELECTION, LOCK, owner, text};
 use crate::predicate::{list, or_none};
 use crate::raft::questions as raft;
@@ -34,9 +34,9 @@ pub(crate) const QUESTIONS: [(&str, usize); 18] = [
     ("relists", 1),
 ];
 
-pub(super) fn answer(site: &Site, words: &[&str]) -> Option<String> {
-    let client = |word: &str| site.client(word.strip_prefix('c')?.parse().ok()?);
-    let keys = |node: &str| site.machine(node.parse().ok()?).map(|machine| machine.state());
+pub(super) fn answer(scene: &RevisionScene, words: &[&str]) -> Option<String> {
+    let client = |word: &str| scene.client(word.strip_prefix('c')?.parse().ok()?);
+    let keys = |node: &str| scene.machine(node.parse().ok()?).map(|machine| machine.state());
     Some(match words {
         ["revision", node] => keys(node)?.store.revision().to_string(),
         ["compacted", node] => keys(node)?.store.compact_revision().to_string(),
@@ -68,18 +68,18 @@ pub(super) fn answer(site: &Site, words: &[&str]) -> Option<String> {
             let leases = keys(node)?.store.lease_leases().leases;
             list(leases.iter().map(|LeaseStatus { id }| format!("c{}", owner(*id))))
         }
-        ["watches", node] => site.member_at(node.parse().ok()?)?.watches().to_string(),
-        ["calls", node] => site.member_at(node.parse().ok()?)?.calls.to_string(),
+        ["watches", node] => scene.member_at(node.parse().ok()?)?.watches().to_string(),
+        ["calls", node] => scene.member_at(node.parse().ok()?)?.calls.to_string(),
         ["number", name] => or_none(client(name)?.number()),
         ["ids", name] => client(name)?.ids().to_string(),
-        ["queue"] => queue(site, LOCK),
-        ["candidates"] => queue(site, ELECTION),
-        ["holder"] => or_none(holder(site).map(|client| format!("c{}", client.id))),
+        ["queue"] => queue(scene, LOCK),
+        ["candidates"] => queue(scene, ELECTION),
+        ["holder"] => or_none(holder(scene).map(|client| format!("c{}", client.id))),
         ["holds", name] => or_none(client(name)?.holds()),
         ["txn", name] => client(name)?.last_result().to_string(),
         ["told", name] => list(client(name)?.recent_revisions().iter().map(ToString::to_string)),
         ["relists", name] => client(name)?.relists().to_string(),
-        words => return raft::answer(site.machines(), words),
+        words => return raft::answer(scene.machines(), words),
     })
 }
 
@@ -92,7 +92,7 @@ fn get(store: &Store, key: &str) -> Option<KeyValue> {
 }
 
 /// Lists the clients in a queue with their tokens, according to the leader.
-fn queue(site: &Site, name: &[u8]) -> String {
+fn queue(scene: &RevisionScene, name: &[u8]) -> String {
     let prefix = [name, b"/"].concat();
     let request = RangeRequest {
         range_end: quorate::revision::prefix_end(&prefix),
@@ -101,7 +101,7 @@ fn queue(site: &Site, name: &[u8]) -> String {
         sort_target: SortTarget::Create,
         ..RangeRequest::default()
     };
-    let leader = raft::leader(site.machines()).and_then(|leader| site.machine(leader));
+    let leader = raft::leader(scene.machines()).and_then(|leader| scene.machine(leader));
     let found = leader.and_then(|leader| leader.state().store.range(&request).ok());
     let keys: Vec<KeyValue> = found.map(|found| found.kvs).unwrap_or_default();
     list(
@@ -111,8 +111,8 @@ fn queue(site: &Site, name: &[u8]) -> String {
 }
 
 /// Returns the client that believes it holds the lock; of several, the one with the highest token.
-fn holder(site: &Site) -> Option<&Client> {
-    let holders = site.clients().iter().filter(|client| client.wants_lock());
+fn holder(scene: &RevisionScene) -> Option<&Client> {
+    let holders = scene.clients().iter().filter(|client| client.wants_lock());
     holders
         .max_by_key(|client| client.holds())
         .filter(|client| client.holds().is_some())
@@ -121,11 +121,11 @@ fn holder(site: &Site) -> Option<&Client> {
 /// Returns whether all members have applied all entries, all running watchers have all events, and a running client
 /// holds the lock if any wants it. With `served-within`, all waiters must also be served and gone from the queues once
 /// clients have stopped.
-pub(super) fn converged(site: &Site) -> bool {
-    let mut awake = site.clients().iter().filter(|client| client.is_awake());
+pub(super) fn converged(scene: &RevisionScene) -> bool {
+    let mut awake = scene.clients().iter().filter(|client| client.is_awake());
     let waits = awake.clone().any(Client::wants_lock);
-    raft::converged(site.machines())
-        && awake.all(|client| site.reference().has_received_all(client.id))
-        && site.guarantees().are_met(site.clients())
-        && (!waits || holder(site).is_some_and(Client::is_awake))
+    raft::converged(scene.machines())
+        && awake.all(|client| scene.reference().has_received_all(client.id))
+        && scene.guarantees().are_met(scene.clients())
+        && (!waits || holder(scene).is_some_and(Client::is_awake))
 }

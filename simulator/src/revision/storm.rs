@@ -12,25 +12,25 @@ use crate::network::{Address, Rule};
 use crate::payload::MessageKind;
 use crate::raft::action::RaftAction;
 use crate::raft::config::RaftConfig;
-use crate::storm::{Draw, Fault, Pace, Storm};
+use crate::storm::{Draw, Fault, FaultSchedule, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The duration of a storm: long enough for leases to expire.
-pub(crate) const LASTS: Time = 12 * SECOND;
+pub(crate) const DURATION: Time = 12 * SECOND;
 
 /// The time allowed for convergence after the faults end.
-pub(crate) const PATIENCE: Time = 40 * SECOND;
+pub(crate) const RECOVERY_TIMEOUT: Time = 40 * SECOND;
 
 /// Generates the storm for a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
-    let pace = Pace {
-        lasts: LASTS,
-        calm: [200, 400, 1_000],
-        fault: 4 * SECOND,
+    let schedule = FaultSchedule {
+        duration: DURATION,
+        mean_gaps_ms: [200, 400, 1_000],
+        max_fault_duration: 4 * SECOND,
     };
-    let actions = draw.faults(&config, pace, fault);
+    let actions = draw.faults(&config, schedule, fault);
     // The members also serve as the disks of the ID workers.
     config.setup.set_worst_driver(seed % 3 == 2);
     Storm { config, actions }
@@ -103,7 +103,7 @@ fn worst_case(draw: &mut Draw, settings: RevisionConfig) -> RevisionExtras {
 /// Draws a fault and the action that ends it.
 fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let (node, other) = (draw.node(config), draw.node(config));
-    let client = 1 + draw.below(config.busy_clients());
+    let client = 1 + draw.below(config.active_clients());
     let (one, two) = (Address::Node(node), Address::Node(other));
     let time = draw.below(80 * MILLISECOND);
     let member = |action| Action::from(RevisionAction::Member(action));
@@ -138,7 +138,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             let back = draw.below(10).cast_signed();
             (Vec::from([order(ClientAction::Compact(back + 2))]), None)
         }
-        26 => (Vec::from([draw.surgery(one, two)]), None),
+        26 => (Vec::from([draw.disturb_link(one, two)]), None),
         27..29 => (Vec::from([order(multi_key_txn(draw))]), None),
         _ => {
             let kind = MessageKind::named(draw.pick(&["App", "AppResp", "Heartbeat", "News", "Answer"]));

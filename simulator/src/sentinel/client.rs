@@ -14,12 +14,12 @@ use quorate::sentinel::{Address as CoreAddress, LinkId, Millis};
 use super::config::SentinelConfig;
 use super::{SENTINEL_PORT, group_name};
 use crate::config::Config;
-use crate::network::{Address, Numbers};
+use crate::network::{Address, ConnectionIds};
 use crate::operation::{Fate, Op, Operation};
 use crate::payload::Effects;
 use crate::redis::payload::{self, Body};
 use crate::redis::{RedisClient, Workload, host, node_at, send};
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::Time;
 use crate::view::ClientView;
 
@@ -48,7 +48,7 @@ struct Pending {
 pub(crate) struct Client {
     workload: Workload,
     discovery: Option<Discovery>,
-    numbers: Numbers,
+    connection_ids: ConnectionIds,
     outbound: BTreeMap<u64, Outbound>,
     /// The connection to the master, once discovery has resolved it.
     master: Option<u64>,
@@ -90,7 +90,7 @@ impl Client {
             workload: Workload::new(id, config),
             // The discovery's settings are valid for any world settings.
             discovery: discovery.ok().map(Discovery::with_legacy_rules),
-            numbers: Numbers::of(Address::Client(id)),
+            connection_ids: ConnectionIds::of(Address::Client(id)),
             outbound: BTreeMap::new(),
             master: None,
             is_resolving: false,
@@ -105,15 +105,15 @@ impl Client {
         &mut self,
         op: Op,
         to: Option<u64>,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut Vec<Operation>,
         effects: &mut Effects,
     ) {
         self.pending = Some(Pending {
-            argv: self.workload.begin(op, here, history, effects),
+            argv: self.workload.start_operation(op, context, history, effects),
             to,
             sent_on: None,
-            deadline: here.now + here.config.timeout.max(1),
+            deadline: context.now + context.config.timeout.max(1),
         });
     }
 
@@ -121,41 +121,41 @@ impl Client {
         &mut self,
         value: &Value,
         link: Option<LinkId>,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut [Operation],
         effects: &mut Effects,
     ) {
         if let Value::SimpleError(reason) | Value::BulkError(reason) = value
             && let (Some(link), Some(discovery)) = (link, &mut self.discovery)
         {
-            let _ = discovery.refused(link, reason, millis(here.now));
+            let _ = discovery.refused(link, reason, millis(context.now));
         }
-        self.end(self.workload.fate(value), here, history, effects);
+        self.end(self.workload.fate(value), context, history, effects);
     }
 
-    fn closed(&mut self, connection: u64, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
+    fn closed(&mut self, connection: u64, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
         let link = self.outbound.remove(&connection).and_then(|outbound| outbound.link);
         if self.master == Some(connection) {
             self.master = None;
         }
         if let (Some(link), Some(discovery)) = (link, &mut self.discovery) {
-            let _ = discovery.disconnected(link, millis(here.now));
+            let _ = discovery.disconnected(link, millis(context.now));
         }
         if self
             .pending
             .as_ref()
             .is_some_and(|pending| pending.sent_on == Some(connection))
         {
-            self.end(Fate::Unknown, here, history, effects);
+            self.end(Fate::Unknown, context, history, effects);
         }
     }
 
     /// Closes a connection whose reply timed out.
-    fn close(&mut self, connection: u64, here: Here<'_>, effects: &mut Effects) {
+    fn close(&mut self, connection: u64, context: Context<'_>, effects: &mut Effects) {
         if let Some(outbound) = self.outbound.remove(&connection) {
             send(Address::Node(outbound.to), connection, Body::Close, effects);
             if let (Some(link), Some(discovery)) = (outbound.link, &mut self.discovery) {
-                let _ = discovery.disconnected(link, millis(here.now));
+                let _ = discovery.disconnected(link, millis(context.now));
             }
         }
         if self.master == Some(connection) {
@@ -163,32 +163,32 @@ impl Client {
         }
     }
 
-    fn end(&mut self, fate: Fate, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
+    fn end(&mut self, fate: Fate, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
         self.pending = None;
-        self.workload.end(fate, here, history, effects);
+        self.workload.end(fate, context, history, effects);
     }
 
     // ---- outputs
 
     /// Processes outputs, sends the pending command and schedules the next wake-up.
-    fn drive(&mut self, here: Here<'_>, effects: &mut Effects) {
-        self.drain(here, effects);
-        self.send_pending(here, effects);
-        self.drain(here, effects);
-        self.send_pending(here, effects);
+    fn drive(&mut self, context: Context<'_>, effects: &mut Effects) {
+        self.drain(context, effects);
+        self.send_pending(context, effects);
+        self.drain(context, effects);
+        self.send_pending(context, effects);
         let deadline = self.pending.as_ref().map(|pending| pending.deadline);
         let discovery = self.discovery.as_ref().and_then(Discovery::next_tick_ms);
         let discovery = discovery.map(|at| at.max(0).cast_unsigned() * 1_000);
         let due = [deadline, self.workload.next(), discovery].into_iter().flatten().min();
-        let due = due.map(|due| due.max(here.now + 1));
+        let due = due.map(|due| due.max(context.now + 1));
         if due.is_some() && due != self.wake_at {
             self.wake_at = due;
             self.token += 1;
-            effects.wake = due.map(|due| (self.token, due - here.now));
+            effects.wake = due.map(|due| (self.token, due - context.now));
         }
     }
 
-    fn send_pending(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn send_pending(&mut self, context: Context<'_>, effects: &mut Effects) {
         let Some(pending) = self.pending.as_ref().filter(|pending| pending.sent_on.is_none()) else {
             return;
         };
@@ -203,7 +203,7 @@ impl Client {
                 Some(connection) => connection,
                 None => {
                     if let Some(discovery) = self.discovery.as_mut().filter(|_| !self.is_resolving) {
-                        self.is_resolving = discovery.request(ReadPreference::Primary, millis(here.now)).is_ok();
+                        self.is_resolving = discovery.request(ReadPreference::Primary, millis(context.now)).is_ok();
                     }
                     return;
                 }
@@ -216,7 +216,7 @@ impl Client {
     }
 
     fn open(&mut self, link: Option<LinkId>, to: u64, effects: &mut Effects) -> u64 {
-        let connection = self.numbers.next();
+        let connection = self.connection_ids.next();
         let outbound = Outbound {
             link,
             to,
@@ -247,14 +247,14 @@ impl Client {
         found.map(|(connection, _)| *connection)
     }
 
-    fn drain(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn drain(&mut self, context: Context<'_>, effects: &mut Effects) {
         while let Some(output) = self.discovery.as_mut().and_then(Discovery::poll) {
             match output {
                 Output::Connect { link, address, .. } => match node_at(address.target()) {
                     Some(node) => drop(self.open(Some(link), node, effects)),
                     None => {
                         if let Some(discovery) = &mut self.discovery {
-                            let _ = discovery.disconnected(link, millis(here.now));
+                            let _ = discovery.disconnected(link, millis(context.now));
                         }
                     }
                 },
@@ -299,22 +299,29 @@ impl RedisClient for Client {
         self.workload.view(self.target, attempts, history)
     }
 
-    fn begin(&mut self, here: Here<'_>, effects: &mut Effects) {
-        self.workload.think(here);
-        self.drive(here, effects);
+    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
+        self.workload.think(context);
+        self.drive(context, effects);
     }
 
-    fn ask(&mut self, op: &Op, node: Option<u64>, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) {
-        self.begin_op(op.clone(), node, here, history, effects);
-        self.drive(here, effects);
+    fn start_operation(
+        &mut self,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) {
+        self.begin_op(op.clone(), node, context, history, effects);
+        self.drive(context, effects);
     }
 
-    fn wake(&mut self, token: u64, here: Here<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
+    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
         if token != self.token {
             return false;
         }
         self.wake_at = None;
-        if let Some(pending) = self.pending.as_ref().filter(|pending| pending.deadline <= here.now) {
+        if let Some(pending) = self.pending.as_ref().filter(|pending| pending.deadline <= context.now) {
             let sent_on = pending.sent_on;
             // A command that was sent may still be executed.
             let fate = if sent_on.is_some() {
@@ -322,23 +329,29 @@ impl RedisClient for Client {
             } else {
                 Fate::Refused
             };
-            self.end(fate, here, history, effects);
+            self.end(fate, context, history, effects);
             if let Some(connection) = sent_on {
-                self.close(connection, here, effects);
+                self.close(connection, context, effects);
             }
         }
-        if let Some(op) = self.workload.due(here) {
-            self.begin_op(op, None, here, history, effects);
+        if let Some(op) = self.workload.due(context) {
+            self.begin_op(op, None, context, history, effects);
         }
         if let Some(discovery) = &mut self.discovery {
-            discovery.tick(millis(here.now));
+            discovery.tick(millis(context.now));
         }
-        self.drive(here, effects);
+        self.drive(context, effects);
         true
     }
 
-    fn answer(&mut self, payload: payload::Payload, here: Here<'_>, history: &mut [Operation], effects: &mut Effects) {
-        let (now, connection) = (millis(here.now), payload.connection);
+    fn deliver(
+        &mut self,
+        payload: payload::Payload,
+        context: Context<'_>,
+        history: &mut [Operation],
+        effects: &mut Effects,
+    ) {
+        let (now, connection) = (millis(context.now), payload.connection);
         let Some(outbound) = self.outbound.get_mut(&connection) else {
             return;
         };
@@ -353,14 +366,14 @@ impl RedisClient for Client {
                     let _ = discovery.connected(link, now);
                 }
             }
-            Body::Close => self.closed(connection, here, history, effects),
+            Body::Close => self.closed(connection, context, history, effects),
             Body::Reply(_, value) => {
                 let own = self
                     .pending
                     .as_ref()
                     .is_some_and(|pending| pending.sent_on == Some(connection));
                 if own {
-                    self.answered(&value, link, here, history, effects);
+                    self.answered(&value, link, context, history, effects);
                 } else if let (Some(link), Some(discovery)) = (link, &mut self.discovery) {
                     // Discovery rejects a late reply on a connection that it has handed over.
                     let _ = discovery.reply(link, &value, now);
@@ -368,7 +381,7 @@ impl RedisClient for Client {
             }
             _ => {}
         }
-        self.drive(here, effects);
+        self.drive(context, effects);
     }
 }
 

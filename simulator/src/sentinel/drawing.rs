@@ -7,8 +7,8 @@ use crate::kind::Drawing;
 pub(crate) const DRAWING: Drawing = Drawing {
     lane,
     label,
-    is_quiet,
-    quiet: "pings, hellos and the like",
+    is_counted_only,
+    counted_caption: "pings, hellos and the like",
     is_marked: |_| true,
 };
 
@@ -20,7 +20,7 @@ fn lane(role: &str) -> char {
 }
 
 /// Hides all messages except those that decide a failover, and client operations.
-fn is_quiet(kind: &str) -> bool {
+fn is_counted_only(kind: &str) -> bool {
     !matches!(
         kind,
         "Ask" | "AskReply" | "Slaveof" | "Write" | "WriteReply" | "Read" | "ReadReply"

@@ -77,7 +77,7 @@ impl Checker {
         self.manual_failovers.insert((node, group, epoch));
     }
 
-    fn violated(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, text: String) {
+    fn add_violation(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, text: String) {
         if self.violations.iter().any(|violation| violation.invariant == invariant) {
             return;
         }
@@ -110,20 +110,20 @@ impl Checker {
                 }
                 redis::Fact::Ticked => self.contacts.entry(node).or_default().ticked = now,
                 redis::Fact::ReplicasReset => self.contacts.entry(node).or_default().heard.clear(),
-                redis::Fact::Broken(text) => self.violated(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+                redis::Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, text.clone()),
                 _ => {}
             }
         }
         if !effects.redis.is_empty()
             && let Some((nodes, text)) = self.tracker.record(node, effects, servers, now)
         {
-            self.violated(Invariant::LedgerTruth, nodes, 0, text);
+            self.add_violation(Invariant::LedgerTruth, nodes, 0, text);
         }
         for fact in &effects.sentinel {
             match fact {
                 Fact::Event { kind, group } => self.on_event(node, *kind, group.as_deref(), sentinels),
                 Fact::Voted { group, leader, epoch } => self.voted(node, *group, leader, *epoch),
-                Fact::Broken(text) => self.violated(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+                Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, text.clone()),
             }
         }
     }
@@ -159,7 +159,7 @@ impl Checker {
             "node {node} accepted {} without hearing from {needed} replicas {since}; the maximum lag is {lag}s",
             write_name(write)
         );
-        self.violated(Invariant::BoundedLoss, Vec::from([node]), 0, text);
+        self.add_violation(Invariant::BoundedLoss, Vec::from([node]), 0, text);
     }
 
     // ---- sentinels
@@ -206,7 +206,7 @@ impl Checker {
         if first != node {
             let name = group_name(group);
             let text = format!("sentinels {first} and {node} both lead the failover of {name} in epoch {epoch}");
-            self.violated(Invariant::OneLeader, Vec::from([first, node]), epoch, text);
+            self.add_violation(Invariant::OneLeader, Vec::from([first, node]), epoch, text);
         }
     }
 
@@ -217,7 +217,7 @@ impl Checker {
             let text = format!(
                 "in epoch {epoch} the master of {group} is {first} for sentinel {by} and {address} for sentinel {node}"
             );
-            self.violated(Invariant::ConfigAgreement, Vec::from([by, node]), epoch, text);
+            self.add_violation(Invariant::ConfigAgreement, Vec::from([by, node]), epoch, text);
         }
     }
 
@@ -235,7 +235,7 @@ impl Checker {
                 node_label(leader),
                 group_name(group)
             );
-            self.violated(Invariant::OneVote, Vec::from([node]), epoch, text);
+            self.add_violation(Invariant::OneVote, Vec::from([node]), epoch, text);
         }
     }
 }

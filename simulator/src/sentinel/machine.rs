@@ -19,13 +19,13 @@ use crate::config::Config;
 use crate::error::Error;
 use crate::event::What;
 use crate::hash::{optional, quoted_list};
-use crate::network::{Address, Numbers};
-use crate::numbered::Numbered;
+use crate::network::{Address, ConnectionIds};
 use crate::payload::{Effects, MessageKind};
 use crate::random::Random;
 use crate::redis::payload::{self, ASK, Body, MESSAGE};
 use crate::redis::worst_disk::WorstDisk;
 use crate::redis::{SERVER_PORT, clock_ms, host, node_at, run_id, send, text};
+use crate::sequence_map::SequenceMap;
 use crate::time::Time;
 
 /// An outbound connection.
@@ -49,7 +49,7 @@ struct Peer {
 struct Process {
     sentinel: Sentinel,
     /// The outbound connections, by link ID.
-    outbound: Numbered<Outbound>,
+    outbound: SequenceMap<Outbound>,
     /// Added to a link ID to get a connection number that no earlier start has used.
     connection_base: u64,
     peers: BTreeMap<u64, Peer>,
@@ -75,7 +75,7 @@ pub(crate) struct SentinelMachine {
     starts: u64,
     /// The offset of its clock from the world's, in milliseconds.
     pub(super) ahead_ms: i64,
-    numbers: Numbers,
+    connection_ids: ConnectionIds,
     /// The number of published events of each kind.
     event_count: BTreeMap<EventKind, u64>,
 }
@@ -98,7 +98,7 @@ impl SentinelMachine {
             voted: BTreeMap::new(),
             starts: 0,
             ahead_ms: 0,
-            numbers: Numbers::of(Address::Node(id)),
+            connection_ids: ConnectionIds::of(Address::Node(id)),
             event_count: BTreeMap::new(),
         }
     }
@@ -197,11 +197,11 @@ impl SentinelMachine {
         if self.worst_disk.is_some() {
             effects.sentinel.extend(self.lost_vote(&sentinel).map(Fact::Broken));
         }
-        effects.see(|| What::Started { node: self.id });
+        effects.record(|| What::Started { node: self.id });
         self.process = Some(Process {
             sentinel,
-            outbound: Numbered::new(),
-            connection_base: self.numbers.last,
+            outbound: SequenceMap::new(),
+            connection_base: self.connection_ids.last,
             peers: BTreeMap::new(),
             operator_reply: None,
             lookups: Vec::new(),
@@ -259,7 +259,7 @@ impl SentinelMachine {
         for (connection, peer) in &process.peers {
             send(peer.address, *connection, Body::Close, effects);
         }
-        effects.see(|| What::Crashed { node: self.id });
+        effects.record(|| What::Crashed { node: self.id });
     }
 
     pub(super) fn wipe(&mut self) {
@@ -299,7 +299,7 @@ impl SentinelMachine {
         let Some((ticket, lines)) = self.writing.pop_front() else {
             return;
         };
-        effects.see(|| What::Durable { node: self.id });
+        effects.record(|| What::Durable { node: self.id });
         self.lines = lines;
         let tickets = self.worst_disk.as_mut().map(|disk| disk.synced(ticket));
         for &ticket in tickets.as_deref().unwrap_or(&[ticket]) {
@@ -434,7 +434,7 @@ impl SentinelMachine {
                         waiting: Vec::new(),
                     };
                     process.outbound.push(link, outbound);
-                    self.numbers.last = process.connection_base + link;
+                    self.connection_ids.last = process.connection_base + link;
                     send(to, process.connection_base + link, Body::Connect, effects);
                 }
                 None => drop(process.sentinel.disconnected(link)),
@@ -547,7 +547,7 @@ impl SentinelMachine {
             disk.aim_crash(3, effects);
         }
         let node = self.id;
-        effects.see(|| What::Told {
+        effects.record(|| What::Told {
             node,
             channel: kind.name(),
             text: message,

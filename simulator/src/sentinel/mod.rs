@@ -9,7 +9,7 @@ mod fault_free;
 pub(crate) mod invariants;
 mod machine;
 pub(crate) mod questions;
-mod site;
+mod scene;
 pub(crate) mod storm;
 pub(crate) mod view;
 
@@ -18,7 +18,7 @@ use alloc::string::String;
 
 use quorate::sentinel::EventKind;
 
-pub(crate) use site::Site;
+pub(crate) use scene::SentinelScene;
 
 /// An observation about a sentinel, for the invariant checker.
 #[derive(Clone, Debug)]

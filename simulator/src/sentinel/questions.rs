@@ -8,7 +8,7 @@ use quorate::sentinel::{EventKind, FailoverState, MasterStatus, Sentinel};
 
 use super::group_named;
 use super::machine::{SentinelMachine, voted_for};
-use super::site::Site;
+use super::scene::SentinelScene;
 use crate::predicate::{list, or_none, yes_or_no};
 use crate::redis::{self, Redis, node_at};
 
@@ -52,56 +52,57 @@ pub(crate) const QUESTIONS: [(&str, usize); 36] = [
     ("undone", 0),
 ];
 
-pub(crate) fn answer(site: &Site, words: &[&str]) -> Option<String> {
+pub(crate) fn answer(scene: &SentinelScene, words: &[&str]) -> Option<String> {
     if let [question, sentinel, group] = words
-        && let Some(answer) = of_group(site, question, sentinel, group)
+        && let Some(answer) = of_group(scene, question, sentinel, group)
     {
         return answer;
     }
     Some(match words {
         ["masters", group] => {
-            group_of(site, group)?;
-            let masters = masters(site, group);
+            group_of(scene, group)?;
+            let masters = masters(scene, group);
             list(masters.into_iter().map(|(node, _)| or_none(node)))
         }
         ["primaries", group] => {
-            let group = group_of(site, group)?;
-            let servers = site.servers.iter().filter(|server| site.group_of(server.id) == group);
+            let group = group_of(scene, group)?;
+            let servers = scene.servers.iter().filter(|server| scene.group_of(server.id) == group);
             let primaries = servers.filter(|server| server.server().is_some_and(|server| server.is_primary()));
             list(primaries.map(|server| server.id.to_string()))
         }
         ["sdown", sentinel, node] => {
             let node = node.parse().ok()?;
             yes_or_no(
-                flags(machine(site, sentinel)?, node)?
+                flags(machine(scene, sentinel)?, node)?
                     .split(',')
                     .any(|flag| flag == "s_down"),
             )
         }
-        ["flags", sentinel, node] => flags(machine(site, sentinel)?, node.parse().ok()?)?,
-        ["epoch", sentinel] => or_none(machine(site, sentinel)?.sentinel().map(Sentinel::current_epoch)),
-        ["tilt", sentinel] => yes_or_no(machine(site, sentinel)?.sentinel().is_some_and(Sentinel::in_tilt)),
+        ["flags", sentinel, node] => flags(machine(scene, sentinel)?, node.parse().ok()?)?,
+        ["epoch", sentinel] => or_none(machine(scene, sentinel)?.sentinel().map(Sentinel::current_epoch)),
+        ["tilt", sentinel] => yes_or_no(machine(scene, sentinel)?.sentinel().is_some_and(Sentinel::in_tilt)),
         ["told", sentinel, event] => {
             let kind = EventKind::ALL.iter().find(|kind| kind.name() == *event)?;
-            machine(site, sentinel)?.event_count(*kind).to_string()
+            machine(scene, sentinel)?.event_count(*kind).to_string()
         }
         ["elected", group] => or_none(
-            site.checker
-                .leaders(group_of(site, group)?)
+            scene
+                .checker
+                .leaders(group_of(scene, group)?)
                 .last()
                 .map(|(_, node)| node),
         ),
         ["elections", group] => {
-            let leaders = site.checker.leaders(group_of(site, group)?);
+            let leaders = scene.checker.leaders(group_of(scene, group)?);
             list(leaders.map(|(epoch, node)| format!("{node}@{epoch}")))
         }
-        ["undone"] => redis::undone(&site.servers, &site.history),
-        words => return redis::answer(&site.servers, site.checker.tracker(), words),
+        ["undone"] => redis::undone(&scene.servers, &scene.history),
+        words => return redis::answer(&scene.servers, scene.checker.tracker(), words),
     })
 }
 
 /// Answers a question about a sentinel's view of a group. The outer `None` means that `question` is not of this type.
-fn of_group(site: &Site, question: &str, sentinel: &str, group: &str) -> Option<Option<String>> {
+fn of_group(scene: &SentinelScene, question: &str, sentinel: &str, group: &str) -> Option<Option<String>> {
     let about: fn(&MasterStatus) -> String = match question {
         "master" => |master| or_none(node_at(master.current_address.target())),
         "odown" => |master| yes_or_no(master.instance.flags.iter().any(|flag| flag == "o_down")),
@@ -116,7 +117,7 @@ fn of_group(site: &Site, question: &str, sentinel: &str, group: &str) -> Option<
         "replicas" => |master| master.replicas.len().to_string(),
         _ => return None,
     };
-    let known = group_of(site, group).and(machine(site, sentinel));
+    let known = group_of(scene, group).and(machine(scene, sentinel));
     Some(known.map(|machine| machine.master(group).as_ref().map_or_else(|| "none".to_string(), about)))
 }
 
@@ -126,13 +127,13 @@ fn promoted(master: &MasterStatus) -> Option<u64> {
     node_at(replica.instance.address.target())
 }
 
-fn group_of(site: &Site, name: &str) -> Option<u64> {
+fn group_of(scene: &SentinelScene, name: &str) -> Option<u64> {
     let group = group_named(name)?;
-    site.groups().any(|(known, _)| known == group).then_some(group)
+    scene.groups().any(|(known, _)| known == group).then_some(group)
 }
 
-fn machine<'a>(site: &'a Site, word: &str) -> Option<&'a SentinelMachine> {
-    site.sentinel(word.parse().ok()?)
+fn machine<'a>(scene: &'a SentinelScene, word: &str) -> Option<&'a SentinelMachine> {
+    scene.sentinel(word.parse().ok()?)
 }
 
 /// Returns the flags that a sentinel has for a node.
@@ -148,8 +149,8 @@ fn flags(machine: &SentinelMachine, node: u64) -> Option<String> {
 }
 
 /// Returns the distinct (master, config epoch) pairs that the running sentinels have for a group.
-fn masters(site: &Site, group: &str) -> BTreeSet<(Option<u64>, u64)> {
-    let known = site.sentinels.iter().filter_map(|machine| machine.master(group));
+fn masters(scene: &SentinelScene, group: &str) -> BTreeSet<(Option<u64>, u64)> {
+    let known = scene.sentinels.iter().filter_map(|machine| machine.master(group));
     known
         .map(|master| (node_at(master.current_address.target()), master.config_epoch))
         .collect()
@@ -157,13 +158,13 @@ fn masters(site: &Site, group: &str) -> BTreeSet<(Option<u64>, u64)> {
 
 /// Returns whether all machines are up and healthy, the sentinels agree on each group's master, and the other servers
 /// replicate it and have the same data.
-pub(super) fn converged(site: &Site) -> bool {
-    site.groups().all(|(group, name)| {
-        let masters = masters(site, &name);
+pub(super) fn converged(scene: &SentinelScene) -> bool {
+    scene.groups().all(|(group, name)| {
+        let masters = masters(scene, &name);
         let [(Some(master), _)] = masters.iter().copied().collect::<alloc::vec::Vec<_>>()[..] else {
             return false;
         };
-        let Some(first) = site.server(master).filter(|server| site.group_of(server.id) == group) else {
+        let Some(first) = scene.server(master).filter(|server| scene.group_of(server.id) == group) else {
             return false;
         };
         let follows = |server: &Redis| {
@@ -176,25 +177,26 @@ pub(super) fn converged(site: &Site) -> bool {
             };
             right && server.data() == first.data()
         };
-        site.servers
+        scene
+            .servers
             .iter()
-            .filter(|server| site.group_of(server.id) == group)
+            .filter(|server| scene.group_of(server.id) == group)
             .all(follows)
-            && site.sentinels.iter().all(|machine| is_stable(site, machine, &name))
+            && scene.sentinels.iter().all(|machine| is_stable(scene, machine, &name))
     })
 }
 
 /// Returns whether a sentinel knows all instances of a group, flags none as down, and is in neither a failover nor
 /// TILT.
-fn is_stable(site: &Site, machine: &SentinelMachine, group: &str) -> bool {
+fn is_stable(scene: &SentinelScene, machine: &SentinelMachine, group: &str) -> bool {
     let Some(master) = machine.master(group) else {
         return false;
     };
-    let servers = site.servers.len() / site.groups().count().max(1);
+    let servers = scene.servers.len() / scene.groups().count().max(1);
     let is_healthy = |flags: &[String]| flags.iter().all(|flag| flag != "s_down" && flag != "o_down");
     master.failover_state == FailoverState::None
         && master.replicas.len() + 1 == servers
-        && master.sentinels.len() + 1 == site.sentinels.len()
+        && master.sentinels.len() + 1 == scene.sentinels.len()
         && is_healthy(&master.instance.flags)
         && master
             .replicas

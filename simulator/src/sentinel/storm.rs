@@ -14,7 +14,7 @@ use crate::kind::Setup;
 use crate::network::{Address, Rule};
 use crate::payload::MessageKind;
 use crate::redis::host_name;
-use crate::storm::{Draw, Fault, Pace, Storm};
+use crate::storm::{Draw, Fault, FaultSchedule, Storm};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The time before the first fault, in which sentinels discover each other and all replicas. No invariant holds
@@ -23,21 +23,21 @@ use crate::time::{MILLISECOND, SECOND, Time};
 const WARM_UP: Time = 5 * SECOND;
 
 /// The duration of a storm, including the warm-up.
-pub(crate) const LASTS: Time = WARM_UP + 12 * SECOND;
+pub(crate) const DURATION: Time = WARM_UP + 12 * SECOND;
 
 /// The time allowed for convergence after the faults end.
-pub(crate) const PATIENCE: Time = 90 * SECOND;
+pub(crate) const RECOVERY_TIMEOUT: Time = 90 * SECOND;
 
 /// Generates the storm for a seed.
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
-    let pace = Pace {
-        lasts: LASTS - WARM_UP,
-        calm: [300, 600, 1_500],
-        fault: 4 * SECOND,
+    let schedule = FaultSchedule {
+        duration: DURATION - WARM_UP,
+        mean_gaps_ms: [300, 600, 1_500],
+        max_fault_duration: 4 * SECOND,
     };
-    let actions = draw.faults(&config, pace, fault);
+    let actions = draw.faults(&config, schedule, fault);
     let mut actions: Vec<_> = actions.into_iter().map(|(at, action)| (WARM_UP + at, action)).collect();
     // Chosen without a random draw, so that the other seeds keep their storms.
     if seed.is_multiple_of(12) {
@@ -185,7 +185,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             let masters = (0..settings.groups).map(|group| settings.first_master(group));
             (masters.map(Action::Crash).collect(), Some(Action::Restart(master)))
         }
-        22 => (Vec::from([draw.surgery(one, two)]), None),
+        22 => (Vec::from([draw.disturb_link(one, two)]), None),
         23 => {
             let kind = MessageKind::named(draw.pick(&["Ask", "AskReply", "Hello", "Stream", "Slaveof", "InfoReply"]));
             let (from, to) = (Vec::from([one]), Vec::from([two]));

@@ -11,7 +11,7 @@ impl Redis {
     /// Completes the oldest disk write. Returns its ticket if it wrote the auxiliary file.
     pub(crate) fn durable(&mut self, now: Time, effects: &mut Effects) -> Option<u64> {
         let writing = self.writing.pop_front()?;
-        effects.see(|| What::Durable { node: self.id });
+        effects.record(|| What::Durable { node: self.id });
         match writing {
             DiskWrite::Saved(data, stored) => self.saved = Some((data, stored)),
             DiskWrite::File { ticket, text } => {

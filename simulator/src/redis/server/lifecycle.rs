@@ -40,7 +40,7 @@ impl Redis {
             node: self.id,
             reason: error.to_string(),
         })?;
-        effects.see(|| What::Started { node: self.id });
+        effects.record(|| What::Started { node: self.id });
         let data = self
             .saved
             .as_ref()
@@ -104,7 +104,7 @@ impl Redis {
         if let Some(link) = process.link {
             send(Address::Node(link.node), link.connection, Body::Close, effects);
         }
-        effects.see(|| What::Crashed { node: self.id });
+        effects.record(|| What::Crashed { node: self.id });
     }
 
     pub(crate) fn wipe(&mut self) {

@@ -22,7 +22,7 @@ use quorate::resp::{Bytes, RequestDecoder};
 use super::data::{Shared, is_write};
 use super::payload;
 use super::{clock_ms, node_at, run_id};
-use crate::network::{Address, Numbers};
+use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::random::Random;
 use crate::time::Time;
@@ -142,7 +142,7 @@ pub(crate) struct Redis {
     starts: u64,
     /// The offset of its clock from the world's, in milliseconds.
     pub(crate) ahead_ms: i64,
-    numbers: Numbers,
+    connection_ids: ConnectionIds,
     /// The history last reported to the invariant checkers.
     reported: Option<History>,
     /// `key-load-delay`: how long each key of a primary's snapshot takes to load.
@@ -174,7 +174,7 @@ impl Redis {
             ahead_ms: Random::new(settings.replication.seed, 500 + id)
                 .below(1_000)
                 .cast_signed(),
-            numbers: Numbers::of(Address::Node(id)),
+            connection_ids: ConnectionIds::of(Address::Node(id)),
             reported: None,
             key_load_delay: 0,
             wraps_writes: false,

@@ -85,7 +85,7 @@ impl Redis {
         if master != process.was_master || self.reported.is_none() {
             process.was_master = master;
             let node = self.id;
-            effects.see(|| What::Role {
+            effects.record(|| What::Role {
                 node,
                 role: role_name(master),
                 term: 0,
@@ -127,7 +127,7 @@ impl Redis {
             }
             Output::Connect { attempt, host, .. } => match node_at(&host) {
                 Some(node) => {
-                    let connection = self.numbers.next();
+                    let connection = self.connection_ids.next();
                     process.link = Some(Link {
                         attempt,
                         connection,

@@ -17,7 +17,7 @@ use crate::revision::config::BrokenRevision as Broken;
 use crate::revision::keys::send;
 use crate::revision::payload::{Body, Payload};
 use crate::revision::{Fact, text};
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The silence after which the driver probes a watch, and the silence after which it abandons the watch.
@@ -94,8 +94,8 @@ impl Client {
         }
     }
 
-    pub(super) fn call(&mut self, caller: Caller, request: Request, here: Here<'_>, effects: &mut Effects) {
-        let until = here.now + here.config.timeout.max(1);
+    pub(super) fn call(&mut self, caller: Caller, request: Request, context: Context<'_>, effects: &mut Effects) {
+        let until = context.now + context.config.timeout.max(1);
         let request = self.apply_broken_rules(caller, request);
         self.send(
             Call {
@@ -110,7 +110,7 @@ impl Client {
     }
 
     fn send(&mut self, call: Call, effects: &mut Effects) {
-        let stream = self.numbers.next();
+        let stream = self.connection_ids.next();
         send(
             destination(self.proxy, call.to),
             stream,
@@ -128,10 +128,10 @@ impl Client {
     }
 
     /// Handles an incoming message.
-    pub(in crate::revision) fn answer(
+    pub(in crate::revision) fn deliver(
         &mut self,
         payload: Payload,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
@@ -143,67 +143,67 @@ impl Client {
             }
             State::Dead => return None,
         }
-        let found = self.receive(payload, here, history, effects);
-        found.or(self.drive(here, history, effects))
+        let found = self.receive(payload, context, history, effects);
+        found.or(self.drive(context, history, effects))
     }
 
     pub(super) fn receive(
         &mut self,
         payload: Payload,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
         if let Some(relay) = &mut self.relay {
-            relay.receive(payload, here.now / MILLISECOND, effects);
+            relay.receive(payload, context.now / MILLISECOND, effects);
             return None;
         }
         let Payload { stream, body } = payload;
         match body {
-            Body::Answer(answer) => {
+            Body::Response(answer) => {
                 let call = self.calls.remove(&stream)?;
                 if answer.as_ref().is_err_and(is_transient) {
                     self.switch_from(call.to);
                 }
-                return self.answered(call, answer.map_err(CallFailure::Refused), here, history, effects);
+                return self.answered(call, answer.map_err(CallFailure::Refused), context, history, effects);
             }
             Body::Refusal { lead } => {
                 let mut call = self.calls.remove(&stream)?;
-                if lead == 0 || call.redirects >= here.config.retries {
+                if lead == 0 || call.redirects >= context.config.retries {
                     self.switch_from(call.to);
-                    return self.refused(call, here, history, effects);
+                    return self.refused(call, context, history, effects);
                 }
                 (call.to, call.redirects) = (lead, call.redirects + 1);
                 self.target = lead;
                 self.send(call, effects);
             }
-            Body::News(response) => {
+            Body::WatchResponse(response) => {
                 let part = self.parts.values_mut().find(|part| part.watches(stream))?;
                 if let Some(watch) = &mut part.watch {
-                    (watch.heard, watch.asked) = (here.now, false);
+                    (watch.heard, watch.asked) = (context.now, false);
                 }
-                part.feed(|inner| inner.watched(&response, here.now / MILLISECOND));
+                part.feed(|inner| inner.watched(&response, context.now / MILLISECOND));
             }
             Body::End => {
                 if let Some(call) = self.calls.remove(&stream) {
                     self.switch_from(call.to);
-                    return self.answered(call, Err(CallFailure::Lost), here, history, effects);
+                    return self.answered(call, Err(CallFailure::Lost), context, history, effects);
                 }
-                self.watch_lost(stream, here, effects);
+                self.watch_lost(stream, context, effects);
             }
             Body::Call(_) | Body::Watch { .. } | Body::Progress => {}
         }
         None
     }
 
-    fn watch_lost(&mut self, stream: u64, here: Here<'_>, effects: &mut Effects) {
+    fn watch_lost(&mut self, stream: u64, context: Context<'_>, effects: &mut Effects) {
         let part = self.parts.iter_mut().find(|(_, part)| part.watches(stream));
         let Some((name, part)) = part else { return };
         let to = part.watch.take().map_or(0, |watch| watch.to);
         if *name == Part::Tracker {
             effects.revision.push(Fact::WatchLost);
         }
-        part.feed(|inner| inner.watch_lost(here.now / MILLISECOND));
+        part.feed(|inner| inner.watch_lost(context.now / MILLISECOND));
         self.switch_from(to);
     }
 
@@ -211,15 +211,15 @@ impl Client {
     fn refused(
         &mut self,
         call: Call,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
         match call.caller {
             Caller::Op if self.pending.as_ref().is_some_and(|pending| pending.attempts == 1) => {
-                self.end_op(Fate::Refused, here, history, effects)
+                self.end_op(Fate::Refused, context, history, effects)
             }
-            _ => self.answered(call, Err(CallFailure::Lost), here, history, effects),
+            _ => self.answered(call, Err(CallFailure::Lost), context, history, effects),
         }
     }
 
@@ -227,17 +227,17 @@ impl Client {
         &mut self,
         call: Call,
         answer: Result<Response, CallFailure>,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
         match call.caller {
             Caller::Part(part, id) => {
                 if self.abandons_session(part, &answer) {
-                    self.session_failed(here, effects);
+                    self.session_failed(context, effects);
                 }
                 if let Some(part) = self.parts.get_mut(&part) {
-                    part.inner.answer(id, answer, here.now / MILLISECOND);
+                    part.inner.answer(id, answer, context.now / MILLISECOND);
                 }
                 None
             }
@@ -255,9 +255,9 @@ impl Client {
             Caller::Op => {
                 let pending = self.pending.as_mut()?;
                 // Reads are safe to retry.
-                if answer.is_err() && pending.op.is_get() && pending.attempts <= here.config.retries {
+                if answer.is_err() && pending.op.is_get() && pending.attempts <= context.config.retries {
                     pending.attempts += 1;
-                    self.call(Caller::Op, call.request, here, effects);
+                    self.call(Caller::Op, call.request, context, effects);
                     return None;
                 }
                 let fate = match answer {
@@ -269,7 +269,7 @@ impl Client {
                     // The request may still be executed.
                     Err(_) => Fate::Unknown,
                 };
-                self.end_op(fate, here, history, effects)
+                self.end_op(fate, context, history, effects)
             }
         }
     }
@@ -279,86 +279,91 @@ impl Client {
     pub(in crate::revision) fn wake(
         &mut self,
         token: u64,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> (bool, Option<Violation>) {
         if token != self.wake_token || !self.is_awake() {
             return (false, None);
         }
-        (true, self.run_timers(here, history, effects))
+        (true, self.run_timers(context, history, effects))
     }
 
     pub(super) fn run_timers(
         &mut self,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
         self.wake_at = None;
         let mut found = None;
-        let due = |at: Option<Time>| at.is_some_and(|at| at <= here.now);
-        let late = self.calls.iter().filter(|(_, call)| call.until <= here.now);
+        let due = |at: Option<Time>| at.is_some_and(|at| at <= context.now);
+        let late = self.calls.iter().filter(|(_, call)| call.until <= context.now);
         for stream in Vec::from_iter(late.map(|(stream, _)| *stream)) {
             if let Some(call) = self.calls.remove(&stream) {
                 self.switch_from(call.to);
-                found = found.or(self.answered(call, Err(CallFailure::Lost), here, history, effects));
+                found = found.or(self.answered(call, Err(CallFailure::Lost), context, history, effects));
             }
         }
         if self.settings.probing {
-            self.probe_watches(here, effects);
+            self.probe_watches(context, effects);
         }
         for part in self.parts.values_mut() {
-            part.feed(|inner| inner.tick(here.now / MILLISECOND));
+            part.feed(|inner| inner.tick(context.now / MILLISECOND));
         }
         if let Some(relay) = &mut self.relay {
-            relay.proxy.tick(here.now / MILLISECOND);
+            relay.proxy.tick(context.now / MILLISECOND);
         }
         if due(self.next_id) {
-            self.make_id(here, effects);
+            self.make_id(context, effects);
         }
         if due(self.next_session) {
-            self.begin_session(here, effects);
+            self.begin_session(context, effects);
         }
         if due(self.release_at) {
             self.release(effects);
         }
         if due(self.next_work) {
-            self.work(here, effects);
+            self.work(context, effects);
         }
         if due(self.next_op) && self.pending.is_none() {
-            let op = Op::draw(&mut self.random, here.config, self.id, self.serial + 1);
-            self.begin_op(op, here, history, effects);
+            let op = Op::draw(&mut self.random, context.config, self.id, self.serial + 1);
+            self.begin_op(op, context, history, effects);
         }
-        found.or(self.drive(here, history, effects))
+        found.or(self.drive(context, history, effects))
     }
 
     /// Probes silent watches and abandons dead ones. A paused or unreachable member sends nothing, not even a close.
-    fn probe_watches(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn probe_watches(&mut self, context: Context<'_>, effects: &mut Effects) {
         let mut dead = Vec::new();
         for watch in self.parts.values_mut().filter_map(|part| part.watch.as_mut()) {
-            if here.now >= watch.heard + WATCH_TIMEOUT {
+            if context.now >= watch.heard + WATCH_TIMEOUT {
                 dead.push(*watch);
-            } else if here.now >= watch.heard + PROBE_AFTER && !watch.asked {
+            } else if context.now >= watch.heard + PROBE_AFTER && !watch.asked {
                 watch.asked = true;
                 send(destination(self.proxy, watch.to), watch.stream, Body::Progress, effects);
             }
         }
         for Watch { stream, to, .. } in dead {
             send(destination(self.proxy, to), stream, Body::End, effects);
-            self.watch_lost(stream, here, effects);
+            self.watch_lost(stream, context, effects);
         }
     }
 
     /// Processes the outputs of the machines and schedules the next wake-up.
-    pub(super) fn drive(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) -> Option<Violation> {
+    pub(super) fn drive(
+        &mut self,
+        context: Context<'_>,
+        history: &mut History,
+        effects: &mut Effects,
+    ) -> Option<Violation> {
         let mut found = None;
         while let Some((part, output)) = self
             .parts
             .iter_mut()
             .find_map(|(name, part)| Some((*name, part.inner.poll()?)))
         {
-            found = found.or(self.handle_output(part, output, here, history, effects));
+            found = found.or(self.handle_output(part, output, context, history, effects));
         }
         let probed = self.parts.values().filter(|_| self.settings.probing);
         let watches = probed.filter_map(|part| part.watch.as_ref());
@@ -379,11 +384,11 @@ impl Client {
             self.release_at,
         ];
         let due = own.into_iter().flatten().chain(watches).chain(ticks).chain(calls).min();
-        let due = due.map(|due| due.max(here.now + 1).max(self.drowsy_until));
+        let due = due.map(|due| due.max(context.now + 1).max(self.drowsy_until));
         if due.is_some() && due != self.wake_at {
             self.wake_at = due;
             self.wake_token += 1;
-            effects.wake = due.map(|due| (self.wake_token, due - here.now));
+            effects.wake = due.map(|due| (self.wake_token, due - context.now));
         }
         found
     }
@@ -392,14 +397,14 @@ impl Client {
         &mut self,
         part: Part,
         output: Output,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
         match output {
-            Output::Call(call) => self.call(Caller::Part(part, call.id), call.request, here, effects),
+            Output::Call(call) => self.call(Caller::Part(part, call.id), call.request, context, effects),
             output if part == Part::Worker => self.on_worker_output(&output, effects),
-            Output::Watch(request) => self.watch(part, request, here, effects),
+            Output::Watch(request) => self.watch(part, request, context, effects),
             Output::RequestProgress | Output::EndWatch => {
                 let machine = self.parts.get_mut(&part)?;
                 let watch = machine.watch?;
@@ -413,20 +418,20 @@ impl Client {
                 send(destination(self.proxy, watch.to), watch.stream, body, effects);
             }
             Output::Started { lease } => self.queue(LeaseSource::Lease(lease), effects),
-            Output::Held { token, .. } => self.on_acquired(token, here, effects),
-            Output::Elected { leader, .. } => self.on_acquired(leader.rev, here, effects),
-            Output::Released | Output::Resigned => self.on_released(here, effects),
+            Output::Held { token, .. } => self.on_acquired(token, context, effects),
+            Output::Elected { leader, .. } => self.on_acquired(leader.rev, context, effects),
+            Output::Released | Output::Resigned => self.on_released(context, effects),
             Output::Answered | Output::Conflict => self.append(),
             Output::Committed { .. } => {
                 let written = self.pending.as_ref().map(|pending| pending.written.clone());
-                return self.end_op(Fate::Done(written.unwrap_or_default()), here, history, effects);
+                return self.end_op(Fate::Done(written.unwrap_or_default()), context, history, effects);
             }
-            Output::Unknown => return self.end_op(Fate::Unknown, here, history, effects),
-            Output::Ended { .. } => self.lose_session(here, effects),
+            Output::Unknown => return self.end_op(Fate::Unknown, context, history, effects),
+            Output::Ended { .. } => self.lose_session(context, effects),
             Output::Failed(failure) => match part {
-                Part::Session => self.session_failed(here, effects),
-                Part::Queue => self.on_queue_failure(&failure, here, effects),
-                Part::Stm => return self.end_op(Fate::Unknown, here, history, effects),
+                Part::Session => self.session_failed(context, effects),
+                Part::Queue => self.on_queue_failure(&failure, context, effects),
+                Part::Stm => return self.end_op(Fate::Unknown, context, history, effects),
                 Part::Tracker | Part::Worker => {}
             },
             Output::Relisting { .. } => {
@@ -445,25 +450,25 @@ impl Client {
     }
 
     /// Handles a failed session, and records the failure if the session was still valid.
-    fn session_failed(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn session_failed(&mut self, context: Context<'_>, effects: &mut Effects) {
         if let Some(session) = self.session() {
             let (lease, until) = (session.lease(), session.valid_until_ms().saturating_mul(MILLISECOND));
-            if let Some(left) = until.checked_sub(here.now).filter(|left| *left > 0) {
+            if let Some(left) = until.checked_sub(context.now).filter(|left| *left > 0) {
                 effects.revision.push(Fact::SessionFailed { lease, left });
             }
         }
-        self.lose_session(here, effects);
+        self.lose_session(context, effects);
     }
 
-    fn watch(&mut self, part: Part, request: WatchCreateRequest, here: Here<'_>, effects: &mut Effects) {
-        let (stream, to) = (self.numbers.next(), self.target);
+    fn watch(&mut self, part: Part, request: WatchCreateRequest, context: Context<'_>, effects: &mut Effects) {
+        let (stream, to) = (self.connection_ids.next(), self.target);
         let Some(machine) = self.parts.get_mut(&part) else {
             return;
         };
         let watch = Watch {
             stream,
             to,
-            heard: here.now,
+            heard: context.now,
             asked: false,
         };
         if let Some(before) = machine.watch.replace(watch) {

@@ -30,11 +30,11 @@ use crate::config::Config;
 use crate::event::What;
 use crate::invariant::Violation;
 use crate::linearizable::History;
-use crate::network::{Address, Numbers};
+use crate::network::{Address, ConnectionIds};
 use crate::operation::{Fate, Op};
 use crate::payload::Effects;
 use crate::random::Random;
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::{MILLISECOND, SECOND, Time};
 use crate::view::ClientView;
 
@@ -98,7 +98,7 @@ pub(super) struct Client {
     state: State,
     parts: BTreeMap<Part, Machine>,
     calls: BTreeMap<u64, Call>,
-    numbers: Numbers,
+    connection_ids: ConnectionIds,
     target: u64,
     serial: u64,
     pending: Option<Pending>,
@@ -154,7 +154,7 @@ impl Client {
             state: State::Awake,
             parts: BTreeMap::new(),
             calls: BTreeMap::new(),
-            numbers: Numbers::of(Address::Client(id)),
+            connection_ids: ConnectionIds::of(Address::Client(id)),
             target: (id - 1) % settings.raft.nodes + 1,
             serial: 0,
             pending: None,
@@ -182,7 +182,7 @@ impl Client {
             makes_ids: (1..=settings.workers).contains(&id.saturating_sub(candidates + settings.candidates)),
             next_id: None,
             ids: 0,
-            proxy: settings.proxy.then(|| config.busy_clients()),
+            proxy: settings.proxy.then(|| config.active_clients()),
             relay: None,
         }
     }
@@ -304,13 +304,17 @@ impl Client {
 
     // ---- actions
 
-    pub(super) fn begin(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.think(here);
+    pub(super) fn start_workload(&mut self, context: Context<'_>, history: &mut History, effects: &mut Effects) {
+        self.think(context);
         if self.proxy == Some(self.id) {
-            self.relay = Some(Box::new(proxy::Relay::new(self.machines, &mut self.numbers, here)));
+            self.relay = Some(Box::new(proxy::Relay::new(
+                self.machines,
+                &mut self.connection_ids,
+                context,
+            )));
         }
         if self.makes_ids {
-            self.make_id(here, effects);
+            self.make_id(context, effects);
         }
         if self.watches {
             let tracker = WatchTracker::new(TrackerConfig {
@@ -324,9 +328,9 @@ impl Client {
             effects.revision.push(Fact::WatchStarted);
         }
         if self.goal != Goal::Nothing {
-            self.begin_session(here, effects);
+            self.begin_session(context, effects);
         }
-        self.drive(here, history, effects);
+        self.drive(context, history, effects);
     }
 
     pub(super) fn stop(&mut self) {
@@ -351,7 +355,7 @@ impl Client {
     /// delay.
     pub(super) fn wake_up(
         &mut self,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
@@ -361,26 +365,26 @@ impl Client {
         let backlog = core::mem::take(backlog);
         self.state = State::Awake;
         if self.next_work.is_some() {
-            self.work(here, effects);
+            self.work(context, effects);
         }
         if self.makes_ids {
-            self.make_id(here, effects);
+            self.make_id(context, effects);
         }
         let mut found = None;
         for payload in backlog {
-            found = found.or(self.receive(payload, here, history, effects));
+            found = found.or(self.receive(payload, context, history, effects));
         }
         found.or(match self.settings.drowsy {
-            0 => self.run_timers(here, history, effects),
+            0 => self.run_timers(context, history, effects),
             drowsy => {
-                self.drowsy_until = here.now + 1 + self.random.below(drowsy);
-                self.drive(here, history, effects)
+                self.drowsy_until = context.now + 1 + self.random.below(drowsy);
+                self.drive(context, history, effects)
             }
         })
     }
 
     /// Ends the process without notifying any member.
-    pub(super) fn kill(&mut self, here: Here<'_>, history: &mut History) -> Option<Violation> {
+    pub(super) fn kill(&mut self, context: Context<'_>, history: &mut History) -> Option<Violation> {
         self.state = State::Dead;
         self.parts.clear();
         self.calls.clear();
@@ -388,40 +392,40 @@ impl Client {
         (self.token, self.wake_at, self.next_op, self.next_session) = (None, None, None, None);
         (self.next_work, self.release_at) = (None, None);
         let pending = self.pending.take()?;
-        history.end(pending.history_index, Fate::Unknown, here.now)
+        history.end(pending.history_index, Fate::Unknown, context.now)
     }
 
     /// Restarts the process, if it is dead.
-    pub(super) fn start(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
+    pub(super) fn start(&mut self, context: Context<'_>, history: &mut History, effects: &mut Effects) {
         if self.is_dead() {
             self.state = State::Awake;
-            self.begin(here, history, effects);
+            self.start_workload(context, history, effects);
         }
     }
 
-    pub(super) fn lock(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.set_goal(Goal::Lock, here, history, effects);
+    pub(super) fn lock(&mut self, context: Context<'_>, history: &mut History, effects: &mut Effects) {
+        self.set_goal(Goal::Lock, context, history, effects);
     }
 
-    pub(super) fn campaign(&mut self, value: &str, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.set_goal(Goal::Lead(value.to_string()), here, history, effects);
+    pub(super) fn campaign(&mut self, value: &str, context: Context<'_>, history: &mut History, effects: &mut Effects) {
+        self.set_goal(Goal::Lead(value.to_string()), context, history, effects);
     }
 
-    fn set_goal(&mut self, goal: Goal, here: Here<'_>, history: &mut History, effects: &mut Effects) {
+    fn set_goal(&mut self, goal: Goal, context: Context<'_>, history: &mut History, effects: &mut Effects) {
         self.goal = goal;
-        match self.lease(here) {
+        match self.lease(context) {
             Some(lease) if !self.settings.own_session => self.queue(LeaseSource::Lease(lease), effects),
             None if self.parts.contains_key(&Part::Session) => {}
-            _ => self.begin_session(here, effects),
+            _ => self.begin_session(context, effects),
         }
-        self.drive(here, history, effects);
+        self.drive(context, history, effects);
     }
 
     /// Releases the lock, or resigns.
-    pub(super) fn unlock(&mut self, here: Here<'_>, history: &mut History, effects: &mut Effects) {
+    pub(super) fn unlock(&mut self, context: Context<'_>, history: &mut History, effects: &mut Effects) {
         self.goal = Goal::Nothing;
         self.release(effects);
-        self.drive(here, history, effects);
+        self.drive(context, history, effects);
     }
 
     fn release(&mut self, effects: &mut Effects) {
@@ -442,7 +446,7 @@ impl Client {
         conditions: &[(String, i64)],
         guarded: bool,
         changes: &[Change],
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) {
@@ -457,58 +461,69 @@ impl Client {
             success: changes.iter().map(Change::request).collect(),
             failure: Vec::new(),
         };
-        self.call_direct(Request::Txn(txn), here, history, effects);
+        self.call_direct(Request::Txn(txn), context, history, effects);
     }
 
-    pub(super) fn compact(&mut self, revision: i64, here: Here<'_>, history: &mut History, effects: &mut Effects) {
+    pub(super) fn compact(
+        &mut self,
+        revision: i64,
+        context: Context<'_>,
+        history: &mut History,
+        effects: &mut Effects,
+    ) {
         let physical = false;
         let request = Request::Compact(CompactionRequest { revision, physical });
-        self.call_direct(request, here, history, effects);
+        self.call_direct(request, context, history, effects);
     }
 
     /// Revokes a lease, which may belong to another client.
-    pub(super) fn revoke(&mut self, id: i64, here: Here<'_>, history: &mut History, effects: &mut Effects) {
-        self.call_direct(Request::LeaseRevoke(LeaseRevokeRequest { id }), here, history, effects);
+    pub(super) fn revoke(&mut self, id: i64, context: Context<'_>, history: &mut History, effects: &mut Effects) {
+        self.call_direct(
+            Request::LeaseRevoke(LeaseRevokeRequest { id }),
+            context,
+            history,
+            effects,
+        );
     }
 
-    fn call_direct(&mut self, request: Request, here: Here<'_>, history: &mut History, effects: &mut Effects) {
+    fn call_direct(&mut self, request: Request, context: Context<'_>, history: &mut History, effects: &mut Effects) {
         self.last_result = "pending".to_string();
-        self.call(Caller::Direct, request, here, effects);
-        self.drive(here, history, effects);
+        self.call(Caller::Direct, request, context, effects);
+        self.drive(context, history, effects);
     }
 
     // ---- operations
 
-    fn think(&mut self, here: Here<'_>) {
+    fn think(&mut self, context: Context<'_>) {
         if self.busy {
-            self.next_op = Some(here.now + 1 + self.random.below(here.config.think));
+            self.next_op = Some(context.now + 1 + self.random.below(context.config.think));
         }
     }
 
     /// Starts an operation, on `node` if one is given.
-    pub(super) fn ask(
+    pub(super) fn start_operation(
         &mut self,
         op: &Op,
         node: Option<u64>,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) {
         self.target = node.unwrap_or(self.target);
-        self.begin_op(op.clone(), here, history, effects);
-        self.drive(here, history, effects);
+        self.begin_op(op.clone(), context, history, effects);
+        self.drive(context, history, effects);
     }
 
-    fn begin_op(&mut self, op: Op, here: Here<'_>, history: &mut History, effects: &mut Effects) {
+    fn begin_op(&mut self, op: Op, context: Context<'_>, history: &mut History, effects: &mut Effects) {
         self.next_op = None;
         self.serial += 1;
         let (client, serial) = (self.id, self.serial);
-        effects.see(|| What::Asked {
+        effects.record(|| What::Asked {
             client,
             serial,
             text: op.to_string(),
         });
-        let history_index = history.ask(client, serial, op.clone(), here.now);
+        let history_index = history.start(client, serial, op.clone(), context.now);
         let request = match &op {
             Op::Put { key, value } => Request::Put(PutRequest {
                 key: key.as_bytes().into(),
@@ -528,7 +543,7 @@ impl Client {
             }
         };
         self.pending = Some(Pending::new(history_index, op));
-        self.call(Caller::Op, request, here, effects);
+        self.call(Caller::Op, request, context, effects);
     }
 
     /// Runs the STM transaction of an append as far as possible. Called again after each read or conflict.
@@ -553,23 +568,23 @@ impl Client {
     fn end_op(
         &mut self,
         fate: Fate,
-        here: Here<'_>,
+        context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
     ) -> Option<Violation> {
         let pending = self.pending.take()?;
         self.parts.remove(&Part::Stm);
-        let found = history.end(pending.history_index, fate, here.now);
+        let found = history.end(pending.history_index, fate, context.now);
         if let Some(operation) = history.last_of(self.id) {
-            effects.see(|| operation.answered());
+            effects.record(|| operation.answered());
         }
-        self.think(here);
+        self.think(context);
         found
     }
 
     // ---- sessions, locks and elections
 
-    fn begin_session(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn begin_session(&mut self, context: Context<'_>, effects: &mut Effects) {
         self.next_session = None;
         self.sessions += 1;
         let mut session = Session::new(SessionConfig {
@@ -580,21 +595,21 @@ impl Client {
         if self.settings.own_session {
             return self.queue(LeaseSource::Session(Box::new(session)), effects);
         }
-        session.start(here.now / MILLISECOND);
+        session.start(context.now / MILLISECOND);
         self.set(Part::Session, session);
     }
 
-    fn lease(&self, here: Here<'_>) -> Option<i64> {
+    fn lease(&self, context: Context<'_>) -> Option<i64> {
         let session = self
             .session()
-            .filter(|session| session.is_valid(here.now / MILLISECOND));
+            .filter(|session| session.is_valid(context.now / MILLISECOND));
         session.map(Session::lease)
     }
 
     /// Emits a client event.
     fn emit(&self, channel: &'static str, text: impl FnOnce() -> String, effects: &mut Effects) {
         let client = self.id;
-        effects.see(|| What::Learned {
+        effects.record(|| What::Learned {
             client,
             channel,
             text: text(),
@@ -645,7 +660,7 @@ impl Client {
     }
 
     /// Writes the holder's token: guarded by the lock, or unconditionally with `guard off`.
-    fn work(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn work(&mut self, context: Context<'_>, effects: &mut Effects) {
         let Some(token) = self.token else {
             return;
         };
@@ -659,40 +674,40 @@ impl Client {
             success: Vec::from([RequestOp::Put(put)]),
             failure: Vec::new(),
         };
-        self.call(Caller::Direct, Request::Txn(txn), here, effects);
-        self.next_work = Some(here.now + self.settings.work_every.max(1));
+        self.call(Caller::Direct, Request::Txn(txn), context, effects);
+        self.next_work = Some(context.now + self.settings.work_every.max(1));
     }
 
-    fn on_acquired(&mut self, token: i64, here: Here<'_>, effects: &mut Effects) {
+    fn on_acquired(&mut self, token: i64, context: Context<'_>, effects: &mut Effects) {
         let channel = if self.goal == Goal::Lock { "holds" } else { "leads" };
         self.emit(channel, || token.to_string(), effects);
         self.token = Some(token);
         effects.revision.push(Fact::Held { token });
         if self.goal == Goal::Lock {
             let (work, hold) = (self.settings.work_every, self.settings.hold);
-            self.next_work = (work > 0).then(|| here.now + 1 + self.random.below(work));
-            self.release_at = (hold > 0).then(|| here.now + 1 + self.random.below(2 * hold));
+            self.next_work = (work > 0).then(|| context.now + 1 + self.random.below(work));
+            self.release_at = (hold > 0).then(|| context.now + 1 + self.random.below(2 * hold));
         } else if self.campaigns && self.settings.hold > 0 {
-            self.release_at = Some(here.now + 1 + self.random.below(2 * self.settings.hold));
+            self.release_at = Some(context.now + 1 + self.random.below(2 * self.settings.hold));
         }
         if self.is_last_turn {
-            self.release_at = Some(here.now + 1);
+            self.release_at = Some(context.now + 1);
         }
     }
 
     /// Handles a completed unlock or resignation.
-    fn on_released(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn on_released(&mut self, context: Context<'_>, effects: &mut Effects) {
         if self.is_last_turn {
             // Close the session, so that no request still in flight can recreate the key.
             self.goal = Goal::Nothing;
             let session = self.parts.get_mut(&Part::Session);
             if let Some(session) = session.and_then(|part| part.inner.session_mut()) {
-                session.close(here.now / MILLISECOND);
+                session.close(context.now / MILLISECOND);
             }
         } else if self.goal != Goal::Nothing {
             // Rejoin at the end of the queue.
-            match self.lease(here) {
-                _ if self.settings.own_session => self.begin_session(here, effects),
+            match self.lease(context) {
+                _ if self.settings.own_session => self.begin_session(context, effects),
                 Some(lease) => self.queue(LeaseSource::Lease(lease), effects),
                 None => {}
             }
@@ -700,20 +715,20 @@ impl Client {
     }
 
     /// Handles the failure of a mutex or election.
-    fn on_queue_failure(&mut self, failure: &Failure, here: Here<'_>, effects: &mut Effects) {
+    fn on_queue_failure(&mut self, failure: &Failure, context: Context<'_>, effects: &mut Effects) {
         (self.token, self.next_work, self.release_at) = (None, None, None);
         self.parts.remove(&Part::Queue);
         if *failure != Failure::SessionExpired && self.settings.served_within > 0 {
             // The machine claims to hold and await nothing, so keep the session and stop queuing.
             self.goal = Goal::Nothing;
-        } else if self.settings.own_session || self.lease(here).is_some() {
+        } else if self.settings.own_session || self.lease(context).is_some() {
             // The lease expired on the server's clock before it did on the client's.
-            self.lose_session(here, effects);
+            self.lose_session(context, effects);
         }
     }
 
     /// Drops the session and everything that depends on it.
-    fn lose_session(&mut self, here: Here<'_>, effects: &mut Effects) {
+    fn lose_session(&mut self, context: Context<'_>, effects: &mut Effects) {
         if self.parts.contains_key(&Part::Session) || self.settings.own_session {
             let token = self.token.map_or_else(String::new, |token| token.to_string());
             self.emit("loses", || token, effects);
@@ -724,7 +739,7 @@ impl Client {
             queue.inner.session_ended();
         }
         if self.goal != Goal::Nothing {
-            self.next_session = Some(here.now + 1 + self.random.below(500 * MILLISECOND));
+            self.next_session = Some(context.now + 1 + self.random.below(500 * MILLISECOND));
         }
     }
 }

@@ -5,11 +5,11 @@ use alloc::collections::BTreeSet;
 use quorate::revision::proxy::{Config, Output, Proxy};
 use quorate::revision::{Ask, Reply};
 
-use crate::network::{Address, Numbers};
+use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::revision::keys::send;
 use crate::revision::payload::{Body, Payload};
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::MILLISECOND;
 
 /// The number of stream IDs reserved for each start of the proxy.
@@ -25,11 +25,11 @@ pub(super) struct Relay {
 }
 
 impl Relay {
-    pub(super) fn new(members: u64, numbers: &mut Numbers, here: Here<'_>) -> Self {
+    pub(super) fn new(members: u64, connection_ids: &mut ConnectionIds, context: Context<'_>) -> Self {
         let mut config = Config::new(members as u32);
-        config.timeout_ms = here.config.timeout / MILLISECOND;
-        let first = numbers.last;
-        numbers.last += STREAMS;
+        config.timeout_ms = context.config.timeout / MILLISECOND;
+        let first = connection_ids.last;
+        connection_ids.last += STREAMS;
         Self {
             proxy: Proxy::new(config),
             first,
@@ -38,7 +38,7 @@ impl Relay {
     }
 
     pub(super) fn receive(&mut self, Payload { stream, body }: Payload, now: u64, effects: &mut Effects) {
-        if Numbers::owner(stream) == Numbers::owner(self.first) {
+        if ConnectionIds::owner(stream) == ConnectionIds::owner(self.first) {
             return self
                 .proxy
                 .reply(stream.wrapping_sub(self.first), body.into_reply(), now);
@@ -50,7 +50,7 @@ impl Relay {
                 Ask::Watch(request)
             }
             Body::Progress if self.watches.contains(&stream) => Ask::Progress,
-            Body::Progress => return send(Numbers::owner(stream), stream, Body::End, effects),
+            Body::Progress => return send(ConnectionIds::owner(stream), stream, Body::End, effects),
             _ => {
                 self.watches.remove(&stream);
                 Ask::Close
@@ -68,20 +68,20 @@ impl Relay {
                     send(
                         Address::Node(u64::from(member) + 1),
                         self.first + stream,
-                        Body::of(ask, true),
+                        Body::from_ask(ask, true),
                         effects,
                     );
                 }
                 Output::Reply { stream, reply } => {
                     let body = match reply {
-                        Reply::Answer(answer) => Body::Answer(answer),
-                        Reply::News(response) => Body::News(response),
+                        Reply::Answer(answer) => Body::Response(answer),
+                        Reply::News(response) => Body::WatchResponse(response),
                         _ => {
                             self.watches.remove(&stream);
                             Body::End
                         }
                     };
-                    send(Numbers::owner(stream), stream, body, effects);
+                    send(ConnectionIds::owner(stream), stream, body, effects);
                 }
             }
         }

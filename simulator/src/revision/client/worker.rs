@@ -8,7 +8,7 @@ use super::Client;
 use super::driver::Part;
 use crate::payload::Effects;
 use crate::revision::{Fact, lease};
-use crate::scene::Here;
+use crate::scene::Context;
 use crate::time::{MILLISECOND, SECOND};
 
 impl Client {
@@ -24,15 +24,19 @@ impl Client {
     }
 
     /// Returns the worker's wall clock. The clocks of different workers are seconds apart.
-    fn unix_ms(&self, here: Here<'_>) -> u64 {
-        SnowflakeConfig::default().epoch_ms + here.now / MILLISECOND + self.id % 2 * 2_000
+    fn unix_ms(&self, context: Context<'_>) -> u64 {
+        SnowflakeConfig::default().epoch_ms + context.now / MILLISECOND + self.id % 2 * 2_000
     }
 
     /// Generates an ID if possible, or claims a worker number if it has none. Releases the number once clients are
     /// stopped.
-    pub(super) fn make_id(&mut self, here: Here<'_>, effects: &mut Effects) {
-        let (unix_ms, now, every) = (self.unix_ms(here), here.now / MILLISECOND, self.settings.work_every);
-        self.next_id = (every > 0).then_some(here.now + every);
+    pub(super) fn make_id(&mut self, context: Context<'_>, effects: &mut Effects) {
+        let (unix_ms, now, every) = (
+            self.unix_ms(context),
+            context.now / MILLISECOND,
+            self.settings.work_every,
+        );
+        self.next_id = (every > 0).then_some(context.now + every);
         match self.parts.get_mut(&Part::Worker).map(|part| &mut part.inner) {
             Some(client::Client::Worker(worker)) if every == 0 => worker.release(now),
             Some(client::Client::Worker(worker)) => {

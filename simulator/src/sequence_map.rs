@@ -6,7 +6,7 @@ use core::fmt;
 /// A map that stores its values in key order. Most values have similar lifetimes, so a value's position nearly always
 /// follows from its key, without a search.
 #[derive(Clone)]
-pub(crate) struct Numbered<T> {
+pub(crate) struct SequenceMap<T> {
     /// A removed value leaves a gap until the next compaction.
     entries: VecDeque<(u64, Option<T>)>,
     count: usize,
@@ -15,7 +15,7 @@ pub(crate) struct Numbered<T> {
 /// The number of gaps that never triggers a compaction.
 const GAPS: usize = 32;
 
-impl<T> Numbered<T> {
+impl<T> SequenceMap<T> {
     pub(crate) fn new() -> Self {
         Self {
             entries: VecDeque::new(),
@@ -66,7 +66,7 @@ impl<T> Numbered<T> {
     }
 }
 
-impl<T: fmt::Debug> fmt::Debug for Numbered<T> {
+impl<T: fmt::Debug> fmt::Debug for SequenceMap<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_map().entries(self.iter()).finish()
     }
@@ -82,24 +82,24 @@ mod tests {
 
     #[test]
     fn behaves_like_a_map() {
-        let (mut random, mut numbered, mut map) = (Random::new(1, 1), Numbered::new(), BTreeMap::new());
+        let (mut random, mut sequence, mut map) = (Random::new(1, 1), SequenceMap::new(), BTreeMap::new());
         let mut next = 0;
         for _ in 0..5_000 {
             if random.chance(520_000) {
                 next += 1 + random.below(2);
-                numbered.push(next, next * 7);
+                sequence.push(next, next * 7);
                 map.insert(next, next * 7);
             } else {
                 // Usually an old key, sometimes one that is absent.
                 let number = map.keys().nth(random.below(3) as usize).copied();
                 let number = number.unwrap_or(random.below(next + 2));
-                assert_eq!(numbered.take(number), map.remove(&number));
+                assert_eq!(sequence.take(number), map.remove(&number));
             }
             let number = random.below(next + 2);
-            assert_eq!(numbered.get(number), map.get(&number));
+            assert_eq!(sequence.get(number), map.get(&number));
         }
-        let all: Vec<_> = numbered.iter().map(|(number, value)| (number, *value)).collect();
+        let all: Vec<_> = sequence.iter().map(|(number, value)| (number, *value)).collect();
         assert_eq!(all, map.into_iter().collect::<Vec<_>>());
-        assert!(numbered.entries.len() <= 2 * numbered.count + GAPS);
+        assert!(sequence.entries.len() <= 2 * sequence.count + GAPS);
     }
 }

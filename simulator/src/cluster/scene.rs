@@ -22,13 +22,13 @@ use crate::operation::{Op, Operation};
 use crate::payload::{Effects, Payload};
 use crate::random::Random;
 use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
-use crate::scene::{Here, Scene};
+use crate::scene::{Context, Scene};
 use crate::sentinel::action::SentinelAction;
 use crate::time::Time;
 use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
-pub(crate) struct Site {
+pub(crate) struct ClusterScene {
     /// The servers. `members` holds the cluster side of each at the same index.
     pub(super) servers: Vec<Redis>,
     pub(super) members: Vec<Member>,
@@ -44,7 +44,7 @@ pub(crate) struct Site {
 /// The minimum number of clients, so that scripts can use those that generate no operations.
 const MIN_CLIENTS: u64 = 9;
 
-impl Site {
+impl ClusterScene {
     /// Creates the scene. `whole` selects the real client (`client whole`).
     pub(crate) fn new(config: &Config, settings: &ClusterConfig, whole: bool) -> Self {
         let clients = config.clients.max(MIN_CLIENTS);
@@ -97,13 +97,18 @@ impl Site {
         }
     }
 
-    fn apply_action(&mut self, action: &ClusterAction, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
+    fn apply_action(
+        &mut self,
+        action: &ClusterAction,
+        context: Context<'_>,
+        effects: &mut Effects,
+    ) -> Result<(), Error> {
         match action {
             ClusterAction::Machine(SentinelAction::Clock { node, back, by }) => {
                 let (member, redis) = self.machine(*node);
                 let ms = (by / 1_000).cast_signed();
                 redis.ahead_ms += if *back { -ms } else { ms };
-                member.clock_jumped(*back, *by, here.now);
+                member.clock_jumped(*back, *by, context.now);
                 Ok(())
             }
             ClusterAction::Machine(SentinelAction::Command { node, words }) => {
@@ -111,7 +116,7 @@ impl Site {
                 self.command(*node, &words, effects)
             }
             ClusterAction::Order(order) => {
-                self.administrator.submit(*order, here, effects);
+                self.administrator.submit(*order, context, effects);
                 Ok(())
             }
         }
@@ -124,7 +129,7 @@ impl Site {
     }
 }
 
-impl Scene for Site {
+impl Scene for ClusterScene {
     fn servers(&self) -> &[Redis] {
         &self.servers
     }
@@ -133,10 +138,10 @@ impl Scene for Site {
         self.server(node).is_some_and(|server| server.server().is_some())
     }
 
-    fn start(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
-        self.now = here.now;
+    fn start(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
+        self.now = context.now;
         let (member, redis) = self.machine(node);
-        member.start(redis, here.now, effects)
+        member.start(redis, context.now, effects)
     }
 
     fn crash(&mut self, node: u64, random: &mut Random, torn: bool, effects: &mut Effects) {
@@ -149,44 +154,44 @@ impl Scene for Site {
     }
 
     /// Each node knows all others, and has two connections with each.
-    fn parts(&self) -> u64 {
+    fn state_size(&self) -> u64 {
         let nodes = self.members.len() as u64;
         2 * nodes * nodes
     }
 
-    fn tick_after(&self, _: u64, _: Here<'_>) -> Option<Time> {
+    fn tick_after(&self, _: u64, _: Context<'_>) -> Option<Time> {
         None
     }
 
-    fn tick(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn tick(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         let (member, redis) = self.machine(node);
-        member.tick(redis, here.now, effects);
+        member.tick(redis, context.now, effects);
     }
 
-    fn deliver(&mut self, node: u64, from: Address, payload: Payload, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn deliver(&mut self, node: u64, from: Address, payload: Payload, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         if let Payload::Redis(payload) = payload {
             let (member, redis) = self.machine(node);
-            member.deliver(redis, from, payload, here.now, effects);
+            member.deliver(redis, from, payload, context.now, effects);
         }
     }
 
-    fn durable(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn durable(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         let (member, redis) = self.machine(node);
-        member.durable(redis, here.now, effects);
+        member.durable(redis, context.now, effects);
     }
 
-    fn report(&mut self, _: u64, _: u64, _: bool, _: Here<'_>, _: &mut Effects) {}
+    fn delivery_report(&mut self, _: u64, _: u64, _: bool, _: Context<'_>, _: &mut Effects) {}
 
     fn clients(&self) -> u64 {
         self.clients.len() as u64 + 1
     }
 
-    fn begin(&mut self, client: u64, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
-        self.clients[client as usize - 1].begin(here, effects);
+    fn start_client(&mut self, client: u64, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
+        self.clients[client as usize - 1].start_workload(context, effects);
     }
 
     fn is_waiting(&self, client: u64) -> bool {
@@ -195,27 +200,34 @@ impl Scene for Site {
         state.is_none_or(RedisClient::is_waiting)
     }
 
-    fn ask(&mut self, client: u64, op: &Op, node: Option<u64>, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
-        self.clients[client as usize - 1].ask(op, node, here, &mut self.history, effects);
+    fn start_operation(
+        &mut self,
+        client: u64,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        effects: &mut Effects,
+    ) {
+        self.now = context.now;
+        self.clients[client as usize - 1].start_operation(op, node, context, &mut self.history, effects);
     }
 
-    fn answer(&mut self, client: u64, payload: Payload, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn deliver_to_client(&mut self, client: u64, payload: Payload, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         let Payload::Redis(payload) = payload else {
             return;
         };
         match self.clients.get_mut((client as usize).wrapping_sub(1)) {
-            Some(state) => state.answer(payload, here, &mut self.history, effects),
-            None => self.administrator.answer(payload, here, effects),
+            Some(state) => state.deliver(payload, context, &mut self.history, effects),
+            None => self.administrator.deliver(payload, context, effects),
         }
     }
 
-    fn wake(&mut self, client: u64, token: u64, here: Here<'_>, effects: &mut Effects) -> bool {
-        self.now = here.now;
+    fn wake(&mut self, client: u64, token: u64, context: Context<'_>, effects: &mut Effects) -> bool {
+        self.now = context.now;
         match self.clients.get_mut((client as usize).wrapping_sub(1)) {
-            Some(state) => state.wake(token, here, &mut self.history, effects),
-            None => self.administrator.wake(token, here, effects),
+            Some(state) => state.wake(token, context, &mut self.history, effects),
+            None => self.administrator.wake(token, context, effects),
         }
     }
 
@@ -223,7 +235,7 @@ impl Scene for Site {
         self.clients.iter_mut().for_each(RedisClient::stop);
     }
 
-    fn check(&self, deed: &Deed) -> Result<(), Error> {
+    fn check_action(&self, deed: &Deed) -> Result<(), Error> {
         match deed {
             Deed::Cluster(ClusterAction::Order(order)) => match order.to() {
                 Some(to) if self.member(to).is_none() => Err(Error::UnknownNode(to)),
@@ -236,15 +248,15 @@ impl Scene for Site {
         }
     }
 
-    fn act(&mut self, deed: &Deed, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
-        self.now = here.now;
+    fn act(&mut self, deed: &Deed, context: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
+        self.now = context.now;
         match deed {
-            Deed::Cluster(action) => self.apply_action(action, here, effects),
-            other => self.check(other),
+            Deed::Cluster(action) => self.apply_action(action, context, effects),
+            other => self.check_action(other),
         }
     }
 
-    fn look(&mut self, source: Address, effects: &mut Effects) {
+    fn check_invariants(&mut self, source: Address, effects: &mut Effects) {
         self.checker
             .check(source, effects, &self.servers, &self.members, self.now);
     }

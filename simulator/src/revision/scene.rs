@@ -23,12 +23,12 @@ use crate::payload::{Effects, Payload};
 use crate::raft::payload::Payload as RaftPayload;
 use crate::raft::{Command, RaftMachine};
 use crate::random::Random;
-use crate::scene::{Here, Scene};
+use crate::scene::{Context, Scene};
 use crate::time::{MILLISECOND, Time};
 use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
-pub(crate) struct Site {
+pub(crate) struct RevisionScene {
     /// The Raft nodes with their stores. `members` holds the etcd side of each at the same index.
     machines: Vec<RaftMachine<Keys>>,
     members: Vec<Member>,
@@ -42,10 +42,10 @@ pub(crate) struct Site {
 /// The minimum number of clients.
 const MIN_CLIENTS: u64 = 9;
 
-impl Site {
+impl RevisionScene {
     pub(crate) fn new(config: &Config, settings: &RevisionExtras) -> Self {
         let machines = 1..=settings.raft.machines();
-        let clients = 1..=config.busy_clients().max(MIN_CLIENTS);
+        let clients = 1..=config.active_clients().max(MIN_CLIENTS);
         Self {
             machines: machines
                 .clone()
@@ -102,7 +102,7 @@ impl Site {
         let state = self.clients.get_mut((client as usize).wrapping_sub(1))?;
         let (answer, found) = act(state, &mut self.history);
         if let Some(violation) = found {
-            self.checker.violated(violation);
+            self.checker.add_violation(violation);
         }
         Some(answer)
     }
@@ -120,7 +120,7 @@ impl Site {
         result
     }
 
-    fn act_on_client(&mut self, client: u64, action: &ClientAction, here: Here<'_>, effects: &mut Effects) {
+    fn act_on_client(&mut self, client: u64, action: &ClientAction, context: Context<'_>, effects: &mut Effects) {
         let target = match action {
             ClientAction::Revoke(target) => self.client(*target).and_then(Client::latest_lease),
             _ => None,
@@ -132,23 +132,23 @@ impl Site {
                     changes,
                     conditions,
                     guarded,
-                } => client.txn(conditions, *guarded, changes, here, history, effects),
-                ClientAction::Compact(revision) => client.compact(*revision, here, history, effects),
-                ClientAction::Revoke(_) => client.revoke(target.unwrap_or(0), here, history, effects),
-                ClientAction::Lock => client.lock(here, history, effects),
-                ClientAction::Campaign(value) => client.campaign(value, here, history, effects),
-                ClientAction::Unlock | ClientAction::Resign => client.unlock(here, history, effects),
+                } => client.txn(conditions, *guarded, changes, context, history, effects),
+                ClientAction::Compact(revision) => client.compact(*revision, context, history, effects),
+                ClientAction::Revoke(_) => client.revoke(target.unwrap_or(0), context, history, effects),
+                ClientAction::Lock => client.lock(context, history, effects),
+                ClientAction::Campaign(value) => client.campaign(value, context, history, effects),
+                ClientAction::Unlock | ClientAction::Resign => client.unlock(context, history, effects),
                 ClientAction::Sleep => client.sleep(),
-                ClientAction::Wake => found = client.wake_up(here, history, effects),
-                ClientAction::Kill => found = client.kill(here, history),
-                ClientAction::Start => client.start(here, history, effects),
+                ClientAction::Wake => found = client.wake_up(context, history, effects),
+                ClientAction::Kill => found = client.kill(context, history),
+                ClientAction::Start => client.start(context, history, effects),
             }
             ((), found)
         });
     }
 }
 
-impl Scene for Site {
+impl Scene for RevisionScene {
     fn store(&self, node: u64) -> Option<(&quorate::revision::Store, u64)> {
         let machine = self.machine(node)?;
         Some((&machine.state().store, machine.node()?.soft_state().lead))
@@ -158,10 +158,10 @@ impl Scene for Site {
         self.machine(node).is_some_and(|machine| machine.node().is_some())
     }
 
-    fn start(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
-        self.now = here.now;
+    fn start(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
+        self.now = context.now;
         let (member, raft) = self.at(node);
-        raft.state_mut().now = here.now / MILLISECOND;
+        raft.state_mut().now = context.now / MILLISECOND;
         raft.start(effects)?;
         member.process_outputs(raft, effects);
         Ok(())
@@ -177,23 +177,23 @@ impl Scene for Site {
         self.at(node).1.wipe();
     }
 
-    fn tick_after(&self, _: u64, _: Here<'_>) -> Option<Time> {
+    fn tick_after(&self, _: u64, _: Context<'_>) -> Option<Time> {
         None
     }
 
-    fn tick(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn tick(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         let (member, raft) = self.at(node);
-        member.tick(raft, here.now, effects);
+        member.tick(raft, context.now, effects);
     }
 
-    fn deliver(&mut self, node: u64, from: Address, payload: Payload, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn deliver(&mut self, node: u64, from: Address, payload: Payload, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         let (member, raft) = self.at(node);
         match payload {
-            Payload::Revision(payload) => member.deliver(raft, from, payload, here.now, effects),
+            Payload::Revision(payload) => member.deliver(raft, from, payload, context.now, effects),
             Payload::Raft(RaftPayload::Message(message)) => {
-                raft.state_mut().now = here.now / MILLISECOND;
+                raft.state_mut().now = context.now / MILLISECOND;
                 raft.receive(*message, effects);
                 member.process_outputs(raft, effects);
             }
@@ -201,18 +201,18 @@ impl Scene for Site {
         }
     }
 
-    fn durable(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn durable(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         let (member, raft) = self.at(node);
-        raft.state_mut().now = here.now / MILLISECOND;
+        raft.state_mut().now = context.now / MILLISECOND;
         raft.durable(effects);
         member.process_outputs(raft, effects);
     }
 
-    fn report(&mut self, node: u64, peer: u64, ok: bool, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn delivery_report(&mut self, node: u64, peer: u64, ok: bool, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         let (member, raft) = self.at(node);
-        raft.report(peer, ok, effects);
+        raft.delivery_report(peer, ok, effects);
         member.process_outputs(raft, effects);
     }
 
@@ -220,8 +220,10 @@ impl Scene for Site {
         self.clients.len() as u64
     }
 
-    fn begin(&mut self, client: u64, here: Here<'_>, effects: &mut Effects) {
-        self.with_client(client, |client, history| (client.begin(here, history, effects), None));
+    fn start_client(&mut self, client: u64, context: Context<'_>, effects: &mut Effects) {
+        self.with_client(client, |client, history| {
+            (client.start_workload(context, history, effects), None)
+        });
     }
 
     fn is_waiting(&self, client: u64) -> bool {
@@ -230,24 +232,31 @@ impl Scene for Site {
             .is_none_or(|client| client.is_waiting() || !client.is_awake())
     }
 
-    fn ask(&mut self, client: u64, op: &Op, node: Option<u64>, here: Here<'_>, effects: &mut Effects) {
+    fn start_operation(
+        &mut self,
+        client: u64,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        effects: &mut Effects,
+    ) {
         self.with_client(client, |client, history| {
-            (client.ask(op, node, here, history, effects), None)
+            (client.start_operation(op, node, context, history, effects), None)
         });
     }
 
-    fn answer(&mut self, client: u64, payload: Payload, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn deliver_to_client(&mut self, client: u64, payload: Payload, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         if let Payload::Revision(payload) = payload {
             self.with_client(client, |client, history| {
-                ((), client.answer(payload, here, history, effects))
+                ((), client.deliver(payload, context, history, effects))
             });
         }
     }
 
-    fn wake(&mut self, client: u64, token: u64, here: Here<'_>, effects: &mut Effects) -> bool {
-        self.now = here.now;
-        let woken = self.with_client(client, |client, history| client.wake(token, here, history, effects));
+    fn wake(&mut self, client: u64, token: u64, context: Context<'_>, effects: &mut Effects) -> bool {
+        self.now = context.now;
+        let woken = self.with_client(client, |client, history| client.wake(token, context, history, effects));
         woken.unwrap_or(false)
     }
 
@@ -258,7 +267,7 @@ impl Scene for Site {
         self.machines.iter_mut().for_each(RaftMachine::stop_delaying);
     }
 
-    fn check(&self, deed: &Deed) -> Result<(), Error> {
+    fn check_action(&self, deed: &Deed) -> Result<(), Error> {
         match deed {
             Deed::Revision(RevisionAction::Client(_, ClientAction::Revoke(target))) => {
                 let client = self.client(*target).ok_or(Error::UnknownClient(*target))?;
@@ -272,19 +281,19 @@ impl Scene for Site {
         }
     }
 
-    fn act(&mut self, deed: &Deed, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
-        self.now = here.now;
+    fn act(&mut self, deed: &Deed, context: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
+        self.now = context.now;
         match deed {
             Deed::Revision(RevisionAction::Member(action)) => self.member(action, effects),
             Deed::Revision(RevisionAction::Client(client, action)) => {
-                self.act_on_client(*client, action, here, effects);
+                self.act_on_client(*client, action, context, effects);
                 Ok(())
             }
-            other => self.check(other),
+            other => self.check_action(other),
         }
     }
 
-    fn look(&mut self, source: Address, effects: &mut Effects) {
+    fn check_invariants(&mut self, source: Address, effects: &mut Effects) {
         self.checker
             .check(source, effects, &self.machines, &self.clients, self.now);
     }

@@ -22,12 +22,12 @@ use crate::operation::{Op, Operation};
 use crate::payload::{Effects, Payload};
 use crate::random::Random;
 use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
-use crate::scene::{Here, Scene};
+use crate::scene::{Context, Scene};
 use crate::time::Time;
 use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
-pub(crate) struct Site {
+pub(crate) struct SentinelScene {
     pub(super) servers: Vec<Redis>,
     pub(super) sentinels: Vec<SentinelMachine>,
     pub(super) clients: Vec<AnyClient<Client>>,
@@ -47,7 +47,7 @@ enum Machine<'a> {
     Sentinel(&'a mut SentinelMachine),
 }
 
-impl Site {
+impl SentinelScene {
     /// Creates the scene. `whole` selects the real client (`client whole`).
     pub(crate) fn new(config: &Config, settings: &SentinelConfig, whole: bool) -> Self {
         let servers = settings.all_servers();
@@ -122,7 +122,7 @@ impl Site {
     }
 }
 
-impl Scene for Site {
+impl Scene for SentinelScene {
     fn servers(&self) -> &[Redis] {
         &self.servers
     }
@@ -134,11 +134,11 @@ impl Scene for Site {
         }
     }
 
-    fn start(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
-        self.now = here.now;
+    fn start(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
+        self.now = context.now;
         match self.machine(node) {
-            Machine::Server(server) => server.start(here.now, effects),
-            Machine::Sentinel(sentinel) => sentinel.start(here.now, effects),
+            Machine::Server(server) => server.start(context.now, effects),
+            Machine::Sentinel(sentinel) => sentinel.start(context.now, effects),
         }
     }
 
@@ -156,80 +156,87 @@ impl Scene for Site {
         }
     }
 
-    fn tick_after(&self, node: u64, here: Here<'_>) -> Option<Time> {
+    fn tick_after(&self, node: u64, context: Context<'_>) -> Option<Time> {
         Some(match self.server(node) {
-            Some(server) => server.tick_after(here.now),
+            Some(server) => server.tick_after(context.now),
             None => self.sentinel(node)?.tick_after(),
         })
     }
 
-    fn tick(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn tick(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         match self.machine(node) {
-            Machine::Server(server) => server.tick(here.now, effects),
-            Machine::Sentinel(sentinel) => sentinel.tick(here.now, effects),
+            Machine::Server(server) => server.tick(context.now, effects),
+            Machine::Sentinel(sentinel) => sentinel.tick(context.now, effects),
         }
     }
 
-    fn deliver(&mut self, node: u64, from: Address, payload: Payload, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn deliver(&mut self, node: u64, from: Address, payload: Payload, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         let Payload::Redis(payload) = payload else {
             return;
         };
         match self.machine(node) {
-            Machine::Server(server) => server.deliver(from, payload, here.now, effects),
-            Machine::Sentinel(sentinel) => sentinel.deliver(from, payload, here.now, effects),
+            Machine::Server(server) => server.deliver(from, payload, context.now, effects),
+            Machine::Sentinel(sentinel) => sentinel.deliver(from, payload, context.now, effects),
         }
     }
 
-    fn durable(&mut self, node: u64, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn durable(&mut self, node: u64, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         match self.machine(node) {
-            Machine::Server(server) => _ = server.durable(here.now, effects),
-            Machine::Sentinel(sentinel) => sentinel.durable(here.now, effects),
+            Machine::Server(server) => _ = server.durable(context.now, effects),
+            Machine::Sentinel(sentinel) => sentinel.durable(context.now, effects),
         }
     }
 
-    fn report(&mut self, _: u64, _: u64, _: bool, _: Here<'_>, _: &mut Effects) {}
+    fn delivery_report(&mut self, _: u64, _: u64, _: bool, _: Context<'_>, _: &mut Effects) {}
 
     fn clients(&self) -> u64 {
         self.clients.len() as u64
     }
 
-    fn begin(&mut self, client: u64, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
-        self.clients[client as usize - 1].begin(here, effects);
+    fn start_client(&mut self, client: u64, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
+        self.clients[client as usize - 1].start_workload(context, effects);
     }
 
     fn is_waiting(&self, client: u64) -> bool {
         self.clients[client as usize - 1].is_waiting()
     }
 
-    fn ask(&mut self, client: u64, op: &Op, node: Option<u64>, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
-        self.clients[client as usize - 1].ask(op, node, here, &mut self.history, effects);
+    fn start_operation(
+        &mut self,
+        client: u64,
+        op: &Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        effects: &mut Effects,
+    ) {
+        self.now = context.now;
+        self.clients[client as usize - 1].start_operation(op, node, context, &mut self.history, effects);
     }
 
-    fn answer(&mut self, client: u64, payload: Payload, here: Here<'_>, effects: &mut Effects) {
-        self.now = here.now;
+    fn deliver_to_client(&mut self, client: u64, payload: Payload, context: Context<'_>, effects: &mut Effects) {
+        self.now = context.now;
         if let (Payload::Redis(payload), Some(state)) =
             (payload, self.clients.get_mut((client as usize).wrapping_sub(1)))
         {
-            state.answer(payload, here, &mut self.history, effects);
+            state.deliver(payload, context, &mut self.history, effects);
         }
     }
 
-    fn wake(&mut self, client: u64, token: u64, here: Here<'_>, effects: &mut Effects) -> bool {
-        self.now = here.now;
+    fn wake(&mut self, client: u64, token: u64, context: Context<'_>, effects: &mut Effects) -> bool {
+        self.now = context.now;
         let state = self.clients.get_mut((client as usize).wrapping_sub(1));
-        state.is_some_and(|state| state.wake(token, here, &mut self.history, effects))
+        state.is_some_and(|state| state.wake(token, context, &mut self.history, effects))
     }
 
     fn stop_clients(&mut self) {
         self.clients.iter_mut().for_each(RedisClient::stop);
     }
 
-    fn check(&self, deed: &Deed) -> Result<(), Error> {
+    fn check_action(&self, deed: &Deed) -> Result<(), Error> {
         match deed {
             Deed::Sentinel(_) => Ok(()),
             _ => Err(Error::InvalidAction(format!(
@@ -238,8 +245,8 @@ impl Scene for Site {
         }
     }
 
-    fn act(&mut self, deed: &Deed, here: Here<'_>, effects: &mut Effects) -> Result<(), Error> {
-        self.now = here.now;
+    fn act(&mut self, deed: &Deed, context: Context<'_>, effects: &mut Effects) -> Result<(), Error> {
+        self.now = context.now;
         match deed {
             Deed::Sentinel(SentinelAction::Clock { node, back, by }) => {
                 let ms = (by / 1_000).cast_signed();
@@ -251,11 +258,11 @@ impl Scene for Site {
                 Ok(())
             }
             Deed::Sentinel(SentinelAction::Command { node, words }) => self.command(*node, words, effects),
-            other => self.check(other),
+            other => self.check_action(other),
         }
     }
 
-    fn look(&mut self, source: Address, effects: &mut Effects) {
+    fn check_invariants(&mut self, source: Address, effects: &mut Effects) {
         if !effects.redis.is_empty() || !effects.sentinel.is_empty() {
             self.checker
                 .check(source, effects, &self.servers, &self.sentinels, self.now);
@@ -267,7 +274,7 @@ impl Scene for Site {
     }
 
     /// Sentinels know all machines of each group, and servers have connections with all sentinels.
-    fn parts(&self) -> u64 {
+    fn state_size(&self) -> u64 {
         let (servers, sentinels) = (self.servers.len() as u64, self.sentinels.len() as u64);
         sentinels * (2 * servers + self.groups * sentinels)
     }
