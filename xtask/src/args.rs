@@ -23,7 +23,7 @@ pub(crate) fn rest(args: Arguments) -> Result<Vec<String>, String> {
 pub(crate) fn end(args: Arguments) -> Result<(), String> {
     args.finish()
         .first()
-        .map_or(Ok(()), |word| Err(format!("unexpected {word:?}")))
+        .map_or(Ok(()), |word| Err(format!("unexpected argument {word:?}")))
 }
 
 #[cfg(test)]
@@ -51,6 +51,6 @@ mod tests {
             choice(&mut args("--only"), "--only", &["js"]),
             Err("--only takes one of js, found nothing".into())
         );
-        assert_eq!(end(args("--loud")), Err("unexpected \"--loud\"".into()));
+        assert_eq!(end(args("--loud")), Err("unexpected argument \"--loud\"".into()));
     }
 }

@@ -1,4 +1,4 @@
-//! Runs single commands, keeps what they print, says what goes on, and ends those that do not end.
+//! Runs single commands: captures their output, reports progress, and kills those that time out.
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, PipeReader};
@@ -14,36 +14,36 @@ use wait4::Wait4;
 use crate::cmd::Cmd;
 use crate::process;
 
-/// How often a command that takes long says what it is at.
+/// How often the latest output of a long-running command is logged.
 const HEARTBEAT: Duration = Duration::from_secs(15);
 
-/// How long is waited for what an ended command still has to say.
-const LAST_WORDS: Duration = Duration::from_secs(2);
+/// How long to wait for the remaining output of a killed command.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How often the progress lines in a terminal are redrawn.
 const REDRAW: Duration = Duration::from_millis(250);
 
-/// Where to say what goes on.
+/// Where progress is reported.
 #[derive(Clone, Copy)]
 pub(crate) enum Progress {
     Stdout,
-    /// For commands whose results on stdout are for programs.
+    /// For commands that write machine-readable results to stdout.
     Stderr,
     /// On stdout, without the commands. A terminal shows one line for each running step, and no log.
     Brief,
 }
 
-/// What became of a command.
+/// The result of a command.
 #[derive(Default)]
 pub(crate) struct Ran {
-    /// All that it printed.
+    /// Its stdout and stderr, interleaved.
     pub(crate) output: String,
     pub(crate) success: bool,
-    /// How long processors worked for it and what it started.
+    /// The CPU time of the command and its children.
     pub(crate) cpu: Duration,
 }
 
-/// What is running now, and all that is printed about it.
+/// Tracks the running steps and prints their progress.
 pub(crate) struct Board {
     progress: Progress,
     /// The progress lines, if they replace the log.
@@ -72,21 +72,21 @@ impl Board {
         }
     }
 
-    pub(crate) fn say(&self, name: &str, text: &str) {
+    pub(crate) fn log(&self, name: &str, text: &str) {
         self.print(&format!("[{name}] {text}"));
     }
 
     /// Logs a step's progress, unless progress lines show it.
     pub(crate) fn status(&self, name: &str, text: &str) {
         if self.terminal.is_none() {
-            self.say(name, text);
+            self.log(name, text);
         }
     }
 
     /// Logs a command, except in brief mode.
     pub(crate) fn command(&self, name: &str, text: &str) {
         if !matches!(self.progress, Progress::Brief) {
-            self.say(name, text);
+            self.log(name, text);
         }
     }
 
@@ -115,7 +115,7 @@ impl Board {
         result
     }
 
-    /// Runs a command. One that is still at it at `deadline` is ended with all that it started, and has not gone well.
+    /// Runs a command. If it is still running at `deadline`, it is killed with its descendants and counts as failed.
     pub(crate) fn exec(&self, name: &str, cmd: &Cmd, deadline: Instant) -> Ran {
         self.output(name, cmd, deadline).unwrap_or_else(|error| Ran {
             output: format!("cannot run {cmd}: {error}\n"),
@@ -129,7 +129,7 @@ impl Board {
         let mut command = cmd.command();
         command.stdin(Stdio::null()).stdout(writer.try_clone()?).stderr(writer);
         let mut child = command.spawn()?;
-        // The command holds our ends of the pipe; while they are open, there is no end to what can be read.
+        // `command` holds the pipe's write ends. The reader sees no EOF until they are closed.
         drop(command);
         let lines = lines(reader);
         let mut output = String::new();
@@ -141,9 +141,9 @@ impl Board {
                 cpu: ended.rusage.utime + ended.rusage.stime,
             });
         }
-        let ended = end(&mut child)?;
-        // What it said last; who outlived it may keep the pipe open for ever.
-        self.collect(name, &lines, Instant::now() + LAST_WORDS, &mut output);
+        let ended = kill(&mut child)?;
+        // Read the remaining output, with a timeout: a surviving process may keep the pipe open forever.
+        self.collect(name, &lines, Instant::now() + DRAIN_TIMEOUT, &mut output);
         output.push_str(&format!("{cmd}: {ended}\n"));
         Ok(Ran {
             output,
@@ -151,7 +151,7 @@ impl Board {
         })
     }
 
-    /// Takes lines until they end; says whether that was before `deadline`.
+    /// Appends lines to `output` until EOF. Returns whether EOF came before `deadline`.
     fn collect(&self, name: &str, lines: &Receiver<Vec<u8>>, deadline: Instant, output: &mut String) -> bool {
         loop {
             match lines.recv_timeout(deadline.saturating_duration_since(Instant::now())) {
@@ -171,8 +171,8 @@ impl Board {
         }
     }
 
-    /// Says now and then what the running commands are at, until the end.
-    pub(crate) fn beat(&self) {
+    /// Periodically logs the latest output of each running command, until [`Board::stop`] is called.
+    pub(crate) fn heartbeat(&self) {
         let mut ended = self.ended.lock().unwrap_or_else(PoisonError::into_inner);
         while !*ended {
             let waited = self.wake.wait_timeout(ended, HEARTBEAT);
@@ -189,8 +189,8 @@ impl Board {
         }
     }
 
-    /// Ends [`Board::beat`].
-    pub(crate) fn end(&self) {
+    /// Makes [`Board::heartbeat`] return.
+    pub(crate) fn stop(&self) {
         *self.ended.lock().unwrap_or_else(PoisonError::into_inner) = true;
         self.wake.notify_all();
     }
@@ -209,7 +209,8 @@ fn progress_line(name: &str, terminal: &MultiProgress) -> ProgressBar {
     bar
 }
 
-/// Returns a line of output as printable ASCII, whose width is known: a line that wraps cannot be erased. JSON is left out.
+/// Returns a line of output as printable ASCII, whose width is known: a line that wraps cannot be erased. JSON is left
+/// out.
 fn progress_message(line: &str) -> String {
     if line.starts_with('{') {
         return String::new();
@@ -217,7 +218,7 @@ fn progress_message(line: &str) -> String {
     line.replace(|c: char| !c.is_ascii_graphic(), " ").trim().into()
 }
 
-/// The lines that come out of a pipe, as they come.
+/// Reads lines from a pipe on a background thread.
 fn lines(reader: PipeReader) -> Receiver<Vec<u8>> {
     let (sender, lines) = mpsc::channel();
     thread::spawn(move || {
@@ -232,18 +233,16 @@ fn lines(reader: PipeReader) -> Receiver<Vec<u8>> {
     lines
 }
 
-/// Ends a command that had its time, and says what it was still at.
-fn end(child: &mut Child) -> std::io::Result<String> {
+/// Kills a command that timed out. Returns a message that names the killed processes.
+fn kill(child: &mut Child) -> std::io::Result<String> {
     if child.try_wait()?.is_some() {
-        return Ok("it ended, but what it started still held its output when its time was up".into());
+        return Ok("exited, but a child process kept its output open until the timeout".into());
     }
-    let programs = process::end(child.id());
-    // It may have ended by itself just now.
+    let programs = process::kill_tree(child.id());
+    // It may have just exited.
     let _ = child.kill();
     child.wait()?;
-    Ok(format!(
-        "its time was up, and it was ended with all that it ran: {programs}"
-    ))
+    Ok(format!("timed out; killed these processes: {programs}"))
 }
 
 #[cfg(test)]

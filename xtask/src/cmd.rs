@@ -1,9 +1,10 @@
-//! One command line: what a step runs, and what a reader would type to run it by hand.
+//! A command line that can be run, or printed for pasting into a shell.
 
 use std::fmt;
 use std::process::Command;
 
-/// A program with its arguments, folder and environment. Its `Display` is a line for a shell at the project's root.
+/// A program with its arguments, working directory and environment. `Display` formats it for a shell at the project's
+/// root.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Cmd {
     program: String,
@@ -12,7 +13,7 @@ pub(crate) struct Cmd {
     env: Vec<(String, String)>,
 }
 
-/// A command from words apart by spaces; [`Cmd::arg`] adds those that hold a space themselves.
+/// Creates a command from space-separated words. Use [`Cmd::arg`] for an argument that contains a space.
 pub(crate) fn cmd(words: impl AsRef<str>) -> Cmd {
     let mut words = words.as_ref().split_whitespace().map(String::from);
     Cmd {
@@ -29,7 +30,7 @@ impl Cmd {
         self
     }
 
-    /// Runs in this folder, given from the project's root.
+    /// Sets the working directory, relative to the project's root.
     pub(crate) fn dir(mut self, dir: impl Into<String>) -> Self {
         self.dir = Some(dir.into());
         self
@@ -48,14 +49,14 @@ impl Cmd {
         self
     }
 
-    /// The command, ready to start.
+    /// Returns the command, ready to spawn.
     pub(crate) fn command(&self) -> Command {
         let mut command = Command::new(&self.program);
         command.args(&self.args);
         if let Some(dir) = &self.dir {
             command.current_dir(dir);
         }
-        // What `cargo run` tells this runner of its own package would mislead the cargo that it starts.
+        // `cargo run` sets these for xtask's own package. They would mislead a nested cargo.
         for (name, _) in std::env::vars_os() {
             let text = name.to_string_lossy();
             if text.starts_with("CARGO_PKG_") || text.starts_with("CARGO_MANIFEST_") {

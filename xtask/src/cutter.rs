@@ -1,24 +1,24 @@
-//! A proxy in front of a server that cuts each connection after another number of bytes. It ends with the process.
+//! A TCP proxy that cuts each connection after a different number of bytes. It runs until the process exits.
 
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::thread;
 
-/// Connections are cut after at most so many bytes of the server's: some greetings, too, but not all.
-const MOST: usize = 900;
+/// The most bytes that a connection gets from the server. Some connections are cut during the handshake, but not all.
+const MAX_BYTES: usize = 900;
 
-/// Begins, and gives the port.
+/// Starts a proxy for the loopback port `server`, and returns the proxy's port.
 ///
 /// # Errors
-/// In words: there is no port for it.
+/// No port is free.
 pub(crate) fn cut(server: u16) -> Result<u16, String> {
     let listener = TcpListener::bind(("127.0.0.1", 0));
     let listener = listener.map_err(|error| format!("no free port on loopback: {error}"))?;
     let port = listener.local_addr().map_err(|error| error.to_string())?.port();
     thread::spawn(move || {
         for (number, client) in listener.incoming().flatten().enumerate() {
-            // A step that has no divisor in common with the range goes through all of it.
-            let limit = (number * 389) % MOST + 1;
+            // 389 is coprime to the range, so every limit is eventually used.
+            let limit = (number * 389) % MAX_BYTES + 1;
             thread::spawn(move || serve(client, server, limit));
         }
     });

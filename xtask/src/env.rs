@@ -1,7 +1,7 @@
-//! The tools that steps need: finding them, and installing what is missing by the ordinary clients.
+//! Finds the external tools that steps need, and installs missing ones with rustup or apt.
 //!
-//! A machine is expected to have rustup's cargo, python3, node and gcc. The rest is a rustup component or target, or a
-//! package of apt; what cannot be installed from here comes back with the exact command to type.
+//! The machine must have rustup's cargo, python3, node and gcc. Most other tools are rustup components or targets, or
+//! apt packages. For a tool that cannot be installed automatically, the exact command is reported.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -9,14 +9,14 @@ use std::process::Command;
 
 use crate::cmd::{Cmd, cmd};
 
-/// Something outside the project that a step runs.
+/// An external tool or library that a step needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Tool {
     Rustfmt,
     Clippy,
     /// The target wasm32-unknown-unknown.
     Wasm,
-    /// Python 3.11 or newer that can make virtual environments.
+    /// Python 3.11 or newer, with `venv`.
     Python,
     /// Node 20.19 or newer, with npm.
     Node,
@@ -28,27 +28,27 @@ pub(crate) enum Tool {
     PkgConfig,
     Cmake,
     Valgrind,
-    /// The event loop that an example for C uses.
+    /// The event loop of one of the C examples.
     Libuv,
     OpenSsl,
-    /// What our client for C is measured beside.
+    /// The baseline for the benchmarks of the C client.
     Hiredis,
     Redis,
-    /// The client of conda-forge, which has today's Redis and Valkey.
+    /// The conda-forge client, which installs recent versions of Redis and Valkey.
     Micromamba,
     /// etcd with its command line client.
     Etcd,
     Chromium,
-    /// Letters for Chinese: without them a browser draws boxes.
+    /// A font with Chinese glyphs. Without it, a browser draws boxes.
     ChineseFont,
 }
 
-/// How a tool comes onto the machine.
+/// How a tool is installed.
 enum Source {
     Rustup(&'static str),
     Apt(&'static str),
-    /// Outside of what an ordinary client installs: what to type or to get.
-    ByHand(&'static str),
+    /// Manually, with these instructions.
+    Manual(&'static str),
 }
 
 impl Tool {
@@ -57,9 +57,9 @@ impl Tool {
             Self::Rustfmt => Source::Rustup("rustup component add rustfmt"),
             Self::Clippy => Source::Rustup("rustup component add clippy"),
             Self::Wasm => Source::Rustup("rustup target add wasm32-unknown-unknown"),
-            Self::Python if !runs("python3", &["-c", PYTHON_IS_NEW]) => Source::ByHand("install Python 3.11 or newer"),
+            Self::Python if !runs("python3", &["-c", PYTHON_IS_NEW]) => Source::Manual("install Python 3.11 or newer"),
             Self::Python => Source::Apt("python3-venv"),
-            Self::Node => Source::ByHand("install Node 20.19 or newer, with npm, from https://nodejs.org"),
+            Self::Node => Source::Manual("install Node 20.19 or newer, with npm, from https://nodejs.org"),
             Self::Cc => Source::Apt("gcc libc6-dev"),
             Self::Cxx => Source::Apt("g++"),
             Self::ClangTidy => Source::Apt("clang-tidy"),
@@ -71,18 +71,18 @@ impl Tool {
             Self::OpenSsl => Source::Apt("libssl-dev"),
             Self::Hiredis => Source::Apt("libhiredis-dev"),
             Self::Redis => Source::Apt("redis-server"),
-            Self::Micromamba => Source::ByHand("install micromamba"),
+            Self::Micromamba => Source::Manual("install micromamba"),
             Self::Etcd => Source::Apt("etcd-server etcd-client"),
             Self::Chromium => Source::Apt("chromium"),
             Self::ChineseFont => Source::Apt("fonts-wqy-microhei"),
         }
     }
 
-    fn is_there(self) -> bool {
+    fn is_installed(self) -> bool {
         match self {
             Self::Rustfmt => runs("cargo", &["fmt", "--version"]),
             Self::Clippy => runs("cargo", &["clippy", "--version"]),
-            Self::Wasm => wasm_target_is_there(),
+            Self::Wasm => wasm_target_is_installed(),
             Self::Python => {
                 runs("python3", &["-c", PYTHON_IS_NEW]) && runs("python3", &["-c", "import venv, ensurepip"])
             }
@@ -110,16 +110,16 @@ const PYTHON_IS_NEW: &str = "import sys; sys.exit(sys.version_info < (3, 11))";
 const NODE_IS_NEW: &str = "const [major, minor] = process.versions.node.split('.').map(Number); \
      process.exit(major > 20 || (major === 20 && minor >= 19) ? 0 : 1)";
 
-/// Installs those of `tools` that are missing, through `run`, which prints a command and runs it. What is still missing
-/// afterwards comes back with the way to get it.
+/// Installs the missing `tools` through `run`, which prints a command and runs it. Returns the tools that are still
+/// missing, each with installation instructions.
 pub(crate) fn provide(tools: &BTreeSet<Tool>, run: impl Fn(&Cmd)) -> BTreeMap<Tool, String> {
-    let missing: Vec<Tool> = tools.iter().copied().filter(|tool| !tool.is_there()).collect();
+    let missing: Vec<Tool> = tools.iter().copied().filter(|tool| !tool.is_installed()).collect();
     let mut packages = Vec::new();
     for tool in &missing {
         match tool.source() {
             Source::Rustup(line) if runs("rustup", &["--version"]) => run(&cmd(line)),
             Source::Apt(names) => packages.extend(names.split(' ')),
-            Source::Rustup(_) | Source::ByHand(_) => {}
+            Source::Rustup(_) | Source::Manual(_) => {}
         }
     }
     if !packages.is_empty() && is_root() && runs("apt-get", &["--version"]) {
@@ -128,20 +128,20 @@ pub(crate) fn provide(tools: &BTreeSet<Tool>, run: impl Fn(&Cmd)) -> BTreeMap<To
         let install = quiet("apt-get install -y --no-install-recommends");
         run(&packages.into_iter().fold(install, Cmd::arg));
     }
-    let still = missing.into_iter().filter(|tool| !tool.is_there());
-    still.map(|tool| (tool, way(tool))).collect()
+    let still = missing.into_iter().filter(|tool| !tool.is_installed());
+    still.map(|tool| (tool, install_hint(tool))).collect()
 }
 
-/// What to type to get a tool.
-fn way(tool: Tool) -> String {
+/// Returns the instructions for installing a tool.
+fn install_hint(tool: Tool) -> String {
     match tool.source() {
-        Source::Rustup(line) => format!("type: {line}"),
-        Source::Apt(names) => format!("type: sudo apt-get install -y {names}"),
-        Source::ByHand(what) => what.into(),
+        Source::Rustup(line) => format!("run: {line}"),
+        Source::Apt(names) => format!("run: sudo apt-get install -y {names}"),
+        Source::Manual(instructions) => instructions.into(),
     }
 }
 
-fn wasm_target_is_there() -> bool {
+fn wasm_target_is_installed() -> bool {
     let mut command = Command::new("rustc");
     command.args(["--print", "target-libdir", "--target", "wasm32-unknown-unknown"]);
     command.output().is_ok_and(|output| {

@@ -1,7 +1,7 @@
-//! `cargo xtask`: sets up, builds, packs, tests, measures and shows the whole project.
+//! `cargo xtask`: sets up, builds, packages, tests, benchmarks and demonstrates the project.
 //!
-//! Each command is a list of steps as data (`steps/`), run by `plan`: every command line is printed before it runs, as a
-//! reader could type it at the project's root. `demo` prints only the commands that fail.
+//! Each command is a list of steps (`steps/`), which `plan` runs. Every command line is printed before it runs, in a
+//! form that can be pasted into a shell at the project's root. `demo` prints only the commands that fail.
 
 mod args;
 mod board;
@@ -24,31 +24,45 @@ use pico_args::Arguments;
 const USAGE: &str = "usage: cargo xtask COMMAND
 
   demo [--live] [--no-serve] [--verbose]
-                                serve Quorum Lab on this machine until Ctrl-C; meanwhile build the packages, and run the same client
-                                and the same simulated failures in Rust, Python, JavaScript and C.
-                                --live runs the client against a redis-server of its own; --no-serve starts no web server and exits;
-                                --verbose prints every command, a Raft diagram, and tables of results and build times
-  test [--only WHAT | --step NAME...]
-                                run the tests; only rust, python, js, c or live; or the steps of these names, and what they need
-  interop                       run the long tests: Python's and Node's live tests on Redis 8 and Valkey 9, C's under valgrind, plans beside redis-cli
-  interop sentinel PATH         run the Sentinel tests of the Redis or Valkey source tree at PATH against examples/sentinel; needs tclsh
-  dist [--only WHAT | --lab | --check]
-                                build dist/*.whl, dist/*.tgz, dist/c, dist/visualizer and dist/reference as they are shipped, or only python, js, c,
-                                visualizer, reference or wheels, which are those for other machines; or dist/lab: the simulator for browsers, with rules that can be broken, for lessons.
-                                --check runs the tests of packages on them
-  gen [--check]                 write what is generated: the C header and the Python stubs; --check compares instead
-  bench [SUITE] [--json]        measure us beside our peers; suites: cluster, raft, resp,
-                                revision, sentinel, simulator, slots, testing, visualizer
+                                Serve Quorum Lab on this machine until Ctrl-C. Meanwhile, build the packages and run
+                                the same client and simulated failures in Rust, Python, JavaScript and C.
+                                --live      run the client against a temporary redis-server
+                                --no-serve  start no web server, and exit when done
+                                --verbose   print every command, a Raft diagram, and tables of results and build times
+  test [--only GROUP | --step NAME...]
+                                Run the tests.
+                                --only      run one group: rust, python, js, c or live
+                                --step      run the named step and its dependencies; may be repeated
+  interop                       Run the long tests: the live tests of Python and Node on Redis 8 and Valkey 9, the C
+                                tests under valgrind, and the comparison of cluster plans with redis-cli.
+  interop sentinel PATH         Run the Sentinel tests of the Redis or Valkey source tree at PATH against
+                                examples/sentinel. Requires tclsh.
+  dist [--only PART | --lab | --check]
+                                Build the release artifacts: dist/*.whl, dist/*.tgz, dist/c, dist/visualizer and
+                                dist/reference.
+                                --only      build one part: python, js, c, visualizer, reference, or wheels (Python
+                                            wheels for all supported platforms)
+                                --lab       build only dist/lab: the simulator for browsers, with safety rules that
+                                            can be disabled for teaching
+                                --check     also run the package tests on the artifacts
+  gen [--check]                 Regenerate the C headers, the Python stubs and the tagged Python docstrings.
+                                --check     write nothing, and fail if they are out of date
+  bench [SUITE] [--json]        Benchmark Quorate against other libraries. Runs all suites, or one of: client, cluster,
+                                drop-ins, raft, resp, revision, sentinel, simulator, slots, testing, visualizer.
+                                --json      print one JSON object per result instead of a table
   conformance raft|sentinel|revision PATH...
-                                run etcd-io/raft's scripts, or recorded runs of sentinels or of etcd, which PATHs name or hold, and print
-                                where we differ
+                                Replay etcd-io/raft's test scripts, or recordings of real sentinels or etcd, from the
+                                given files or directories. Print where Quorate differs.
   soak client [--driver D] [--topology T] [--minutes N] [--seed S]
-                                run the client's drivers against real servers under random faults, and check the client's guarantees
+                                Run the client's drivers against real servers under random faults, and check the
+                                client's guarantees.
   soak raft|sentinel|cluster|revision [--seeds N] [--from S] [--jobs J] [--broken RULE]
-                                run N storms of the simulator, from seed S on, J at a time; print what goes wrong as a script
-  record                        write anew what a real redis-server answers, into tests/corpus/recordings
+                                Run N simulations with random faults, starting at seed S, J in parallel. Print each
+                                failure as a script that reproduces it.
+                                --broken    disable a safety rule, to check that the simulator detects the result
+  record                        Re-record the replies of a real redis-server into tests/corpus/recordings.
 
-Whatever is missing on the machine is installed, or the command to install it is printed.";
+Missing tools are installed automatically where possible. Otherwise the command to install them is printed.";
 
 fn main() -> ExitCode {
     match run() {
@@ -61,10 +75,10 @@ fn main() -> ExitCode {
     }
 }
 
-/// Whether all went well.
+/// Runs the command. Returns whether it succeeded.
 fn run() -> Result<bool, String> {
     let root = root()?;
-    let here = std::env::current_dir().map_err(|error| format!("cannot tell where we are: {error}"))?;
+    let here = std::env::current_dir().map_err(|error| format!("cannot get the current directory: {error}"))?;
     std::env::set_current_dir(&root).map_err(|error| format!("cannot enter {}: {error}", root.display()))?;
     let mut args = Arguments::from_env();
     match args.subcommand().map_err(|error| error.to_string())?.as_deref() {
@@ -84,13 +98,14 @@ fn run() -> Result<bool, String> {
             println!("{USAGE}");
             Ok(true)
         }
-        Some(other) => Err(format!("there is no command {other:?}\n\n{USAGE}")),
+        Some(other) => Err(format!("unknown command {other:?}\n\n{USAGE}")),
     }
 }
 
-/// The project's folder: the parent of this package's, as the cargo that runs us says.
+/// Returns the project's root: the parent of this package's folder, which cargo passes in `CARGO_MANIFEST_DIR`.
 fn root() -> Result<PathBuf, String> {
-    let package = std::env::var_os("CARGO_MANIFEST_DIR").ok_or("start me as `cargo xtask`")?;
+    let package = std::env::var_os("CARGO_MANIFEST_DIR")
+        .ok_or("CARGO_MANIFEST_DIR is not set; run this program as `cargo xtask`")?;
     let package = PathBuf::from(package);
     Ok(package
         .parent()

@@ -1,4 +1,4 @@
-//! Runs a plan: steps in lanes, each piece printed before it runs, output kept and shown in full when it fails.
+//! Runs steps in parallel lanes. Each command is printed before it runs, and a failed step's output is shown in full.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
@@ -14,31 +14,32 @@ use crate::step::{Language, Step, Work};
 use crate::steps::packages::absolute;
 use crate::table::Table;
 
-/// How many steps compute at a time, and how many more wait in real time. The smallest machine that the project plans for has two cores.
+/// The limit on concurrent CPU-bound steps, and separately on concurrent real-time steps. The smallest supported
+/// machine has two cores.
 const LANES: usize = 3;
 
-/// How long to install one tool may take.
-const SET_UP: Duration = Duration::from_secs(20 * 60);
+/// The timeout for installing one tool.
+const INSTALL_TIMEOUT: Duration = Duration::from_secs(20 * 60);
 
 /// Starts the reason of a skipped test that only applies to release builds; see `tests/packaging/budgets.mjs`.
 const RELEASE_ONLY: &str = "release only:";
 
-/// What became of one step.
+/// The result of one step.
 pub(crate) struct Done {
     pub(crate) name: &'static str,
     pub(crate) language: Language,
     pub(crate) tally: Tally,
-    /// Whether what it makes can be used by later steps.
+    /// Whether it succeeded, so that dependent steps can run.
     pub(crate) good: bool,
     pub(crate) skips: Vec<String>,
     pub(crate) seconds: f64,
-    /// How long processors worked for it.
+    /// The CPU time of its commands.
     pub(crate) cpu: Duration,
-    /// All that its commands printed.
+    /// The combined output of its commands.
     pub(crate) output: String,
 }
 
-/// What became of a plan.
+/// The results of all steps.
 pub(crate) struct Outcome {
     pub(crate) done: Vec<Done>,
     pub(crate) seconds: f64,
@@ -53,8 +54,8 @@ impl Outcome {
         total
     }
 
-    /// Whether every step ran and none failed.
-    pub(crate) fn is_whole(&self) -> bool {
+    /// Returns whether every step ran and none failed.
+    pub(crate) fn succeeded(&self) -> bool {
         self.done.iter().all(|done| done.good && done.tally.failed == 0)
     }
 
@@ -63,9 +64,9 @@ impl Outcome {
         Some(&done.output)
     }
 
-    /// What each step took, the dearest first.
+    /// Prints the time of each step, highest CPU time first.
     pub(crate) fn print_costs(&self) {
-        let mut table = Table::new(&["took", "CPU seconds", "seconds"]);
+        let mut table = Table::new(&["step", "CPU seconds", "seconds"]);
         let mut all: Vec<&Done> = self.done.iter().filter(|done| done.seconds >= 0.1).collect();
         all.sort_by_key(|done| std::cmp::Reverse(done.cpu));
         for done in &all {
@@ -73,12 +74,12 @@ impl Outcome {
             table.row(cells.into());
         }
         let cpu: Duration = all.iter().map(|done| done.cpu).sum();
-        table.row(vec!["all".into(), tenths(cpu.as_secs_f64()), tenths(self.seconds)]);
+        table.row(vec!["total".into(), tenths(cpu.as_secs_f64()), tenths(self.seconds)]);
         println!();
         table.print();
     }
 
-    /// What each step took, a table a language, every skip with its reason, and the closing line.
+    /// Prints the times, a table of test counts per language, every skip with its reason, and the totals.
     pub(crate) fn print(&self) {
         self.print_costs();
         for language in Language::ALL {
@@ -108,7 +109,7 @@ impl Outcome {
             }
         }
         for done in self.done.iter().filter(|done| done.tally.failed > 0) {
-            println!("FAILED {}: what it printed is above", done.name);
+            println!("FAILED {}: see its output above", done.name);
         }
         let Tally {
             passed,
@@ -123,7 +124,7 @@ fn tenths(seconds: f64) -> String {
     format!("{seconds:.1}")
 }
 
-/// Those of `steps` that `wanted` picks, with all that they need.
+/// Returns the steps that match `wanted`, and their transitive dependencies.
 pub(crate) fn select(steps: Vec<Step>, wanted: impl Fn(&Step) -> bool) -> Vec<Step> {
     let picked = steps.iter().filter(|step| wanted(step));
     let mut names: BTreeSet<&'static str> = picked.map(|step| step.name).collect();
@@ -139,7 +140,7 @@ pub(crate) fn select(steps: Vec<Step>, wanted: impl Fn(&Step) -> bool) -> Vec<St
     steps.into_iter().filter(|step| names.contains(step.name)).collect()
 }
 
-/// Installs what the steps need, then runs them.
+/// Installs the tools that the steps need, then runs the steps.
 pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
     let start = Instant::now();
     let board = Board::new(progress);
@@ -156,23 +157,23 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
         changed: Condvar::new(),
     };
     thread::scope(|scope| {
-        scope.spawn(|| board.beat());
+        scope.spawn(|| board.heartbeat());
         let missing = env::provide(&tools, |cmd| {
             // Printed in brief mode too, because it changes the machine.
-            board.say("set-up", &format!("$ {cmd}"));
-            let ran = board.track("set-up", || board.exec("set-up", cmd, Instant::now() + SET_UP));
+            board.log("set-up", &format!("$ {cmd}"));
+            let ran = board.track("set-up", || board.exec("set-up", cmd, Instant::now() + INSTALL_TIMEOUT));
             if !ran.success {
                 board.print(&ran.output);
             }
         });
-        // What a lane that panicked did not do stays in the queue, and so never looks done.
+        // If a lane panics, steps that have not started stay in the queue and are not reported as passed.
         let _ = thread::scope(|lanes| {
             let lanes: Vec<_> = (0..2 * LANES)
                 .map(|_| lanes.spawn(|| lane(&queue, &board, &missing)))
                 .collect();
             lanes.into_iter().try_for_each(|lane| lane.join())
         });
-        board.end();
+        board.stop();
     });
     let mut done = queue.lock().take_done();
     done.sort_by_key(|done| order.iter().position(|name| *name == done.name));
@@ -189,10 +190,10 @@ struct Queue {
 
 struct State {
     waiting: Vec<Step>,
-    /// What running steps use alone.
+    /// The exclusive resources that running steps hold.
     busy: Vec<&'static str>,
     done: Vec<Done>,
-    /// How many steps compute, and how many run in real time.
+    /// The number of running steps: CPU-bound, then real-time.
     running: [usize; 2],
 }
 
@@ -213,12 +214,12 @@ impl State {
         done
     }
 
-    /// The first step that can start now.
+    /// Removes and returns the first step that can start now.
     fn next(&mut self) -> Option<Step> {
         let ended = |name: &str| self.done.iter().any(|done| done.name == name);
         let free = |step: &Step| {
             self.running[usize::from(step.in_real_time)] < LANES
-                && step.alone_in.is_none_or(|what| !self.busy.contains(&what))
+                && step.exclusive.is_none_or(|resource| !self.busy.contains(&resource))
         };
         let at = self
             .waiting
@@ -227,13 +228,16 @@ impl State {
         Some(self.waiting.remove(at))
     }
 
-    /// The step that `step` waits for in vain.
+    /// Returns the reason to skip `step`, if one of its dependencies failed or was skipped.
     fn blocked(&self, step: &Step) -> Option<String> {
         let bad = self
             .done
             .iter()
             .find(|done| !done.good && step.after.contains(&done.name))?;
-        Some(format!("it needs the step \"{}\", which did not go well", bad.name))
+        Some(format!(
+            "it depends on step \"{}\", which failed or was skipped",
+            bad.name
+        ))
     }
 }
 
@@ -241,7 +245,7 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
     let mut state = queue.lock();
     loop {
         let Some(step) = state.next() else {
-            // Nothing runs, so nothing will make a step ready: all is done, or what is left waits for a missing name.
+            // With nothing running, no step can become ready: all are done, or the rest depend on unknown steps.
             if state.running == [0; 2] {
                 queue.changed.notify_all();
                 return;
@@ -250,20 +254,20 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
             continue;
         };
         let lacks = step.needs.iter().find_map(|tool| Some((tool, missing.get(tool)?)));
-        let why_not = state
+        let skip_reason = state
             .blocked(&step)
-            .or_else(|| lacks.map(|(tool, way)| format!("{tool:?} is missing; {way}")));
-        let done = if let Some(reason) = why_not {
-            board.say(step.name, &format!("SKIPPED: {reason}"));
+            .or_else(|| lacks.map(|(tool, install_hint)| format!("{tool:?} is missing; {install_hint}")));
+        let done = if let Some(reason) = skip_reason {
+            board.log(step.name, &format!("SKIPPED: {reason}"));
             skipped(&step, reason)
         } else {
             state.running[usize::from(step.in_real_time)] += 1;
-            state.busy.extend(step.alone_in);
+            state.busy.extend(step.exclusive);
             drop(state);
             let done = board.track(step.name, || perform(&step, board));
             state = queue.lock();
             state.running[usize::from(step.in_real_time)] -= 1;
-            state.busy.retain(|what| Some(*what) != step.alone_in);
+            state.busy.retain(|resource| Some(*resource) != step.exclusive);
             done
         };
         state.done.push(done);
@@ -271,7 +275,7 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
     }
 }
 
-/// On a machine that checks for others, a test that cannot run is a failure.
+/// Returns whether this is a CI run, where a skipped test counts as a failure.
 fn is_ci() -> bool {
     std::env::var("CI").is_ok_and(|value| value == "true")
 }
@@ -318,7 +322,7 @@ fn perform(step: &Step, board: &Board) -> Done {
     }
     let deadline = start + step.limit;
     let mut server = None;
-    // The first of that name is taken.
+    // Prepend the folder, so that its server is found first.
     let path = step
         .server
         .map(|folder| format!("{}:{}", absolute(folder), std::env::var("PATH").unwrap_or_default()));
@@ -344,8 +348,8 @@ fn perform(step: &Step, board: &Board) -> Done {
                     cmd.env("QUORATE_REDIS_PORT", server.port.to_string())
                         .env("QUORATE_CUT_PORT", cut.to_string())
                 });
-                // A server that gets no processor for a second is taken for dead.
-                let cmd = if step.alone_in.is_some() && !step.in_real_time {
+                // Compile at low priority: a server that gets no CPU for a second is considered down.
+                let cmd = if step.exclusive.is_some() && !step.in_real_time {
                     cmd.nice()
                 } else {
                     cmd
@@ -354,8 +358,8 @@ fn perform(step: &Step, board: &Board) -> Done {
                 board.command(step.name, &last_command);
                 board.exec(step.name, &cmd, deadline)
             }
-            Work::Act(what, act) => {
-                last_command = format!("# {what}");
+            Work::Act(description, act) => {
+                last_command = format!("# {description}");
                 board.command(step.name, &last_command);
                 let result = act(&done.output);
                 Ran {
@@ -370,11 +374,7 @@ fn perform(step: &Step, board: &Board) -> Done {
         if !success {
             done.good = false;
             if Instant::now() >= deadline {
-                let text = format!(
-                    "the step \"{}\" may take {:?}, and no longer
-",
-                    step.name, step.limit
-                );
+                let text = format!("step \"{}\" exceeded its timeout of {:?}\n", step.name, step.limit);
                 done.output.push_str(&text);
             }
             break;
@@ -391,8 +391,8 @@ fn perform(step: &Step, board: &Board) -> Done {
     done.good &= done.tally.failed == 0;
     done.seconds = start.elapsed().as_secs_f64();
     close(board, &done, Some(&last_command));
-    if let (true, Some(tells)) = (done.good, step.tells) {
-        board.print(&tells(&done.output));
+    if let (true, Some(summary)) = (done.good, step.summary) {
+        board.print(&summary(&done.output));
     }
     done
 }
@@ -405,7 +405,7 @@ fn fail(mut done: Done, board: &Board, error: &str) -> Done {
     done
 }
 
-/// Says how a step ended.
+/// Reports a step's result.
 fn close(board: &Board, done: &Done, last_command: Option<&str>) {
     let Tally {
         passed,
@@ -420,9 +420,9 @@ fn close(board: &Board, done: &Done, last_command: Option<&str>) {
         board.status(done.name, &format!("ok, {text}"));
     } else {
         let command = last_command.map(|command| format!("[{}] {command}\n", done.name));
-        // In one piece, so that the other lane cannot write into it.
+        // One write, so that other lanes cannot interleave their output.
         board.print(&format!(
-            "{command}[{name}] FAILED, {text}. It printed:\n{output}\n[{name}] end of what it printed",
+            "{command}[{name}] FAILED, {text}. Output:\n{output}\n[{name}] end of output",
             command = command.unwrap_or_default(),
             name = done.name,
             output = done.output.trim_end()
@@ -450,7 +450,7 @@ mod tests {
     }
 
     #[test]
-    fn what_needs_a_failed_step_is_skipped_and_the_rest_runs() {
+    fn dependents_of_a_failed_step_are_skipped_and_the_rest_runs() {
         let steps = vec![
             step("last", "true").after(&["middle"]),
             step("middle", "true").after(&["first"]),
@@ -465,27 +465,27 @@ mod tests {
         );
         let total = outcome.total();
         assert_eq!((total.passed, total.failed + total.skipped), (1, 3));
-        assert!(!outcome.is_whole());
+        assert!(!outcome.succeeded());
     }
 
     #[test]
-    fn a_step_that_nobody_can_start_is_not_lost() {
+    fn a_step_with_an_unknown_dependency_is_reported() {
         let outcome = run(
             vec![step("waits", "true").after(&["nothing of this name"])],
             Progress::Stderr,
         );
         assert_eq!(names(&outcome, |done| done.good), [""; 0]);
         assert_eq!(outcome.done.len(), 1);
-        assert!(!outcome.is_whole());
+        assert!(!outcome.succeeded());
     }
 
     #[test]
-    fn two_steps_that_must_be_alone_run_one_after_the_other() {
-        let nap = |name| step(name, "sleep 0.3").alone_in("bed");
+    fn steps_with_the_same_exclusive_resource_do_not_overlap() {
+        let nap = |name| step(name, "sleep 0.3").exclusive("resource");
         let start = Instant::now();
         let outcome = run(vec![nap("a"), nap("b")], Progress::Stderr);
-        assert!(outcome.is_whole());
-        assert!(start.elapsed().as_secs_f64() >= 0.6, "both were in one bed");
+        assert!(outcome.succeeded());
+        assert!(start.elapsed().as_secs_f64() >= 0.6, "the steps overlapped");
     }
 
     #[test]
@@ -504,7 +504,7 @@ mod tests {
     }
 
     #[test]
-    fn a_step_that_hangs_is_ended_with_all_that_it_started() {
+    fn a_hung_step_is_killed_with_its_descendants() {
         let work = cmd("sh -c").arg("echo begun; sleep 1000 & sh -c 'sleep 1000; true'");
         let hangs = Step::new(Language::C, "hangs", Count::One)
             .within(Duration::from_millis(500))
@@ -513,27 +513,30 @@ mod tests {
         let outcome = run(vec![hangs, step("runs", "true").after(&["hangs"])], Progress::Stderr);
         assert!(
             start.elapsed() < Duration::from_secs(500),
-            "nobody waited for it to end"
+            "the hung step was not killed"
         );
         let output = &outcome.done[0].output;
         assert!(output.starts_with("begun\n"), "{output}");
         assert!(
-            output.contains("ended with all that it ran: sh, sleep, sh, sleep\n"),
+            output.contains("timed out; killed these processes: sh, sleep, sh, sleep\n"),
             "{output}"
         );
-        assert!(output.contains("the step \"hangs\" may take 500ms"), "{output}");
+        assert!(
+            output.contains("step \"hangs\" exceeded its timeout of 500ms"),
+            "{output}"
+        );
         assert_eq!(names(&outcome, |done| done.good), [""; 0]);
     }
 
     #[test]
-    fn what_a_command_leaves_behind_does_not_hold_up_the_run() {
+    fn a_leftover_child_process_does_not_block_the_run() {
         let leaves = Step::new(Language::C, "leaves", Count::One)
             .within(Duration::from_millis(500))
             .run(cmd("sh -c").arg("sleep 7 & echo done"));
         let outcome = run(vec![leaves], Progress::Stderr);
         let output = &outcome.done[0].output;
         assert!(
-            output.contains("it ended, but what it started still held its output"),
+            output.contains("exited, but a child process kept its output open"),
             "{output}"
         );
         assert_eq!(outcome.total(), Tally::FAILED);
@@ -564,7 +567,7 @@ mod tests {
     }
 
     #[test]
-    fn select_takes_along_what_is_needed() {
+    fn select_includes_dependencies() {
         let steps = vec![
             step("a", "true"),
             step("b", "true").after(&["a"]),

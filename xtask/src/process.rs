@@ -1,30 +1,30 @@
-//! Ending a process with all that it started.
+//! Kills a process and its descendants.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::process::{Command, Stdio};
 
-/// A process as the system lists it.
+/// An entry of the system's process list.
 struct Process {
     parent: u32,
     name: String,
 }
 
-/// Ends a process and all below it, and names them.
+/// Kills a process and its descendants, and returns their names.
 ///
-/// They are looked up rather than put into a group of their own, because Control-C on a terminal reaches only the
-/// terminal's own group.
-pub(crate) fn end(root: u32) -> String {
+/// They are looked up rather than put into their own process group, because Ctrl-C only reaches the terminal's
+/// foreground group.
+pub(crate) fn kill_tree(root: u32) -> String {
     let tree = tree(root, &list());
     let mut kill = Command::new("kill");
     kill.arg("-KILL").args(tree.iter().map(|(id, _)| id.to_string()));
-    // Some of them may have ended by now.
+    // Some of them may have exited by now.
     let _ = kill.stdout(Stdio::null()).stderr(Stdio::null()).status();
     let names: Vec<&str> = tree.iter().map(|(_, name)| name.as_str()).collect();
     names.join(", ")
 }
 
-/// The process `root` and all below it, parents first, so that none can start what is not seen any more.
+/// Returns `root` and its descendants. Parents come first, so that they are killed before they can spawn replacements.
 fn tree(root: u32, all: &BTreeMap<u32, Process>) -> Vec<(u32, String)> {
     let mut tree: Vec<(u32, String)> = all
         .get(&root)
@@ -41,7 +41,7 @@ fn tree(root: u32, all: &BTreeMap<u32, Process>) -> Vec<(u32, String)> {
     tree
 }
 
-/// All processes: from /proc where there is one, else from `ps`.
+/// Lists all processes, from /proc if it exists and otherwise from `ps`.
 fn list() -> BTreeMap<u32, Process> {
     let from_proc = |entry: fs::DirEntry| {
         let id = entry.file_name().to_str()?.parse().ok()?;
@@ -65,7 +65,7 @@ fn list() -> BTreeMap<u32, Process> {
     text.unwrap_or_default().lines().filter_map(from_line).collect()
 }
 
-/// The line of /proc/ID/stat: `7 (a name) S 1 ...`, where a name may hold anything.
+/// Parses /proc/PID/stat: `7 (a name) S 1 ...`. The name may contain any character.
 fn from_stat(stat: &str) -> Option<Process> {
     let (head, rest) = stat.rsplit_once(") ")?;
     let (_, name) = head.split_once('(')?;
@@ -82,13 +82,13 @@ mod tests {
 
     #[test]
     fn reads_a_line_of_proc() {
-        let process = from_stat("7 (a ) (name) S 12 7 7 0").expect("a line of its form");
+        let process = from_stat("7 (a ) (name) S 12 7 7 0").expect("a valid stat line");
         assert_eq!((process.parent, process.name.as_str()), (12, "a ) (name"));
         assert!(from_stat("7 a S 12").is_none());
     }
 
     #[test]
-    fn a_tree_holds_what_is_below_and_nothing_else() {
+    fn a_tree_holds_only_the_root_and_its_descendants() {
         let process = |parent, name: &str| Process {
             parent,
             name: name.into(),

@@ -1,4 +1,4 @@
-//! Counts of tests, read from the closing lines of each language's test runner.
+//! Parses test counts from the summary lines of each language's test runner.
 
 use std::ops::AddAssign;
 
@@ -36,27 +36,27 @@ impl AddAssign for Tally {
     }
 }
 
-/// What a step's output says of its tests.
+/// How to count the tests in a step's output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Count {
-    /// The step builds or sets up: it is no test, but one failure if it fails.
+    /// A build or set-up step. It counts as no test if it succeeds, and as one failure otherwise.
     Nothing,
     /// The step as a whole is one test.
     One,
-    /// `test result: ok. 3 passed; 0 failed; 1 ignored; ...`, once per test binary. Cargo cannot skip a test that has started, so
-    /// such a test prints `SKIP name reason` and is moved from the passed to the skipped.
+    /// `test result: ok. 3 passed; 0 failed; 1 ignored; ...`, once per test binary. Cargo cannot skip a test that has
+    /// started, so such a test prints `SKIP name reason` and is counted as skipped instead of passed.
     Cargo,
     /// `3 passed, 1 skipped in 0.12s`.
     Pytest,
     /// `ℹ pass 3`, `ℹ fail 0`, `ℹ skipped 1`.
     Node,
-    /// A line a test: `PASS name`, `FAIL name`, `SKIP name reason`.
+    /// One line per test: `PASS name`, `FAIL name`, `SKIP name reason`.
     Lines,
 }
 
 impl Count {
-    /// The tally of `output`, of a command that ended well or not. A test runner that ran nothing has failed, and so
-    /// has one that says all is well but ends with an error.
+    /// Counts the tests in `output`. `success` is the command's exit status. One failure is added if no test ran, or if
+    /// the command failed without reporting a failed test.
     pub(crate) fn tally(self, output: &str, success: bool) -> Tally {
         let tally = match self {
             Self::Nothing if success => return Tally::default(),
@@ -74,7 +74,7 @@ impl Count {
         }
     }
 
-    /// The lines of `output` that name a skipped test.
+    /// Returns the lines of `output` that name a skipped test.
     pub(crate) fn skips(self, output: &str) -> Vec<String> {
         let skip = |line: &&str| match self {
             Self::Nothing | Self::One => false,
@@ -158,7 +158,7 @@ fn lines(output: &str) -> Tally {
     Tally::new(count("PASS "), count("FAIL "), count("SKIP "))
 }
 
-/// The number right before the first `word`, or 0.
+/// Returns the number directly before the first `word`, or 0.
 fn before(line: &str, word: &str) -> u64 {
     let Some(end) = line.find(word) else {
         return 0;

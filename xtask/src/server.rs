@@ -1,5 +1,5 @@
-//! A redis-server for tests, demos and recordings: on a free port of loopback, in a folder of its own, and gone when
-//! dropped.
+//! A temporary redis-server for tests, demos and recordings. It uses a free loopback port and its own folder, and is
+//! killed when dropped.
 
 use std::fs;
 use std::net::{TcpListener, TcpStream};
@@ -19,14 +19,14 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Starts a server that keeps nothing, looked for where `path` says.
+    /// Starts a server without persistence. If `path` is given, it replaces `PATH` for finding the program.
     ///
     /// # Errors
-    /// In words: it is not installed, or there is no port for it.
+    /// redis-server is not installed, or no port is free.
     pub(crate) fn start(path: Option<&str>) -> Result<Self, String> {
         let port = free_port()?;
         let folder = std::env::temp_dir().join(format!("quorate-redis-{port}"));
-        fs::create_dir_all(&folder).map_err(|error| format!("cannot make {}: {error}", folder.display()))?;
+        fs::create_dir_all(&folder).map_err(|error| format!("cannot create {}: {error}", folder.display()))?;
         let line = cmd(format!("redis-server --bind 127.0.0.1 --port {port} --appendonly no"))
             .arg("--save")
             .arg("")
@@ -42,7 +42,7 @@ impl Server {
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .spawn()
-            .map_err(|error| format!("cannot start redis-server ({error}); type: apt-get install -y redis-server"))?;
+            .map_err(|error| format!("cannot start redis-server ({error}); run: apt-get install -y redis-server"))?;
         Ok(Self {
             child,
             folder,
@@ -54,7 +54,7 @@ impl Server {
     /// Connects as soon as the server listens.
     ///
     /// # Errors
-    /// In words: it does not listen within ten seconds.
+    /// The server is not listening within ten seconds.
     pub(crate) fn connect(&self) -> Result<TcpStream, String> {
         for _ in 0..400 {
             if let Ok(socket) = TcpStream::connect(("127.0.0.1", self.port)) {
@@ -62,20 +62,20 @@ impl Server {
             }
             thread::sleep(Duration::from_millis(25));
         }
-        Err(format!("redis-server does not listen on port {}", self.port))
+        Err(format!("redis-server is not listening on port {}", self.port))
     }
 }
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // It may have ended by itself; there is nothing more to do about it then.
+        // It may have exited already, so errors are ignored.
         let _ = self.child.kill();
         let _ = self.child.wait();
         let _ = fs::remove_dir_all(&self.folder);
     }
 }
 
-/// A port that nobody listens on now.
+/// Returns a loopback port that is currently unused.
 fn free_port() -> Result<u16, String> {
     TcpListener::bind(("127.0.0.1", 0))
         .and_then(|socket| socket.local_addr())

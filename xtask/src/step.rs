@@ -1,4 +1,4 @@
-//! A step of the runner, as data.
+//! The declarative description of a step.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -9,7 +9,7 @@ use crate::cmd::Cmd;
 use crate::env::Tool;
 use crate::report::Count;
 
-/// How long a step may take where nothing else is said: several times what the longest takes on the smallest machine.
+/// The default timeout of a step: several times the duration of the longest step on the smallest supported machine.
 const LIMIT: Duration = Duration::from_secs(40 * 60);
 
 /// The table that a step is counted in.
@@ -25,23 +25,23 @@ impl Language {
     pub(crate) const ALL: [Self; 4] = [Self::Rust, Self::Python, Self::JavaScript, Self::C];
 }
 
-/// A piece of a step.
+/// One command or action of a step.
 pub(crate) enum Work {
     Run(Cmd),
-    /// Work that this runner does itself, and what it is in words.
+    /// An action that runs in this process, with its description for the log.
     Act(String, Act),
 }
 
-/// Takes what the step's commands printed so far; gives more output, or what went wrong.
+/// Takes the step's output so far. Returns further output, or an error message.
 pub(crate) type Act = Box<dyn Fn(&str) -> Result<String, String> + Send + Sync>;
 
-/// Says that a step need not run again: a file beside what the step makes holds the hash of what it was made from.
+/// Lets an up-to-date step be skipped: `file`, next to the step's products, holds the hash of `inputs`.
 pub(crate) struct Stamp {
     file: String,
     inputs: Vec<String>,
 }
 
-/// One step. It starts when all steps of `after` have gone well, and stops at the first piece that fails.
+/// One step. It starts when all steps in `after` have succeeded, and stops at the first command or action that fails.
 pub(crate) struct Step {
     pub(crate) name: &'static str,
     pub(crate) language: Language,
@@ -49,26 +49,26 @@ pub(crate) struct Step {
     /// A step that must end first, whether or not it succeeds.
     pub(crate) not_before: Option<&'static str>,
     pub(crate) needs: Vec<Tool>,
-    /// What it can do without: some of its tests say that they are skipped then.
+    /// Optional tools. If one is missing, the tests that need it report themselves as skipped.
     pub(crate) uses: Vec<Tool>,
-    /// What only one step at a time may use, such as a target folder, on which a second cargo would only wait.
-    /// Such a step compiles, and yields the processor to others.
-    pub(crate) alone_in: Option<&'static str>,
+    /// A resource that only one step may use at a time, such as a target folder, where a second cargo would block on
+    /// the lock. Such steps usually compile, so they run at low priority unless they are real-time.
+    pub(crate) exclusive: Option<&'static str>,
     /// Whether it mostly waits for servers or a browser. Such steps have lanes of their own.
     pub(crate) in_real_time: bool,
     /// Whether `cargo xtask interop` runs it, and `cargo xtask test` only by its name.
     pub(crate) is_interop: bool,
     pub(crate) count: Count,
-    /// When it is ended, so that none that hangs eats the run.
+    /// The timeout, so that a hung step cannot block the run.
     pub(crate) limit: Duration,
-    /// Whether it talks to a redis-server, whose port it finds in `QUORATE_REDIS_PORT`; behind `QUORATE_CUT_PORT` is a proxy that cuts its
-    /// connections.
+    /// Whether it gets a redis-server. `QUORATE_REDIS_PORT` is the server's port, and `QUORATE_CUT_PORT` is the port of
+    /// a proxy that cuts connections.
     pub(crate) live: bool,
-    /// The folder of the redis-server that is meant, where it is not the one of this machine.
+    /// A folder to prepend to `PATH`, with a server to use instead of the installed one.
     pub(crate) server: Option<&'static str>,
     pub(crate) stamp: Option<Stamp>,
-    /// What to show of its output as soon as it went well.
-    pub(crate) tells: Option<fn(&str) -> String>,
+    /// Turns its output into a summary, which is printed as soon as it succeeds.
+    pub(crate) summary: Option<fn(&str) -> String>,
     pub(crate) work: Vec<Work>,
 }
 
@@ -81,7 +81,7 @@ impl Step {
             not_before: None,
             needs: Vec::new(),
             uses: Vec::new(),
-            alone_in: None,
+            exclusive: None,
             in_real_time: false,
             is_interop: false,
             count,
@@ -89,12 +89,12 @@ impl Step {
             live: false,
             server: None,
             stamp: None,
-            tells: None,
+            summary: None,
             work: Vec::new(),
         }
     }
 
-    /// A step that makes something, rather than tests.
+    /// Creates a build step, which counts no tests.
     pub(crate) fn build(language: Language, name: &'static str) -> Self {
         Self::new(language, name, Count::Nothing)
     }
@@ -119,12 +119,12 @@ impl Step {
         self
     }
 
-    pub(crate) fn alone_in(mut self, what: &'static str) -> Self {
-        self.alone_in = Some(what);
+    pub(crate) fn exclusive(mut self, resource: &'static str) -> Self {
+        self.exclusive = Some(resource);
         self
     }
 
-    /// What it may take, for a step that may take longer than others, or that hangs if it takes half as long.
+    /// Overrides the default timeout.
     pub(crate) fn within(mut self, limit: Duration) -> Self {
         self.limit = limit;
         self
@@ -146,14 +146,15 @@ impl Step {
         self
     }
 
-    /// As [`live`](Self::live), with the `redis-server` of a folder in place of the machine's, also for what the step starts itself.
+    /// Like [`live`](Self::live), but prefers the servers in `folder`. This includes servers that the step starts
+    /// itself.
     pub(crate) fn live_on(mut self, folder: &'static str) -> Self {
         self.server = Some(folder);
         self.live()
     }
 
-    pub(crate) fn tells(mut self, tells: fn(&str) -> String) -> Self {
-        self.tells = Some(tells);
+    pub(crate) fn summary(mut self, summary: fn(&str) -> String) -> Self {
+        self.summary = Some(summary);
         self
     }
 
@@ -172,10 +173,10 @@ impl Step {
 
     pub(crate) fn act(
         mut self,
-        what: impl Into<String>,
+        description: impl Into<String>,
         act: impl Fn(&str) -> Result<String, String> + Send + Sync + 'static,
     ) -> Self {
-        self.work.push(Work::Act(what.into(), Box::new(act)));
+        self.work.push(Work::Act(description.into(), Box::new(act)));
         self
     }
 }
@@ -198,7 +199,7 @@ impl Stamp {
     }
 }
 
-/// A hash of a file's bytes, or of all files of a folder.
+/// Hashes a file's contents, or all files in a folder.
 fn hash_of(path: &Path) -> u64 {
     let mut hasher = DefaultHasher::new();
     if let Ok(entries) = fs::read_dir(path) {

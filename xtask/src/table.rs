@@ -1,6 +1,6 @@
 //! Plain text tables.
 
-/// Rows of cells under a header, each column as wide as its widest cell. Columns of numbers are set right, others left.
+/// Rows of cells under a header. Each column is as wide as its widest cell. Numeric columns are right-aligned.
 pub(crate) struct Table {
     rows: Vec<Vec<String>>,
 }

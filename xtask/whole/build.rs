@@ -1,3 +1,3 @@
-//! There is nothing to be done: it is here for the features of what it depends on.
+//! Does nothing. It exists so that the features of the build dependencies take effect.
 
 fn main() {}

@@ -1,5 +1,5 @@
-//! The core with nothing under it: no standard library, no operating system, no host. `cargo xtask test` builds this
-//! module for wasm32-unknown-unknown and checks that it imports nothing. On any other target it is empty.
+//! The core without a standard library, operating system or host. `cargo xtask test` builds this module for
+//! wasm32-unknown-unknown and checks that it imports nothing. On any other target it is empty.
 //!
 //! A dependency of the core that pulled in `std` would bring a second panic handler, and the build would fail.
 #![cfg_attr(target_arch = "wasm32", no_std)]
@@ -11,14 +11,14 @@ use core::cell::Cell;
 use quorate::cluster::key_slot;
 use quorate::resp::{Decoder, Encoder, Protocol};
 
-/// Decodes the replies in `length` bytes at `bytes` and encodes them again; gives the bytes written plus the slot of
-/// the whole input, so that nothing of the core is left out of the module as unused.
+/// Decodes the replies in `length` bytes at `bytes` and encodes them again. Returns the encoded length plus the hash
+/// slot of the input, so that the linker cannot discard that code as unused.
 ///
 /// # Safety
 /// `bytes` points to `length` readable bytes.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn run(bytes: *const u8, length: usize) -> usize {
-    // SAFETY: the caller's promise.
+    // SAFETY: the caller guarantees that `bytes` points to `length` readable bytes.
     let bytes = unsafe { core::slice::from_raw_parts(bytes, length) };
     let mut decoder = Decoder::default();
     let mut encoder = Encoder::new(Protocol::Resp2);
@@ -36,7 +36,7 @@ fn panic(_: &core::panic::PanicInfo<'_>) -> ! {
     core::arch::wasm32::unreachable()
 }
 
-/// Gives out memory and never takes it back: enough to show that the core needs nothing else.
+/// A bump allocator that never frees. It suffices to show that the core needs only an allocator.
 struct Bump {
     next: Cell<usize>,
     end: Cell<usize>,

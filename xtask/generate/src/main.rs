@@ -1,5 +1,5 @@
-//! `generate header CRATE FOLDER`: writes the C header of a crate as pages in a folder, by cbindgen and the crate's
-//! `cbindgen.toml`.
+//! `generate header CRATE FOLDER`: generates a crate's C header with cbindgen and the crate's `cbindgen.toml`, and
+//! writes it to a folder as one file per module.
 
 mod lifecycle;
 mod pages;
@@ -26,7 +26,7 @@ fn main() -> ExitCode {
 
 fn header(source: &Path, folder: &Path) -> Result<(), Box<dyn Error>> {
     let mut config = cbindgen::Config::from_file(source.join("cbindgen.toml"))?;
-    // The version is said once, in the workspace's Cargo.toml, from where this crate has its own too.
+    // The version is defined once, in the workspace's Cargo.toml, and this crate inherits it.
     let fill = |text: Option<String>| {
         text.map(|text| {
             text.replace("@VERSION@", env!("CARGO_PKG_VERSION"))

@@ -1,7 +1,7 @@
-//! `cargo xtask bench [SUITE] [--json]`: us beside our peers, in pairs within one run, in Rust, Python, Node and C.
+//! `cargo xtask bench [SUITE] [--json]`: paired benchmarks of Quorate and its peers in Rust, Python, Node and C.
 //!
-//! Each program of `benches/` prints lines of JSON with `suite`, `workload`, `language`, `peer`, `ours_ns`, `peer_ns` and
-//! `ratio`; with `--json` they are passed on, else they become a table.
+//! Each program in `benches/` prints JSON lines with `suite`, `workload`, `language`, `peer`, `ours_ns`, `peer_ns` and
+//! `ratio`. They are printed as a table, or as JSON with `--json`.
 
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ use crate::plan;
 use crate::step::{Language, Step};
 use crate::table::Table;
 
-/// The suites, and the languages in which there is something to compare with.
+/// The suites, each with the languages in which it has a baseline.
 const SUITES: &[(&str, &[Language])] = &[
     (
         CLIENT,
@@ -32,7 +32,7 @@ const SUITES: &[(&str, &[Language])] = &[
     ("resp", &[Language::Rust, Language::Python, Language::JavaScript]),
     ("revision", &[Language::Rust]),
     ("sentinel", &[Language::Rust]),
-    // What runs in JavaScript is WebAssembly; Python runs what Rust runs.
+    // JavaScript runs the simulator as WebAssembly. Python runs the same native code as Rust.
     ("simulator", &[Language::Rust, Language::JavaScript]),
     ("slots", &[Language::Rust, Language::Python, Language::JavaScript]),
     ("testing", &[Language::Python]),
@@ -41,7 +41,7 @@ const SUITES: &[(&str, &[Language])] = &[
 /// The suites that need a server.
 const CLIENT: &str = "client";
 const DROP_INS: &str = "drop-ins";
-/// How long all suites of one language may take.
+/// The timeout for all suites of one language.
 const LIMIT: Duration = Duration::from_secs(2 * 60 * 60);
 /// The columns of the table. Times are nanoseconds for one `unit` of work.
 const FIELDS: [&str; 8] = [
@@ -56,7 +56,7 @@ pub(crate) fn bench(mut args: Arguments) -> Result<bool, String> {
     let suites = match suite.as_deref() {
         None => known,
         Some(suite) if known.contains(&suite) => vec![suite],
-        Some(other) => return Err(format!("there is no suite {other:?}, only {}", known.join(", "))),
+        Some(other) => return Err(format!("unknown suite {other:?}; expected one of {}", known.join(", "))),
     };
 
     let benches = benches(&suites);
@@ -72,17 +72,17 @@ pub(crate) fn bench(mut args: Arguments) -> Result<bool, String> {
     for name in names {
         rows.extend(parse(outcome.output(name).unwrap_or_default())?);
     }
-    put_in_native(&mut rows);
+    fill_native_times(&mut rows);
     if json {
         rows.iter().for_each(|row| println!("{row}"));
     } else {
         println!();
         table(&rows).print();
     }
-    Ok(outcome.is_whole() && !rows.is_empty())
+    Ok(outcome.succeeded() && !rows.is_empty())
 }
 
-/// One step a language, each alone on the machine: they start when all is built, one after the other.
+/// Returns the build steps and one benchmark step per language. The benchmarks run one at a time, after the builds.
 fn benches(suites: &[&str]) -> Vec<Step> {
     let data = target("bench");
     let rust = "cargo run --quiet --release --package quorate-benches --";
@@ -92,11 +92,11 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         };
         SUITES.iter().filter_map(of).collect::<Vec<_>>()
     };
-    // All is built before the first is measured.
+    // Builds must finish before the first measurement.
     let mut built = vec!["rust benches"];
     let mut steps = vec![
         Step::build(Language::Rust, "rust benches")
-            .alone_in("target")
+            .exclusive("target")
             .run(cmd("cargo build --release --package quorate-benches"))
             .run(cmd(format!("{rust} gen {data}"))),
     ];
@@ -129,7 +129,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         let run = Step::build(Language::C, "c bench")
             .live()
             .after(&built)
-            .alone_in("the machine");
+            .exclusive("the machine");
         steps.push(
             wanted()
                 .map(|(suite, _)| run_c(&program(suite), Purpose::Release))
@@ -148,14 +148,14 @@ fn benches(suites: &[&str]) -> Vec<Step> {
             &with_data,
         ),
     ] {
-        let step = Step::build(language, name).after(&built).alone_in("the machine");
+        let step = Step::build(language, name).after(&built).exclusive("the machine");
         let suites = wanted(language);
         let step = match suites.contains(&"visualizer") && language == Language::JavaScript {
             true => step.needs(&[Tool::Chromium]),
             false => step,
         };
         if !suites.is_empty() {
-            // When glibc gives much memory back to the system at once, that takes it longer than what is measured.
+            // Keep glibc from returning memory to the system, which can take longer than the measured work.
             let kept = "glibc.malloc.trim_threshold=1000000000000:glibc.malloc.mmap_threshold=1000000000000";
             let line = |suite: &&str| cmd(format!("{program} {suite} {rest}")).env("GLIBC_TUNABLES", kept);
             let step = if needs_server { step.live() } else { step };
@@ -165,7 +165,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
     steps
 }
 
-/// The lines of JSON in what a program printed.
+/// Parses the JSON lines in a program's output.
 fn parse(output: &str) -> Result<Vec<Value>, String> {
     let lines = output.lines().filter(|line| line.starts_with('{'));
     lines
@@ -173,8 +173,8 @@ fn parse(output: &str) -> Result<Vec<Value>, String> {
         .collect()
 }
 
-/// What WebAssembly is measured beside: the same code natively, whose time a row of Rust's has.
-fn put_in_native(rows: &mut [Value]) {
+/// Fills in the baseline of WebAssembly rows whose peer is `native`, from the Rust row of the same workload.
+fn fill_native_times(rows: &mut [Value]) {
     let natives: Vec<Value> = rows.iter().filter(|row| row["language"] == "rust").cloned().collect();
     for row in rows.iter_mut().filter(|row| row["peer"] == "native") {
         let same = |native: &&Value| ["suite", "workload"].iter().all(|field| native[field] == row[field]);
@@ -199,7 +199,7 @@ fn table(rows: &[Value]) -> Table {
     table
 }
 
-/// Three digits and no more: a bench knows no more.
+/// Formats a number with about three significant digits, the precision of a benchmark.
 fn significant(number: f64) -> String {
     let magnitude = number.abs();
     let decimals = match magnitude {
@@ -217,7 +217,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn three_digits_of_a_number_count() {
+    fn numbers_have_three_significant_digits() {
         let texts = [0.0559, 2.746, 50.687, 1195.4, 0.0].map(significant);
         assert_eq!(texts, ["0.056", "2.75", "50.7", "1195", "0"]);
     }
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn native_times_are_put_in_where_they_are_known() {
+    fn known_native_times_are_filled_in() {
         let output = r#"
             {"suite":"s","workload":"w","language":"rust","peer":"limit","ours_ns":2.0,"peer_ns":1.0,"ratio":2.0}
             {"suite":"s","workload":"w","language":"javascript","peer":"native","ours_ns":3.0,"peer_ns":null,"ratio":null}
@@ -243,7 +243,7 @@ mod tests {
         "#;
         let output: String = output.lines().map(|line| format!("{}\n", line.trim())).collect();
         let mut rows = parse(&output).expect("lines of JSON");
-        put_in_native(&mut rows);
+        fill_native_times(&mut rows);
         let ratios: Vec<Option<f64>> = rows.iter().map(|row| row["ratio"].as_f64()).collect();
         assert_eq!(ratios, [Some(2.0), Some(1.5), None]);
     }

@@ -1,4 +1,4 @@
-//! `cargo xtask conformance`: the test scripts of other implementations, run on the core.
+//! `cargo xtask conformance`: runs the test scripts of other implementations against the core.
 
 use std::path::Path;
 
@@ -7,7 +7,7 @@ use pico_args::Arguments;
 use crate::args;
 use crate::cmd::cmd;
 
-/// Runs the scripts. Paths are as they were typed `here`. Whether all went well.
+/// Runs the scripts, and returns whether all passed. Paths are relative to `here`, the user's working directory.
 pub(crate) fn conformance(here: &Path, args: Arguments) -> Result<bool, String> {
     let mut line = cmd("cargo run --quiet --package quorate-conformance --");
     for word in args::rest(args)? {

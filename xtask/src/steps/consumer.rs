@@ -1,4 +1,4 @@
-//! The packages, installed as their users would: a virtual environment, a Node project, a C program.
+//! Installs the packages as a user would: in a virtual environment, a Node project and a C program.
 
 use std::fs;
 
@@ -8,12 +8,12 @@ use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
 use crate::step::{Language, Step};
 
-/// The step that makes the environment of [`python_path`].
+/// The step that creates the virtual environment of [`python_path`].
 pub(crate) const PYTHON: &str = "wheel in a clean venv";
-/// The step that makes the project in [`node_folder`].
+/// The step that creates the project in [`node_folder`].
 pub(crate) const NODE: &str = "npm package in a project";
 
-/// The Python of an environment that holds our wheel and nothing of ours besides.
+/// Returns the interpreter of a virtual environment that contains only the wheel.
 pub(crate) fn python_path() -> String {
     target("consumer/python/bin/python")
 }
@@ -22,7 +22,7 @@ pub(crate) fn node_folder() -> String {
     target("consumer/node")
 }
 
-/// An environment with the wheel alone.
+/// Returns the step that installs the wheel in a clean virtual environment.
 pub(crate) fn python(purpose: Purpose) -> Step {
     Step::build(Language::Python, PYTHON)
         .after(&[WHEEL])
@@ -30,7 +30,7 @@ pub(crate) fn python(purpose: Purpose) -> Step {
         .run(install_wheel(&python_path(), purpose))
 }
 
-/// A project of its own with the tarball alone.
+/// Returns the step that installs the tarball in an empty Node project.
 pub(crate) fn node(purpose: Purpose) -> Step {
     let folder = node_folder();
     let manifest = format!("{folder}/package.json");
@@ -65,5 +65,5 @@ pub(crate) fn run_c(program: &str, purpose: Purpose) -> Cmd {
     cmd(program).env("LD_LIBRARY_PATH", format!("{}/lib", purpose.c_prefix()))
 }
 
-/// What [`c_program`] needs.
+/// The tools that [`c_program`] needs.
 pub(crate) const C_TOOLS: [Tool; 2] = [Tool::Cc, Tool::PkgConfig];

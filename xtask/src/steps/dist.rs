@@ -1,7 +1,8 @@
-//! `cargo xtask dist`: the packages as they are shipped, small and fast, in `dist`; with `--check`, tested as their users would use them.
+//! `cargo xtask dist`: builds the optimized release packages in `dist`. `--check` also tests them as installed
+//! packages.
 //!
-//! `--lab` makes the lab alone: the WebAssembly of the simulator whose machines' rules can be broken, for lessons and tests. It is in no
-//! package; the visualizer loads it when a tour breaks a rule.
+//! `--lab` builds only the lab: the simulator as WebAssembly with `broken-rules`, for teaching and tests. It is not
+//! part of any package. The visualizer loads it when a tour breaks a rule.
 
 use std::fs;
 
@@ -21,28 +22,28 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
         "--only",
         &["python", "js", "c", "visualizer", "reference", "wheels"],
     )?;
-    let lab_alone = args.contains("--lab");
+    let lab_only = args.contains("--lab");
     let check = args.contains("--check");
     args::end(args)?;
-    if check && (only.is_some() || lab_alone) {
+    if check && (only.is_some() || lab_only) {
         return Err("--check tests all packages together: leave out --only and --lab".into());
     }
     let mut steps = packages(Purpose::Release);
     steps.extend(visualizer(Purpose::Release));
     steps.extend(if check {
-        test::of_packages(Purpose::Release)
+        test::package_tests(Purpose::Release)
     } else {
-        test::beside_tests(Purpose::Release)
+        test::install_for_tests(Purpose::Release)
     });
     steps.extend(manual::reference(Purpose::Release));
-    let for_others = only.as_deref() == Some("wheels");
-    if for_others {
+    let cross_compile = only.as_deref() == Some("wheels");
+    if cross_compile {
         steps = vec![python_tools()];
         steps.extend(wheels());
     }
     let steps = plan::select(steps, |step| match only.as_deref() {
-        _ if for_others => true,
-        _ if lab_alone => step.name == LAB,
+        _ if cross_compile => true,
+        _ if lab_only => step.name == LAB,
         Some("python") => step.name == WHEEL,
         Some("js") => step.name == NPM_PACKAGE,
         Some("c") => step.name == C_LIBRARY,
@@ -59,11 +60,11 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
         }
         false => outcome.print_costs(),
     }
-    if outcome.is_whole() {
+    if outcome.succeeded() {
         println!("\nin dist/:");
         list("dist")?;
     }
-    Ok(outcome.is_whole())
+    Ok(outcome.succeeded())
 }
 
 /// Prints the sizes that the budget tests measured; see `tests/packaging/budgets.mjs`.

@@ -1,5 +1,5 @@
-//! `cargo xtask gen`: writes the files that are generated and committed: the C header, the Python stubs and the tagged docstrings.
-//! With `--check`, and in `cargo xtask test`, compares them instead.
+//! `cargo xtask gen`: writes the generated files that are committed: the C headers, the Python stubs and the tagged
+//! docstrings. `--check` and `cargo xtask test` only check that they are up to date.
 
 use pico_args::Arguments;
 
@@ -15,7 +15,7 @@ use crate::report::Count;
 use crate::step::{Language, Step};
 
 const HEADERS: &str = "bindings-c/include";
-/// Where the Python package is, and in it the stubs of what is written in Rust.
+/// The folder that contains the Python package. [`STUBS`], the extension module's stub file, is relative to it.
 const PACKAGES: &str = "bindings-python/python";
 const STUBS: &str = "quorate/_quorate.pyi";
 
@@ -24,7 +24,7 @@ pub(crate) fn r#gen(mut args: Arguments) -> Result<bool, String> {
     args::end(args)?;
     let mut steps = vec![generator(), docs_generator(), python_tools()];
     steps.extend(if check { checks() } else { writes() });
-    Ok(plan::run(steps, Progress::Stdout).is_whole())
+    Ok(plan::run(steps, Progress::Stdout).succeeded())
 }
 
 fn writes() -> Vec<Step> {
@@ -32,7 +32,7 @@ fn writes() -> Vec<Step> {
         header(Step::build(Language::C, "header"), HEADERS),
         Step::build(Language::Python, "stubs")
             .after(&["python tools"])
-            .alone_in(Purpose::Trial.alone())
+            .exclusive(Purpose::Trial.resource())
             .run(stubs(PACKAGES)),
         Step::build(Language::Python, "docstrings")
             .after(&[DOCS_GENERATOR, "stubs"])
@@ -40,7 +40,8 @@ fn writes() -> Vec<Step> {
     ]
 }
 
-/// The steps that compare; each is one test. They need those of [`generator`], [`docs_generator`] and [`python_tools`] in the plan.
+/// Returns the steps that check the generated files. They need [`generator`], [`docs_generator`] and [`python_tools`]
+/// in the plan.
 pub(crate) fn checks() -> Vec<Step> {
     let folder = target("gen");
     let fresh = format!("{folder}/include");
@@ -49,16 +50,16 @@ pub(crate) fn checks() -> Vec<Step> {
             .run(cmd(format!("diff -ru {HEADERS} {fresh}"))),
         Step::new(Language::Rust, "generator and xtask tests", Count::Cargo)
             .after(&["generator"])
-            .alone_in("target/xtask")
+            .exclusive("target/xtask")
             .run(cmd("cargo test --package quorate-generate --package quorate-docs --target-dir").arg(target("xtask")))
             .run(cmd("cargo test --package xtask --target-dir").arg(target("xtask"))),
         Step::new(Language::Python, "docstrings are up to date", Count::One)
             .after(&[DOCS_GENERATOR])
             .run(expand_docs(&format!("python {PACKAGES} --check"))),
-        // It is built as the wheel is.
+        // Generating stubs builds the extension module with the wheel's flags and target folder.
         Step::new(Language::Python, "stubs are up to date", Count::One)
             .after(&["python tools"])
-            .alone_in(Purpose::Trial.alone())
+            .exclusive(Purpose::Trial.resource())
             .run(stubs(&folder))
             .run(cmd(format!("diff -u {PACKAGES}/{STUBS} {folder}/{STUBS}"))),
     ]
@@ -66,7 +67,7 @@ pub(crate) fn checks() -> Vec<Step> {
 
 fn header(step: Step, out: &str) -> Step {
     step.after(&["generator"])
-        .alone_in("target/xtask")
+        .exclusive("target/xtask")
         .run(generate(&format!("header bindings-c {out}")))
 }
 

@@ -1,4 +1,4 @@
-//! The manual: its examples and links are tested, and the reference is made from the packages' own docstrings.
+//! Tests the manual's examples and links, and generates the API reference from the packages' docstrings.
 
 use super::consumer::{C_TOOLS, PYTHON, python_path};
 use super::packages::{C_LIBRARY, Purpose, absolute, npm_tools};
@@ -7,16 +7,16 @@ use crate::cmd::cmd;
 use crate::report::Count;
 use crate::step::{Language, Step};
 
-/// The step that writes the reference of Python and JavaScript.
+/// The step that writes the API reference for Python and JavaScript.
 pub(crate) const REFERENCE: &str = "reference";
 
-/// Examples in Rust are tested by `xtask/whole`.
+/// Returns the step that tests the manual. Its Rust examples are tested by `xtask/whole` instead.
 pub(crate) fn examples(purpose: Purpose) -> Step {
     let pytest = cmd(format!("{} -m pytest -q -rs tests/manual", tested_python()));
     Step::new(Language::Python, "manual", Count::Pytest)
         .needs(&C_TOOLS)
         .after(&[PYTHON, PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
-        .run(purpose.tell(pytest.env("QUORATE_BARE_PYTHON", absolute(&python_path()))))
+        .run(purpose.with_dist_env(pytest.env("QUORATE_BARE_PYTHON", absolute(&python_path()))))
 }
 
 pub(crate) fn reference(purpose: Purpose) -> [Step; 2] {

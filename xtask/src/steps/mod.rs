@@ -14,11 +14,11 @@ pub(crate) mod soak;
 pub(crate) mod test;
 mod torture;
 
-/// The version of everything that is built here.
+/// The version of all packages.
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// A folder of build products, below `target/` or where `CARGO_TARGET_DIR` says. Builds with flags or targets of their
-/// own have a folder of their own, so that none throws away what another has built.
+/// Returns a folder for build products, below `CARGO_TARGET_DIR` or `target/`. Builds with different flags or targets
+/// use separate folders, so that they do not invalidate each other's artifacts.
 pub(crate) fn target(name: &str) -> String {
     let base = std::env::var("CARGO_TARGET_DIR").unwrap_or_else(|_| "target".into());
     if name.is_empty() {

@@ -1,9 +1,8 @@
-//! `cargo xtask record`: what a real redis-server answers, byte for byte, into `tests/corpus/recordings`.
+//! `cargo xtask record`: records the exact replies of a real redis-server in `tests/corpus/recordings`.
 //!
-//! Starts a server of its own on loopback, plays [`SCRIPT`] over one RESP2 and one RESP3 connection, each on an empty
-//! keyspace, and writes the raw bytes. The commands are chosen so that their replies hold nothing of the machine or
-//! the moment they were recorded on. The replies are cut apart by a framer of its own ([`message_len`]), not by the
-//! decoder that the recordings later test.
+//! Starts a temporary server on loopback, sends [`SCRIPT`] over one RESP2 and one RESP3 connection, each on an empty
+//! keyspace, and writes the raw bytes. The commands are chosen so that their replies do not depend on the machine or
+//! the time. Replies are split by a separate framer ([`message_len`]), not by the decoder that the recordings test.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -14,8 +13,9 @@ use std::time::Duration;
 
 use crate::server::Server;
 
-/// One command a line, arguments apart by one space. `\s` is a space inside an argument, `@big` 3,000 bytes of text and
-/// `@binary` every byte once. The last part holds what pushes in RESP3, so that all before pair off one to one.
+/// One command per line, with arguments separated by one space. `\s` is a space inside an argument, `@big` is 3,000
+/// bytes of text and `@binary` is every byte value. Commands that cause RESP3 pushes come last, so that all earlier
+/// commands have exactly one reply.
 const SCRIPT: &str = r#"
 HELLO
 PING
@@ -128,17 +128,15 @@ UNSUBSCRIBE channel
 
 const README: &str = "# Recordings
 
-What redis-server 7.0.15 answered, byte for byte, written by `cargo xtask record`.
+The exact replies of redis-server 7.0.15, written by `cargo xtask record`.
 
-- `redis-7.0.commands`: one command a line, its arguments separated by one space. `\\r \\n \\t \\\\ \\xHH` as in the corpus, and
-  `\\s` for a space inside an argument.
-- `redis-7.0.resp2`, `redis-7.0.resp3`: the raw bytes that came back over one RESP2 and one RESP3 connection, which sent
-  those commands one after the other, each on a new server. (`HELLO 3`, which opens the RESP3 connection, is not among
-  them.)
+- `redis-7.0.commands`: one command per line, with arguments separated by one space. The escapes are
+  `\\r \\n \\t \\\\ \\xHH`, as in the corpus, and `\\s` for a space inside an argument.
+- `redis-7.0.resp2`, `redis-7.0.resp3`: the raw bytes received over one RESP2 and one RESP3 connection, which sent those
+  commands in order, each to a new server. The `HELLO 3` that opens the RESP3 connection is not recorded.
 
-The i-th message answers the i-th command, except for unsolicited pushes: a push whose first element is not
-`subscribe` or `unsubscribe` answers no command. They come only with the last few commands (from `DEBUG PROTOCOL push` on);
-in RESP2 there are none.
+The i-th message is the reply to the i-th command, not counting unsolicited pushes: those whose first element is not
+`subscribe` or `unsubscribe`. They occur only in RESP3, and only from `DEBUG PROTOCOL push` on.
 ";
 
 struct Connection {
@@ -180,12 +178,12 @@ impl Connection {
             match self.socket.read(&mut chunk) {
                 Ok(0) => return Err("the server closed the connection".into()),
                 Ok(read) => self.pending.extend_from_slice(&chunk[..read]),
-                Err(error) => return Err(format!("no answer: {error}")),
+                Err(error) => return Err(format!("no reply: {error}")),
             }
         }
     }
 
-    /// Sends `arguments` and takes the messages up to the answer, then those that the server sent along with it.
+    /// Sends a command. Returns its reply, preceded by any pushes that arrived before it.
     fn exchange(&mut self, arguments: &[Vec<u8>]) -> Result<Vec<u8>, String> {
         self.send(arguments)?;
         let mut taken = Vec::new();
@@ -200,7 +198,7 @@ impl Connection {
     }
 }
 
-/// The length of the first whole message in `bytes`, attributes included, or `None` if more must be read.
+/// Returns the length of the first complete message in `bytes`, including attributes, or `None` if it is incomplete.
 fn message_len(bytes: &[u8]) -> Result<Option<usize>, String> {
     let mut position = 0;
     let mut missing = 1_usize;
@@ -209,7 +207,7 @@ fn message_len(bytes: &[u8]) -> Result<Option<usize>, String> {
             return Ok(None);
         };
         let line = std::str::from_utf8(&bytes[position + 1..position + end]).unwrap_or("");
-        let number = || line.parse::<i64>().map_err(|_| format!("not a length: {line:?}"));
+        let number = || line.parse::<i64>().map_err(|_| format!("invalid length {line:?}"));
         let kind = bytes[position];
         position += end + 2;
         missing -= 1;
@@ -224,7 +222,7 @@ fn message_len(bytes: &[u8]) -> Result<Option<usize>, String> {
             // An attribute is not a value: the one that it decorates is still to come.
             b'|' => missing += 2 * usize::try_from(number()?).unwrap_or(0) + 1,
             b'+' | b'-' | b':' | b'_' | b'#' | b',' | b'(' => {}
-            other => return Err(format!("the server sent a type byte {other:#04x}")),
+            other => return Err(format!("the server sent unknown type byte {other:#04x}")),
         }
         if position > bytes.len() {
             return Ok(None);
@@ -291,7 +289,7 @@ fn escape(bytes: &[u8]) -> String {
     text
 }
 
-/// Plays the script on a server of its own, in one protocol.
+/// Runs the script on a new server with the given protocol version. Returns the bytes received.
 fn play(protocol: u8, script: &[Vec<Vec<u8>>]) -> Result<Vec<u8>, String> {
     let server = Server::start(None)?;
     let mut connection = Connection::open(&server)?;
@@ -302,14 +300,14 @@ fn play(protocol: u8, script: &[Vec<Vec<u8>>]) -> Result<Vec<u8>, String> {
     for command in script {
         stream.extend_from_slice(&connection.exchange(command)?);
     }
-    // Pushes that follow the last answer would show as an answer to this one.
+    // A final PING checks that the server still responds. Its reply, and any pushes before it, are not recorded.
     connection.exchange(&[b"PING".to_vec()]).map(|_| stream)
 }
 
-/// Writes the recordings below `root`, the project's folder, and says what it wrote.
+/// Writes the recordings below the project's `root`, and prints the name and size of each file.
 ///
 /// # Errors
-/// In words: redis-server is missing or did not answer, or a file cannot be written.
+/// redis-server is missing or did not reply, or a file cannot be written.
 pub(crate) fn record(root: &Path) -> Result<(), String> {
     let script = script();
     let folder = root.join("tests/corpus/recordings");
@@ -325,7 +323,7 @@ pub(crate) fn record(root: &Path) -> Result<(), String> {
         ("redis-7.0.resp3", play(3, &script)?),
         ("README.md", README.as_bytes().to_vec()),
     ];
-    fs::create_dir_all(&folder).map_err(|error| format!("cannot make {}: {error}", folder.display()))?;
+    fs::create_dir_all(&folder).map_err(|error| format!("cannot create {}: {error}", folder.display()))?;
     for (name, bytes) in files {
         let path = folder.join(name);
         fs::write(&path, &bytes).map_err(|error| format!("cannot write {}: {error}", path.display()))?;

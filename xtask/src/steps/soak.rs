@@ -1,4 +1,4 @@
-//! `cargo xtask soak`: storms of the simulator or the client's torture test, for as long as one likes.
+//! `cargo xtask soak`: long runs of the simulator's random fault tests, or of the client's torture test.
 
 use pico_args::Arguments;
 
@@ -6,7 +6,7 @@ use super::{target, torture};
 use crate::args;
 use crate::cmd::cmd;
 
-/// Runs them. Whether all held.
+/// Runs the soak test. Returns whether it passed.
 pub(crate) fn soak(args: Arguments) -> Result<bool, String> {
     let words = args::rest(args)?;
     if let Some((_, arguments)) = words.split_first().filter(|(first, _)| *first == "client") {
@@ -14,7 +14,7 @@ pub(crate) fn soak(args: Arguments) -> Result<bool, String> {
     }
     let mut line = cmd("cargo run --quiet --release --package quorate-soak");
     if words.iter().any(|word| word == "--broken") {
-        // In a folder of its own: what can break rules and what cannot do not throw each other's builds away.
+        // Use a separate folder, so that builds with and without `broken-rules` do not invalidate each other.
         line = line
             .arg("--features")
             .arg("broken-rules")

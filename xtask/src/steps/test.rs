@@ -46,7 +46,7 @@ pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
     match &args::rest(args)?[..] {
         [] => Ok(run(plan::select(steps(), |step| step.is_interop))),
         [suite, source] if suite == "sentinel" => Ok(run(sentinel_suite(source))),
-        _ => Err("interop takes nothing, or `sentinel` and the source tree of Redis or Valkey".into()),
+        _ => Err("interop takes no arguments, or `sentinel PATH` with a Redis or Valkey source tree".into()),
     }
 }
 
@@ -67,50 +67,50 @@ fn sentinel_suite(source: &str) -> Vec<Step> {
 fn run(steps: Vec<Step>) -> bool {
     let outcome = plan::run(steps, Progress::Stdout);
     outcome.print();
-    // A skip is no failure here; where CI=true it has been counted as one.
+    // Skips do not fail the run. With CI=true, they have already been counted as failures.
     outcome.total().failed == 0
 }
 
-/// The step that installs the wheel where pytest and Python's peers are.
+/// The step that installs the wheel in the virtual environment with pytest and the peer libraries.
 pub(crate) const PYTHON_WHEEL: &str = "wheel beside pytest";
-/// The step that installs the npm package where the tests of JavaScript find it.
+/// The step that installs the npm package for the JavaScript tests.
 pub(crate) const NODE_PACKAGE: &str = "npm package beside the tests";
 
-/// The Python of [`PYTHON_WHEEL`].
+/// Returns the interpreter of the virtual environment of [`PYTHON_WHEEL`].
 pub(crate) fn tested_python() -> String {
     target("consumer/pytest/bin/python")
 }
 
-/// In the order in which they start, as far as each is ready: first what others wait for.
+/// Returns all steps in order of priority. Build steps come first, because others depend on them.
 fn steps() -> Vec<Step> {
     let purpose = Purpose::Trial;
     let mut steps = packages(purpose);
     steps.extend(visualizer(purpose));
     steps.extend(demo::checks());
     steps.extend(rust());
-    steps.extend(of_packages(purpose));
+    steps.extend(package_tests(purpose));
     steps.extend(r#gen::checks());
     steps.extend(python_sources());
     steps.extend(lint::steps());
-    steps.extend(on_todays_servers(purpose));
+    steps.extend(on_recent_servers(purpose));
     steps.extend(on_etcd_3_5());
     steps.extend(torture::steps());
     steps.sort_by_key(|step| !matches!(step.count, Count::Nothing));
     steps
 }
 
-/// The steps that build the packages and install them for the tests.
+/// Returns the steps that build the packages and install them for the tests.
 pub(crate) fn installed(purpose: Purpose) -> Vec<Step> {
     let mut steps = packages(purpose);
-    steps.extend(beside_tests(purpose));
+    steps.extend(install_for_tests(purpose));
     steps
 }
 
-pub(crate) fn beside_tests(purpose: Purpose) -> Vec<Step> {
+pub(crate) fn install_for_tests(purpose: Purpose) -> Vec<Step> {
     let tools = target("consumer/pytest");
     let python = tested_python();
     vec![
-        // The tests' own tools stay from run to run; the wheel comes anew.
+        // The test tools are kept between runs. The wheel is reinstalled each time.
         Step::build(Language::Python, "pytest")
             .needs(&[Tool::Python])
             .stamp(format!("{tools}/.quorate-stamp"), &[REQUIREMENTS])
@@ -119,7 +119,7 @@ pub(crate) fn beside_tests(purpose: Purpose) -> Vec<Step> {
         Step::build(Language::Python, PYTHON_WHEEL)
             .after(&[WHEEL, "pytest"])
             .run(install_wheel(&python, purpose)),
-        // `tests` is a project of npm: what is below it imports the packed package by its name.
+        // `tests` is an npm project, so files below it import the packed package by name.
         Step::build(Language::JavaScript, NODE_PACKAGE)
             .after(&[NPM_PACKAGE])
             .run(cmd("rm -rf tests/node_modules"))
@@ -130,9 +130,9 @@ pub(crate) fn beside_tests(purpose: Purpose) -> Vec<Step> {
     ]
 }
 
-/// All that tests the packages, after the steps that build them.
-pub(crate) fn of_packages(purpose: Purpose) -> Vec<Step> {
-    let mut steps = beside_tests(purpose);
+/// Returns the steps that test the packages. They need the steps of [`packages`] in the plan.
+pub(crate) fn package_tests(purpose: Purpose) -> Vec<Step> {
+    let mut steps = install_for_tests(purpose);
     steps.extend(javascript(purpose));
     steps.extend(python());
     steps.extend(c(purpose));
@@ -143,9 +143,10 @@ pub(crate) fn of_packages(purpose: Purpose) -> Vec<Step> {
     steps
 }
 
-/// What is shipped keeps all rules of its machines: one step each. That the lab's can be broken shows that this can be seen.
+/// Returns a step for each release artifact, which checks that it lacks `broken-rules`. The lab is the positive
+/// control.
 fn rules(purpose: Purpose) -> Vec<Step> {
-    let look = |language, name, package, files: String| {
+    let inspect = |language, name, package, files: String| {
         Step::new(language, name, Count::Lines)
             .needs(&[Tool::Python])
             .after(&[package])
@@ -153,25 +154,25 @@ fn rules(purpose: Purpose) -> Vec<Step> {
     };
     let dist = purpose.dist();
     vec![
-        look(
+        inspect(
             Language::JavaScript,
             "the npm package keeps all rules",
             NPM_PACKAGE,
             format!("{dist}/quorate-{VERSION}.tgz"),
         ),
-        look(
+        inspect(
             Language::JavaScript,
             "the lab can break rules",
             LAB,
             format!("--lab {dist}/lab/sim_bg.wasm"),
         ),
-        look(
+        inspect(
             Language::Python,
             "the wheel keeps all rules",
             WHEEL,
             format!("{dist}/quorate-{VERSION}-*.whl"),
         ),
-        look(
+        inspect(
             Language::C,
             "the C library keeps all rules",
             C_LIBRARY,
@@ -180,22 +181,23 @@ fn rules(purpose: Purpose) -> Vec<Step> {
     ]
 }
 
-/// Those with tests that need nothing but a compiler.
+/// The crates whose tests need only a compiler.
 const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio";
 
-/// The tests within the libraries. Each library is compiled once more for them, so without being optimised.
+/// Returns the step that runs the libraries' unit tests. They need a second build of each library, so it is
+/// unoptimized.
 fn unit_tests() -> Step {
     let call = |package, which| format!("test {which} -p {package} --config profile.dev.package.{package}.opt-level=0");
-    // Alone, for it has features here that nothing else wants.
+    // Built without `quorate-whole`, because its tests enable features that no other build uses.
     let core = cmd(format!("cargo {}", call("quorate", "--no-fail-fast")));
     Step::new(Language::Rust, "rust unit tests", Count::Cargo)
-        .alone_in("target")
+        .exclusive("target")
         .run(Purpose::Trial.flags().into_iter().fold(core, Cmd::arg))
         .run(Purpose::Trial.cargo(&call("quorate-simulator", "--lib")))
         .run(Purpose::Trial.cargo(&call("quorate-c", "--lib")))
 }
 
-/// A call of cargo that only looks. It has a folder of its own, so that nothing that is built waits for it.
+/// Returns a cargo command that only checks. It has its own target folder, so that it does not block builds.
 fn check(command: &str, words: &str) -> Cmd {
     let folder = target("check");
     cmd(format!("cargo {command} --target-dir {folder} {words}"))
@@ -210,11 +212,11 @@ fn rust() -> Vec<Step> {
         // First, because it uses one core: at the end of a run, the other would be idle.
         unit_tests(),
         Step::new(Language::Rust, "rust tests", Count::Cargo)
-            .alone_in("target")
+            .exclusive("target")
             .run(Purpose::Trial.cargo(&format!("test {PACKAGES}"))),
         Step::new(Language::Rust, "clippy", Count::One)
             .needs(&[Tool::Clippy])
-            .alone_in("target/check")
+            .exclusive("target/check")
             .run(check(
                 "clippy",
                 "--workspace --all-targets --all-features -- -D warnings",
@@ -223,10 +225,10 @@ fn rust() -> Vec<Step> {
             .run(check("clippy", "--workspace --test live --all-features -- -D warnings")),
         features(),
         Step::new(Language::Rust, "rustdoc", Count::One)
-            .alone_in("target/check")
+            .exclusive("target/check")
             .run(check("doc", "--no-deps --all-features -p quorate").env("RUSTDOCFLAGS", "-D warnings")),
         Step::build(Language::Rust, "rust live tests")
-            .alone_in("target")
+            .exclusive("target")
             .run(Purpose::Trial.cargo(
                 "build --bins -p quorate-raft-example -p quorate-sentinel-example -p quorate-cluster-node-example",
             ))
@@ -238,7 +240,7 @@ fn rust() -> Vec<Step> {
             .run(live("--no-fail-fast")),
         Step::new(Language::Rust, "core without a host", Count::One)
             .needs(&[Tool::Wasm, Tool::Node])
-            .alone_in(BUILD)
+            .exclusive(BUILD)
             .run(
                 cmd("cargo build --profile demo --package quorate-bare --target wasm32-unknown-unknown --target-dir")
                     .arg(build_folder()),
@@ -247,7 +249,7 @@ fn rust() -> Vec<Step> {
     ]
 }
 
-/// The tests of the core among real servers, and the examples that they start.
+/// Returns the command for the core's tests against real servers, which also start the example programs.
 fn live(flag: &str) -> Cmd {
     Purpose::Trial
         .cargo(&format!("test -p quorate-live --test live {flag}"))
@@ -255,11 +257,12 @@ fn live(flag: &str) -> Cmd {
         .env("QUORATE_COUNTS_SKIPS", "1")
 }
 
-/// Each module of the core builds by itself, without a warning, and so does the part of the C library that stands alone.
+/// Returns the step that checks that each core module, and the C library's `resp` feature, builds alone without
+/// warnings.
 fn features() -> Step {
     let step = Step::new(Language::Rust, "each module alone", Count::One)
         .needs(&[Tool::Clippy])
-        .alone_in("target/check");
+        .exclusive("target/check");
     let modules = [
         "resp",
         "client",
@@ -273,7 +276,7 @@ fn features() -> Step {
         .map(|module| ("quorate", module))
         .into_iter()
         .chain([("quorate-c", "resp")]);
-    // And as most people take the core: all modules, and nothing else.
+    // Also check the default features, which most users get.
     let step = step.run(check("clippy", "--quiet --package quorate -- -D warnings"));
     parts.fold(step, |step, (package, module)| {
         let words = format!("--quiet --package {package} --no-default-features --features {module} -- -D warnings");
@@ -281,7 +284,7 @@ fn features() -> Step {
     })
 }
 
-/// Today's servers, as conda-forge builds them: a folder with a `redis-server` each.
+/// Recent servers from conda-forge. Each folder contains a `redis-server`.
 const REDIS_8: &str = "target/servers/redis-8";
 const VALKEY_9: &str = "target/servers/valkey-9";
 const SERVERS: &str = "servers";
@@ -301,14 +304,14 @@ fn servers() -> Step {
     packages.into_iter().fold(step, install)
 }
 
-/// The live tests of the core that need no Redis.
-const NOT_TODAY: &str = "--skip raft:: --skip revision::";
+/// Skips the core's live tests that do not use Redis.
+const SKIP_NON_REDIS: &str = "--skip raft:: --skip revision::";
 
-/// The live tests that are about servers, on today's. Python's and Node's take long, and belong to `interop`.
-fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
+/// Returns the live tests against recent Redis and Valkey. Those of Python and Node are slow, and belong to `interop`.
+fn on_recent_servers(purpose: Purpose) -> Vec<Step> {
     let rust = |name, folder| {
         let step = Step::new(Language::Rust, name, Count::Cargo).after(&[SERVERS, "rust live tests"]);
-        let words = ["--no-fail-fast", "--"].into_iter().chain(NOT_TODAY.split(' '));
+        let words = ["--no-fail-fast", "--"].into_iter().chain(SKIP_NON_REDIS.split(' '));
         step.live_on(folder).run(words.fold(live(""), Cmd::arg))
     };
     let prefix = purpose.c_prefix();
@@ -352,7 +355,7 @@ fn on_todays_servers(purpose: Purpose) -> Vec<Step> {
     ]
 }
 
-/// The live tests of etcd, on the 3.5 that comes with [`REQUIREMENTS`].
+/// Returns the live tests against etcd 3.5, which [`REQUIREMENTS`] installs.
 fn on_etcd_3_5() -> Vec<Step> {
     const FOLDER: &str = "target/etcd-3.5";
     let python = tested_python();
@@ -396,9 +399,9 @@ fn python() -> Vec<Step> {
 }
 
 fn python_sources() -> Vec<Step> {
-    let ruff = |what: &str| {
+    let ruff = |args: &str| {
         cmd(format!(
-            "{PYTHON} -m ruff {what} --config bindings-python/pyproject.toml bindings-python tests examples benches docs/reference"
+            "{PYTHON} -m ruff {args} --config bindings-python/pyproject.toml bindings-python tests examples benches docs/reference"
         ))
     };
     vec![
@@ -421,7 +424,7 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
         Step::new(Language::JavaScript, name, count)
             .needs(&[Tool::Node])
             .after(&[NODE_PACKAGE])
-            .run(purpose.tell(cmd(line)))
+            .run(purpose.with_dist_env(cmd(line)))
     };
     vec![
         step("node tests", Count::Node, "node tests/js/run.mjs js").after(&[LAB]),
@@ -456,7 +459,7 @@ fn c(purpose: Purpose) -> Vec<Step> {
         Step::new(Language::C, name, Count::Lines)
             .needs(&[Tool::Cc, Tool::Cxx, Tool::PkgConfig, Tool::Cmake])
             .after(&[C_LIBRARY])
-            .alone_in("target/consumer/c")
+            .exclusive("target/consumer/c")
             .run(cmd(format!("bash tests/c/run.sh {prefix} {out} {flag}")))
     };
     vec![

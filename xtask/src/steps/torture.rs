@@ -1,4 +1,5 @@
-//! The client's torture test in `tests/torture`: brief as a step of `cargo xtask test`, long as `cargo xtask soak client`.
+//! The client's torture test in `tests/torture`: a short run in `cargo xtask test`, a long one in
+//! `cargo xtask soak client`.
 
 use super::consumer::C_TOOLS;
 use super::packages::{C_LIBRARY, Purpose};
@@ -30,7 +31,7 @@ pub(crate) fn steps() -> Vec<Step> {
 pub(crate) fn soak(arguments: Vec<String>) -> Result<bool, String> {
     let mut steps = installed(Purpose::Trial);
     steps.push(workers());
-    if !plan::run(plan::select(steps, |step| step.name == WORKERS), Progress::Stdout).is_whole() {
+    if !plan::run(plan::select(steps, |step| step.name == WORKERS), Progress::Stdout).succeeded() {
         return Ok(false);
     }
     let line = arguments.into_iter().fold(runner(), Cmd::arg);
@@ -41,13 +42,13 @@ pub(crate) fn soak(arguments: Vec<String>) -> Result<bool, String> {
         .success())
 }
 
-/// Builds the tokio worker, and stands for everything else that the runner needs. The runner compiles the C workers.
+/// Builds the tokio worker, and depends on everything else that the runner needs. The runner compiles the C workers.
 fn workers() -> Step {
     Step::build(Language::Rust, WORKERS)
         .needs(&C_TOOLS)
         .needs(&[Tool::Libuv, Tool::Node, Tool::Redis])
         .after(&[PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
-        .alone_in("target")
+        .exclusive("target")
         .run(Purpose::Trial.cargo("build --bin torture-tokio -p quorate-live"))
 }
 

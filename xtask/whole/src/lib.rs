@@ -1,7 +1,7 @@
-//! What is built for tests is built together with this crate: cargo gives every crate the features then that it has in the wheel, and compiles the core
-//! once for all.
+//! Test builds include this crate, so that cargo gives every crate the same features as in the wheel and compiles the
+//! core only once.
 //!
-//! Its own tests are the examples in Rust of the pages.
+//! Its doctests are the Rust examples of the READMEs and the manual.
 
 #[cfg(doctest)]
 #[doc = include_str!("../../../README.md")]

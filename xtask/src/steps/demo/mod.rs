@@ -1,5 +1,5 @@
-//! `cargo xtask demo`: builds and serves Quorum Lab. Then it builds the packages, installs each as its users would, runs
-//! the programs of `examples/demo` in four languages, and compares their results.
+//! `cargo xtask demo`: builds and serves Quorum Lab. Then it builds the packages, installs each as its users would,
+//! runs the programs of `examples/demo` in four languages, and compares their results.
 
 mod results;
 mod serve;
@@ -65,7 +65,7 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
         outcome.print_costs();
         println!("{}", comparison.tables());
     }
-    let verdict = comparison.verdict().and_then(|agreement| match outcome.is_whole() {
+    let verdict = comparison.verdict().and_then(|agreement| match outcome.succeeded() {
         true => Ok(agreement),
         false => Err("the languages agree, but a step failed or was skipped; see above".into()),
     });
@@ -89,7 +89,7 @@ pub(crate) fn checks() -> Vec<Step> {
             .needs(&[Tool::Node, Tool::Chromium])
             .in_real_time()
             .after(&[DEMO_PAGE])
-            .run(PURPOSE.tell(cmd("node --test --test-reporter=spec tests/visualizer/demo.test.mjs"))),
+            .run(PURPOSE.with_dist_env(cmd("node --test --test-reporter=spec tests/visualizer/demo.test.mjs"))),
     );
     steps
 }
@@ -100,7 +100,7 @@ fn steps(replies: Replies, server: Option<&LabServer>) -> Vec<Step> {
     steps.extend([glue_generator(), visualizer_tools()]);
     steps.extend(server.map(LabServer::step));
 
-    // Rust comes first, because its results tell the stories.
+    // Rust comes first, because the stories are filled in with its results.
     let mut rest = examples();
     rest.extend(Language::ALL.map(|language| run(language, replies)));
     rest.extend(packages(PURPOSE));
@@ -115,7 +115,7 @@ fn examples() -> Vec<Step> {
     let compile = |name| c_program(&format!("examples/demo/{name}.c"), &c_example(name), PURPOSE);
     vec![
         Step::build(Language::Rust, RUST_EXAMPLES)
-            .alone_in(PURPOSE.alone())
+            .exclusive(PURPOSE.resource())
             .run(PURPOSE.cargo("build --package quorate-example --bins")),
         Step::build(Language::JavaScript, NODE_EXAMPLES)
             .after(&[consumer::NODE])
@@ -132,9 +132,9 @@ fn examples() -> Vec<Step> {
 /// Returns the step that runs the [`CODEC`] example and then each story in one language.
 fn run(language: Language, replies: Replies) -> Step {
     // One at a time, because the programs measure time.
-    let step = Step::build(language, run_step(language)).alone_in("examples");
+    let step = Step::build(language, run_step(language)).exclusive("examples");
     let step = match language {
-        Language::Rust => step.after(&[RUST_EXAMPLES]).tells(tell_stories),
+        Language::Rust => step.after(&[RUST_EXAMPLES]).summary(render_stories),
         Language::Python => step.after(&[consumer::PYTHON]),
         Language::JavaScript => step.after(&[NODE_EXAMPLES]),
         Language::C => step.after(&[C_EXAMPLES]),
@@ -177,9 +177,9 @@ fn c_example(name: &str) -> String {
     target(&format!("consumer/{name}"))
 }
 
-/// Tells the stories from the output of [`run`], whose first result is from the [`CODEC`] example.
-fn tell_stories(output: &str) -> String {
-    Run::parse_all(output, 1 + STORIES.len()).map_or_else(|error| error, |runs| stories::tell(&runs[1..]))
+/// Renders the stories from the output of [`run`], whose first result is from the [`CODEC`] example.
+fn render_stories(output: &str) -> String {
+    Run::parse_all(output, 1 + STORIES.len()).map_or_else(|error| error, |runs| stories::render(&runs[1..]))
 }
 
 /// Returns the step that prints the first story as a space-time diagram.
@@ -187,7 +187,7 @@ fn diagram() -> Step {
     Step::build(Language::Rust, "diagram")
         .after(&[RUST_EXAMPLES])
         .run(example(Language::Rust, WORLD).arg(STORIES[0].script).arg("--diagram"))
-        .tells(|diagram| format!("\n{diagram}"))
+        .summary(|diagram| format!("\n{diagram}"))
 }
 
 #[cfg(test)]

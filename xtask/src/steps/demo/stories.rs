@@ -1,4 +1,4 @@
-//! The simulated runs that the demo tells as stories.
+//! The simulated runs that the demo describes as stories.
 
 use super::results::Run;
 
@@ -80,7 +80,7 @@ impl Story {
     ///
     /// # Errors
     /// The run did not follow its script, or an answer is missing.
-    fn tell(&self, run: &Run) -> Result<String, String> {
+    fn render(&self, run: &Run) -> Result<String, String> {
         if run.missed_expectation() {
             return Err(format!("the run did not go as {} expects", self.script));
         }
@@ -105,13 +105,13 @@ impl Story {
 }
 
 /// Returns the text of all stories, given one run for each of [`STORIES`].
-pub(super) fn tell(runs: &[Run]) -> String {
-    let tell = |(story, run): (&Story, &Run)| {
+pub(super) fn render(runs: &[Run]) -> String {
+    let render = |(story, run): (&Story, &Run)| {
         story
-            .tell(run)
+            .render(run)
             .unwrap_or_else(|error| format!("\n{} FAILED: {error}\n", story.name))
     };
-    STORIES.iter().zip(runs).map(tell).collect()
+    STORIES.iter().zip(runs).map(render).collect()
 }
 
 #[cfg(test)]
@@ -123,11 +123,11 @@ mod tests {
     }
 
     #[test]
-    fn the_split_brain_is_told_with_the_numbers_of_its_runs() {
+    fn the_split_brain_story_uses_the_numbers_of_its_runs() {
         let unbounded = run(r#""as expected": true, "masters m1": "3", "lost": "41", "acknowledged": "900""#);
         let bounded = run(r#""as expected": true, "setting min-replicas-to-write": "2", "refused": "7", "lost": "5""#);
         assert_eq!(
-            STORIES[1].tell(&unbounded).unwrap() + &STORIES[2].tell(&bounded).unwrap(),
+            STORIES[1].render(&unbounded).unwrap() + &STORIES[2].render(&bounded).unwrap(),
             "
 Redis Sentinel: a split brain loses writes
   A partition cuts off the master together with a client, which keeps writing.
@@ -145,16 +145,16 @@ Redis Sentinel: a split brain loses writes
                 .questions()
                 .map(|question| format!(r#""{question}": "?""#))
                 .collect();
-            let text = story.tell(&run(&answers.join(","))).unwrap();
+            let text = story.render(&run(&answers.join(","))).unwrap();
             assert!(text.contains('?'), "{text}");
             assert!(!text.contains(|c: char| c.is_ascii_digit() || c == '{'), "{text}");
         }
     }
 
     #[test]
-    fn a_run_that_went_wrong_is_not_told() {
+    fn a_failed_run_is_reported_instead_of_its_story() {
         assert_eq!(
-            tell(&[run(r#""as expected": false"#), run(r#""as expected": true"#)]),
+            render(&[run(r#""as expected": false"#), run(r#""as expected": true"#)]),
             "\nRaft leader cut off FAILED: the run did not go as examples/demo/stories/raft-leader-cut-off.txt expects\n\
              \nSentinel split brain FAILED: the run has no answer to \"masters m1\"\n"
         );

@@ -1,4 +1,4 @@
-//! The C library: shared and static, with the files by which pkg-config and CMake find it.
+//! Builds the C library, shared and static, and its pkg-config and CMake files.
 
 use std::fs;
 use std::path::Path;
@@ -11,9 +11,10 @@ use crate::step::{Language, Step};
 /// The step that builds the library and installs it below [`Purpose::c_prefix`].
 pub(crate) const C_LIBRARY: &str = "c library";
 
-/// Hides all names of an object but ours. What handles panics is found by a name that objects share, so that gets another; and bitcode, which
-/// only Rust's own linker wants, confuses others.
-const OWN_NAMES: &str = "--strip-debug --remove-section=.llvmbc --remove-section=.llvmcmd \
+/// `objcopy` flags that make all symbols local except `quorate_*`. The reference to the panic personality routine is a
+/// symbol that objects share, so it is renamed. LLVM bitcode is removed: only Rust's linker uses it, and it confuses
+/// others.
+const LOCALIZE_SYMBOLS: &str = "--strip-debug --remove-section=.llvmbc --remove-section=.llvmcmd \
      --redefine-sym DW.ref.rust_eh_personality=quorate_eh_personality_ref --wildcard --keep-global-symbol=quorate_*";
 
 /// Linker flags that keep only the functions which a Redis client needs.
@@ -25,14 +26,14 @@ pub(crate) fn c(purpose: Purpose) -> Step {
     let header = format!("{prefix}/include/quorate.h");
     let major = VERSION.split('.').next().unwrap_or(VERSION);
     let built = format!("{}/libquorate_c", purpose.built());
-    // The linker leaves a sixth of the library as names that no program looks for.
+    // The symbol table is a sixth of the library, and no program needs it.
     let strip = if purpose == Purpose::Release { "-s " } else { "" };
     let step = Step::build(Language::C, C_LIBRARY)
         .needs(&[Tool::Cc])
-        .alone_in(purpose.alone())
-        // Both from one build.
+        .exclusive(purpose.resource())
+        // One build produces both the shared and the static library.
         .run(purpose.cargo("build --lib --package quorate-c"))
-        // What it needs is what Rust's own library needs.
+        // The static library needs the same system libraries as Rust's standard library, so query an empty crate.
         .run(cmd("sh -c").arg(format!(
             "echo | rustc --crate-type staticlib --print native-static-libs -o {built}-nothing.a -"
         )))
@@ -42,14 +43,14 @@ pub(crate) fn c(purpose: Purpose) -> Step {
         .act(format!("make {header} a single file"), move |_| {
             inline_includes(&header)
         })
-        // What has the interface of others is written by hand.
+        // The headers that imitate other libraries are handwritten.
         .run(cmd(format!("cp -r bindings-c/compat/. {prefix}/include/quorate")))
         .run(cmd(format!(
             "install {strip}-D -m 755 {built}.so {lib}/libquorate.so.{VERSION}"
         )))
-        // One object whose names are its own but for ours: so it can stand beside what else was written in Rust.
+        // A single object that exports only `quorate_*` can be linked together with other Rust libraries.
         .run(cmd(format!("ld -r -o {built}.o --whole-archive {built}.a")))
-        .run(cmd(format!("objcopy {OWN_NAMES} {built}.o")))
+        .run(cmd(format!("objcopy {LOCALIZE_SYMBOLS} {built}.o")))
         .run(cmd(format!("ar rcs {lib}/libquorate.a {built}.o")))
         .run(cmd(format!(
             "cc -shared {strip}{CLIENT_ONLY} -Wl,-soname,libquorate-client.so.{major} -o {lib}/libquorate-client.so.{VERSION} {built}.o -lpthread -lm -ldl"
@@ -63,11 +64,11 @@ pub(crate) fn c(purpose: Purpose) -> Step {
         .fold(step, link_names)
         .act(
             format!("fill in bindings-c/quorate.pc.in and bindings-c/cmake, into {lib}"),
-            move |printed| fill_templates(printed, &lib),
+            move |output| fill_templates(output, &lib),
         )
 }
 
-/// Replaces each `#include` of a part by the part, for users who copy `quorate.h` alone and for tools that parse it.
+/// Inlines the headers that `quorate.h` includes, for users who copy only that file and for tools that parse it.
 fn inline_includes(header: &str) -> Result<String, String> {
     let read =
         |path: &Path| fs::read_to_string(path).map_err(|error| format!("cannot read {}: {error}", path.display()));
@@ -88,17 +89,16 @@ fn inline_includes(header: &str) -> Result<String, String> {
     Ok(String::new())
 }
 
-/// Writes the files by which pkg-config and CMake find the library. The tree may be moved: its prefix is said from where
-/// those files are.
-fn fill_templates(printed: &str, lib: &str) -> Result<String, String> {
+/// Writes the pkg-config and CMake files. Their prefix is relative to their own location, so the tree can be moved.
+fn fill_templates(output: &str, lib: &str) -> Result<String, String> {
     let marker = "native-static-libs: ";
-    let libs = printed
+    let libs = output
         .lines()
         .rev()
         .find_map(|line| line.split_once(marker))
         .map(|(_, libs)| libs.split_whitespace())
-        .ok_or("rustc did not say which libraries the static library needs")?;
-    // The one for unwinding comes with the compiler, which knows whether it is to be static.
+        .ok_or("rustc did not report which libraries the static library needs")?;
+    // The compiler adds the unwinding library itself, and decides whether to link it statically.
     let libs = libs.filter(|lib| *lib != "-lgcc_s").collect::<Vec<_>>().join(" ");
     let fill = |text: String| {
         text.replace("@PREFIX@", "${pcfiledir}/../..")
@@ -108,7 +108,7 @@ fn fill_templates(printed: &str, lib: &str) -> Result<String, String> {
     let mut made = String::new();
     for (from, to) in [("bindings-c", "pkgconfig"), ("bindings-c/cmake", "cmake/quorate")] {
         let to = format!("{lib}/{to}");
-        fs::create_dir_all(&to).map_err(|error| format!("cannot make {to}: {error}"))?;
+        fs::create_dir_all(&to).map_err(|error| format!("cannot create {to}: {error}"))?;
         let entries = fs::read_dir(from).map_err(|error| format!("cannot read {from}: {error}"))?;
         for entry in entries.flatten() {
             let name = entry.file_name().to_string_lossy().into_owned();

@@ -1,4 +1,4 @@
-//! The npm package: its WebAssembly modules, and what is made around them.
+//! Builds the npm package: its WebAssembly modules and their JavaScript glue.
 
 use super::{BUILD, DEMO_PAGE, Purpose, absolute, build_folder};
 use crate::cmd::{Cmd, cmd};
@@ -6,7 +6,7 @@ use crate::env::Tool;
 use crate::step::{Language, Step};
 use crate::steps::target;
 
-/// The step that makes the package.
+/// The step that builds the package.
 pub(crate) const NPM_PACKAGE: &str = "npm package";
 
 /// The step that builds `quorate-glue`.
@@ -19,9 +19,9 @@ pub(crate) const DOCS_GENERATOR: &str = "docs generator";
 #[derive(Clone, Copy)]
 pub(super) struct Module {
     pub(super) name: &'static str,
-    /// The features of `bindings-js` that it has.
+    /// The features of `bindings-js` that it is built with.
     pub(super) features: &'static str,
-    /// The name that its JavaScript knows it by: its own, or that of the module in whose place it stands.
+    /// The name that the JavaScript glue uses: its own, or that of the module that it replaces.
     pub(super) known_as: &'static str,
 }
 
@@ -39,7 +39,7 @@ pub(super) const CODEC: Module = Module {
     ..module("quorate")
 };
 
-/// The modules of the package: nobody loads what they do not import.
+/// The package's modules. They are separate so that users load only the ones that they import.
 const MODULES: [Module; 10] = [
     CODEC,
     module("client"),
@@ -56,10 +56,10 @@ const MODULES: [Module; 10] = [
 /// Where the package's build script finds the modules and their glue.
 const PKG: &str = "bindings-js/pkg";
 
-/// The feature by which rules of the machines can be broken.
+/// The feature that allows disabling safety rules of the state machines.
 const BROKEN_RULES: &str = "broken-rules";
 
-/// Worlds of Raft alone, in the place of all worlds, for pages that have to load fast.
+/// A simulator with only Raft, which replaces the full one on pages that must load fast.
 const SMALL: Module = Module {
     known_as: "sim",
     ..module("sim-raft")
@@ -68,13 +68,13 @@ const SMALL: Module = Module {
 pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
     let wasm = Step::build(Language::JavaScript, "wasm")
         .needs(&[Tool::Wasm])
-        .alone_in(BUILD);
+        .exclusive(BUILD);
     let package = Step::build(Language::JavaScript, NPM_PACKAGE)
         .after(&[GLUE_GENERATOR, DOCS_GENERATOR, "wasm", "npm tools"])
         .needs(&[Tool::Node]);
     let mut modules = MODULES.to_vec();
     let package = if purpose == Purpose::Demo {
-        // The demo's page has the codec already, and its simulator stands in for both of the package's.
+        // The demo's page has already built the codec, and its simulator replaces both of the package's.
         modules.retain(|module| ![CODEC.known_as, SMALL.known_as].contains(&module.known_as));
         let (lab, small) = (purpose.lab(), format!("{PKG}/{}", SMALL.name));
         package
@@ -97,7 +97,7 @@ pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
             .fold(wasm, |step, module| compile(step, module, purpose)),
         npm_tools("npm tools", "bindings-js"),
         package
-            .run(purpose.tell(cmd("npm run build").dir("bindings-js")))
+            .run(purpose.with_dist_env(cmd("npm run build").dir("bindings-js")))
             .run(expand_docs("typescript bindings-js/dist"))
             .run(cmd("mkdir -p").arg(&dist))
             .run(cmd("npm pack --pack-destination").arg(&dist).dir("bindings-js")),
@@ -107,14 +107,14 @@ pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
 /// Builds the generator of the JavaScript glue.
 pub(crate) fn glue_generator() -> Step {
     Step::build(Language::JavaScript, GLUE_GENERATOR)
-        .alone_in("target/xtask")
+        .exclusive("target/xtask")
         .run(cmd("cargo build --package quorate-glue --target-dir").arg(target("xtask")))
 }
 
 /// Builds the program that copies the core's doc comments into the bindings.
 pub(crate) fn docs_generator() -> Step {
     Step::build(Language::Rust, DOCS_GENERATOR)
-        .alone_in("target/xtask")
+        .exclusive("target/xtask")
         .run(cmd("cargo build --package quorate-docs --target-dir").arg(target("xtask")))
 }
 
@@ -126,16 +126,16 @@ pub(crate) fn expand_docs(words: &str) -> Cmd {
 /// Builds the generator of the C header.
 pub(crate) fn generator() -> Step {
     Step::build(Language::C, "generator")
-        .alone_in("target/xtask")
+        .exclusive("target/xtask")
         .run(cmd("cargo build --package quorate-generate --target-dir").arg(target("xtask")))
 }
 
-/// A call of [`generator`]'s program.
+/// Returns a call of [`generator`]'s program.
 pub(crate) fn generate(words: &str) -> Cmd {
     cmd(format!("{}/debug/quorate-generate {words}", target("xtask")))
 }
 
-/// The step that installs what a folder's lock file names, if that has changed.
+/// Returns the step that runs `npm ci` in a folder, if its manifest or lock file has changed.
 pub(crate) fn npm_tools(name: &'static str, folder: &str) -> Step {
     let [package, lock] = ["package.json", "package-lock.json"].map(|file| format!("{folder}/{file}"));
     Step::build(Language::JavaScript, name)
@@ -144,7 +144,8 @@ pub(crate) fn npm_tools(name: &'static str, folder: &str) -> Step {
         .run(cmd("npm ci").dir(folder))
 }
 
-/// Compiles a module. All come from one crate, over one compiled core, so each is put aside before the next is built.
+/// Compiles a module. All modules are builds of one crate that share the compiled core, so each is copied away before
+/// the next overwrites it.
 pub(super) fn compile(step: Step, module: Module, purpose: Purpose) -> Step {
     let small = module.name == SMALL.name;
     let profile = match purpose {
@@ -178,12 +179,12 @@ fn profile(purpose: Purpose) -> &'static str {
     }
 }
 
-/// Where a module is put aside.
+/// Returns the path that a compiled module is copied to.
 fn compiled(module: Module, purpose: Purpose) -> String {
     format!("{}/{}-{}.wasm", build_folder(), module.name, profile(purpose))
 }
 
-/// Puts JavaScript around a compiled module, into `to`, and makes the module small if it is to be shipped.
+/// Generates the JavaScript glue of a compiled module in `to`. For a release, also runs `wasm-opt`.
 pub(super) fn wrap(step: Step, module: Module, to: &str, purpose: Purpose) -> Step {
     let Module { name, known_as, .. } = module;
     let to = match name == SMALL.name {

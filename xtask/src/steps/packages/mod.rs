@@ -1,4 +1,4 @@
-//! The wheel, the npm tarball and the C library as users get them, and the visualizer: the steps that build them.
+//! The steps that build the wheel, the npm tarball, the C library and the visualizer.
 
 mod c;
 mod javascript;
@@ -19,20 +19,20 @@ pub(crate) use python::{PYTHON, REQUIREMENTS, WHEEL, install, install_wheel, mat
 pub(crate) use visualizer::{DEMO_PAGE, LAB, VISUALIZER, demo_page, visualizer, visualizer_tools};
 pub(crate) use wheels::wheels;
 
-/// What packages are built for. Only in those that are shipped can no rule of a machine be broken: the others are compiled with the lab and
-/// with the tests, which do that.
+/// The kind of build. Other builds than `Release` may include `broken-rules`, because they share their compiled core
+/// with the lab and the tests.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
-    /// To be seen at work, soon.
+    /// For the demo: the shortest build time.
     Demo,
-    /// To be tested on this machine, soon.
+    /// For tests on this machine: a short build time.
     Trial,
-    /// To be shipped: small and fast, however long that takes.
+    /// For shipping: optimized for size and speed, regardless of build time.
     Release,
 }
 
 impl Purpose {
-    /// The folder that the packages come into.
+    /// Returns the packages' output folder.
     pub(crate) fn dist(self) -> String {
         match self {
             Self::Demo => target("demo"),
@@ -41,42 +41,43 @@ impl Purpose {
         }
     }
 
-    /// The npm package, by its whole path: npm takes a short one for a repository.
+    /// Returns the absolute path of the npm tarball. npm would mistake a relative path for a repository.
     pub(crate) fn tarball(self) -> String {
         let path = absolute(&self.dist());
         format!("{path}/quorate-{VERSION}.tgz")
     }
 
-    /// The prefix below which the C library is installed.
+    /// Returns the installation prefix of the C library.
     pub(crate) fn c_prefix(self) -> String {
         format!("{}/c", self.dist())
     }
 
-    /// The site of the visualizer.
+    /// Returns the folder of the visualizer's site.
     pub(crate) fn site(self) -> String {
         format!("{}/visualizer/site", self.dist())
     }
 
-    /// The folder of the module whose rules can be broken.
+    /// Returns the folder of the lab, the module with `broken-rules`.
     fn lab(self) -> String {
         format!("{}/lab", self.dist())
     }
 
-    /// Says where the packages are to a program that looks for them in `dist`.
-    pub(crate) fn tell(self, cmd: Cmd) -> Cmd {
+    /// Sets `QUORATE_DIST` for a program that would otherwise look for the packages in `dist`.
+    pub(crate) fn with_dist_env(self, cmd: Cmd) -> Cmd {
         match self {
             Self::Release => cmd,
             Self::Demo | Self::Trial => cmd.env("QUORATE_DIST", absolute(&self.dist())),
         }
     }
 
-    /// A call of cargo that builds for this machine. Those for tests share the folder, and what is compiled there, with the tests of the core.
+    /// Returns a cargo command that builds for the host. `Trial` shares its target folder and artifacts with the core's
+    /// tests.
     pub(crate) fn cargo(self, words: &str) -> Cmd {
-        let cargo = cmd(format!("cargo {words} {ONE_CORE}"));
+        let cargo = cmd(format!("cargo {words} {UNIFY_FEATURES}"));
         self.flags().into_iter().fold(cargo, Cmd::arg)
     }
 
-    /// The flags of each such call.
+    /// Returns the profile, feature and target folder flags of [`Purpose::cargo`].
     pub(crate) fn flags(self) -> Vec<String> {
         let words = match self {
             Self::Demo => &["--profile", "demo"][..],
@@ -94,7 +95,7 @@ impl Purpose {
         }
     }
 
-    /// What such a call leaves is in this folder.
+    /// Returns the folder that holds the artifacts of [`Purpose::cargo`].
     pub(crate) fn built(self) -> String {
         let made = match self {
             Self::Demo => "demo",
@@ -104,8 +105,8 @@ impl Purpose {
         format!("{}/{made}", self.folder())
     }
 
-    /// The name of the folder, in which one cargo at a time works.
-    pub(crate) fn alone(self) -> &'static str {
+    /// Returns the name of the target folder as an exclusive resource: only one cargo can use it at a time.
+    pub(crate) fn resource(self) -> &'static str {
         match self {
             Self::Trial => "target",
             Self::Demo | Self::Release => BUILD,
@@ -113,7 +114,7 @@ impl Purpose {
     }
 }
 
-/// The steps that build all three packages.
+/// Returns the steps that build all three packages.
 pub(crate) fn packages(purpose: Purpose) -> Vec<Step> {
     let mut steps = vec![c(purpose)];
     steps.extend(javascript(purpose));
@@ -125,17 +126,17 @@ pub(crate) fn packages(purpose: Purpose) -> Vec<Step> {
     steps
 }
 
-/// The folder that packages are built in but for those that share one with the tests. One cargo at a time works there.
+/// The target folder of packages that do not share one with the tests. Only one cargo can use it at a time.
 pub(crate) const BUILD: &str = "target/packages";
 
 pub(crate) fn build_folder() -> String {
     target("packages")
 }
 
-/// Words for cargo by which each crate gets the features that it has in the wheel, and is compiled once.
-const ONE_CORE: &str = "-p quorate-whole";
+/// Cargo arguments that give each crate the same features as in the wheel, so that it is compiled only once.
+const UNIFY_FEATURES: &str = "-p quorate-whole";
 
-/// A path by which a program finds a file from any folder.
+/// Makes a path that is relative to the project's root absolute.
 pub(crate) fn absolute(path: &str) -> String {
     let root = std::env::current_dir().unwrap_or_default();
     root.join(path).display().to_string()

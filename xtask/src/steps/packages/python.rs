@@ -1,13 +1,13 @@
-//! The wheel, and the project's own tools for Python.
+//! Builds the wheel, and installs the Python development tools.
 
 use super::{Purpose, VERSION};
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
 use crate::step::{Language, Step};
 
-/// The Python of the project's own tools.
+/// The interpreter of the virtual environment with the development tools.
 pub(crate) const PYTHON: &str = ".venv/bin/python";
-/// The tools for Python, each of one version.
+/// The pinned versions of the development tools.
 pub(crate) const REQUIREMENTS: &str = "bindings-python/requirements-dev.txt";
 /// The step that builds the wheel.
 pub(crate) const WHEEL: &str = "wheel";
@@ -15,11 +15,11 @@ pub(crate) const WHEEL: &str = "wheel";
 pub(crate) fn wheel(purpose: Purpose) -> Step {
     Step::build(Language::Python, WHEEL)
         .after(&["python tools"])
-        .alone_in(purpose.alone())
+        .exclusive(purpose.resource())
         .run(maturin("build", purpose).arg("--out").arg(purpose.dist()))
 }
 
-/// A call of maturin, which calls cargo as [`Purpose::cargo`] does.
+/// Returns a maturin command with the same cargo flags as [`Purpose::cargo`].
 pub(crate) fn maturin(command: &str, purpose: Purpose) -> Cmd {
     let line = cmd(format!(
         ".venv/bin/maturin {command} --manifest-path bindings-python/Cargo.toml"
@@ -27,7 +27,7 @@ pub(crate) fn maturin(command: &str, purpose: Purpose) -> Cmd {
     purpose.flags().into_iter().fold(line, Cmd::arg)
 }
 
-/// Makes the environment of [`PYTHON`].
+/// Returns the step that creates the virtual environment of [`PYTHON`].
 pub(crate) fn python_tools() -> Step {
     Step::build(Language::Python, "python tools")
         .needs(&[Tool::Python])
@@ -36,14 +36,14 @@ pub(crate) fn python_tools() -> Step {
         .run(install(PYTHON, &format!("-r {REQUIREMENTS}")))
 }
 
-/// `pip install`, quiet and without a look for a newer pip.
-pub(crate) fn install(python: &str, what: &str) -> Cmd {
+/// Returns a quiet `pip install` command that does not check for a newer pip.
+pub(crate) fn install(python: &str, args: &str) -> Cmd {
     cmd(format!(
-        "{python} -m pip install --quiet --disable-pip-version-check {what}"
+        "{python} -m pip install --quiet --disable-pip-version-check {args}"
     ))
 }
 
-/// `pip install` of the wheel that was built, and of nothing else.
+/// Returns a `pip install` command for the built wheel, without dependencies.
 pub(crate) fn install_wheel(python: &str, purpose: Purpose) -> Cmd {
     let dist = purpose.dist();
     install(

@@ -6,16 +6,16 @@ use crate::cmd::cmd;
 use crate::env::Tool;
 use crate::step::{Language, Step};
 
-/// The step that builds the lab: the WebAssembly of the simulator whose machines' rules can be broken.
+/// The step that builds the lab: the simulator as WebAssembly with `broken-rules`.
 pub(crate) const LAB: &str = "lab";
-/// The step that builds the visualizer: its site, and all of it in one file.
+/// The step that builds the visualizer, as a site and as a single file.
 pub(crate) const VISUALIZER: &str = "visualizer";
 /// The step that builds the site which `cargo xtask demo` serves.
 pub(crate) const DEMO_PAGE: &str = "demo page";
 
 const TOOLS: &str = "visualizer tools";
 
-/// The lab stands in the place of the package's own module of worlds, so it is known by that name: by it its imports are found.
+/// The lab replaces the package's `sim` module. It must use that name, because its imports are resolved by it.
 const LAB_MODULE: Module = Module {
     features: "sim,broken-rules",
     known_as: "sim",
@@ -26,11 +26,12 @@ fn lab(purpose: Purpose) -> Step {
     let step = Step::build(Language::JavaScript, LAB)
         .after(&[GLUE_GENERATOR, "npm tools"])
         .needs(&[Tool::Wasm, Tool::Node])
-        .alone_in(BUILD);
+        .exclusive(BUILD);
     wrap(compile(step, LAB_MODULE, purpose), LAB_MODULE, &purpose.lab(), purpose)
 }
 
-/// The visualizer knows the npm package as its users have it, the scenarios of the corpus, which are its tours, and the lab.
+/// Returns the steps that build the visualizer from the packed npm package, the lab, and the corpus scenarios, which
+/// are its tours.
 pub(crate) fn visualizer(purpose: Purpose) -> Vec<Step> {
     let package = "visualizer/node_modules/quorate";
     vec![
@@ -44,7 +45,7 @@ pub(crate) fn visualizer(purpose: Purpose) -> Vec<Step> {
                 "tar -xzf {} --strip-components=1 -C {package}",
                 purpose.tarball()
             )))
-            .run(purpose.tell(cmd("npm run build").dir("visualizer"))),
+            .run(purpose.with_dist_env(cmd("npm run build").dir("visualizer"))),
     ]
 }
 
@@ -60,12 +61,12 @@ pub(crate) fn demo_page() -> Vec<Step> {
     let purpose = Purpose::Demo;
     let mut modules = Step::build(Language::JavaScript, MODULES)
         .needs(&[Tool::Wasm])
-        .alone_in(BUILD);
+        .exclusive(BUILD);
     let mut page = Step::build(Language::JavaScript, DEMO_PAGE).after(&[MODULES, GLUE_GENERATOR, TOOLS]);
     for module in [LAB_MODULE, CODEC] {
         modules = compile(modules, module, purpose);
         page = wrap(page, module, &purpose.lab(), purpose);
     }
     let vite = cmd("node node_modules/vite/bin/vite.js build --mode demo").dir("visualizer");
-    vec![modules, page.run(purpose.tell(vite))]
+    vec![modules, page.run(purpose.with_dist_env(vite))]
 }
