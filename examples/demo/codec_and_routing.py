@@ -24,9 +24,9 @@ from quorate.resp import (
     split_inline,
 )
 
-PACKET = 1460  # As many bytes as a packet on an Ethernet carries.
+PACKET = 1460  # The TCP payload of one Ethernet frame, in bytes.
 ROUNDS = 300
-# A cluster as CLUSTER NODES tells of it.
+# A CLUSTER NODES reply.
 NODES = """\
 a 10.0.0.1:7001@17001 master - 0 0 1 connected 0-5460
 b 10.0.0.2:7002@17002 master - 0 0 2 connected 5461-10922
@@ -40,16 +40,16 @@ def main() -> None:
     commands = read_commands((folder / "redis-7.0.commands").read_text())
     results = Results()
 
-    # 1. Replies: feed bytes as they come, take every reply that is complete.
+    # 1. Replies: feed bytes as they arrive, and poll each complete reply.
     decode_ns = 0
     for protocol in (2, 3):
         data = (folder / f"redis-7.0.resp{protocol}").read_bytes()
-        ns, replies = fastest(1, talk, port, protocol, commands) if port else fastest(ROUNDS, decode, data)
+        ns, replies = fastest(1, fetch_replies, port, protocol, commands) if port else fastest(ROUNDS, decode, data)
         decode_ns += ns // len(replies)
         for reply in replies:
             results.value(reply)
 
-    # 2. Commands: a pipeline in one buffer, which the server's side reads as it was meant.
+    # 2. Commands: encode a pipeline into one buffer, and check that the server-side decoder reads it back.
     encode_ns, pipeline = fastest(ROUNDS, encode_pipeline, commands)
     server = RequestDecoder()
     server.feed(pipeline)
@@ -58,13 +58,13 @@ def main() -> None:
     results.add("bytes of pipeline", len(pipeline))
     results.add("checksum of pipeline", key_slot(pipeline))
 
-    # 3. Keys: the slot of each, and which of them can be asked for together.
+    # 3. Keys: compute their hash slots, and group them by slot.
     keys = [args[1] for args in commands if len(args) > 1]
     slots_ns, slots = fastest(ROUNDS, key_slots, keys)
     results.add("sum of slots", sum(slots))
     results.add("groups of keys", len(group_by_slot(keys)))
 
-    # 4. Nodes: where each command goes in a cluster. One with keys of several slots is split, or refused.
+    # 4. Nodes: route each command in a cluster. A cross-slot command is split or rejected.
     cluster = SlotMap.from_nodes(NODES, ("10.0.0.1", 7001))
     for command in commands:
         try:
@@ -91,15 +91,15 @@ def decode(data: bytes) -> list[Any]:
     return replies
 
 
-def talk(port: int, protocol: int, commands: list[list[bytes]]) -> list[Any]:
-    """Sends the commands to a server, and takes what it replies until it echoes the end."""
+def fetch_replies(port: int, protocol: int, commands: list[list[bytes]]) -> list[Any]:
+    """Sends the commands to a server, and reads replies up to a final `ECHO`."""
     with socket.create_connection(("127.0.0.1", port)) as connection:
         connection.sendall(encode_command("HELLO", protocol) + encode_command("FLUSHALL"))
         connection.sendall(encode_pipeline(commands) + encode_command("ECHO", "the end"))
         decoder = Decoder()
         replies: list[Any] = []
         while not replies or replies[-1] != b"the end":
-            # The socket writes straight into the decoder's own memory.
+            # Read directly into the decoder's buffer.
             with decoder.reserve(16 * 1024) as tail:
                 read = connection.recv_into(tail)
             decoder.commit(read)
@@ -110,7 +110,7 @@ def talk(port: int, protocol: int, commands: list[list[bytes]]) -> list[Any]:
 
 
 class Results:
-    """Named counts, in the order in which they were first met."""
+    """Named counts, in insertion order."""
 
     def __init__(self) -> None:
         self.counts: dict[str, int] = {}
@@ -119,7 +119,7 @@ class Results:
         self.counts[name] = self.counts.get(name, 0) + number
 
     def value(self, value: Any, depth: int = 0) -> None:
-        """Counts a value in words that every language has: a set is a list, an integer and a double are numbers."""
+        """Counts a value by categories that every language has: sets are lists, integers and doubles are numbers."""
         if depth == 0:
             self.add("pushes" if isinstance(value, Push) else "replies", 1)
         match value:
@@ -129,7 +129,7 @@ class Results:
                 self.add("booleans", 1)
             case int() | float():
                 self.add("numbers", 1)
-                # Whole numbers below 2^53: those that every language holds exactly, as an integer or as a double.
+                # Only integers below 2^53 are summed, because every language represents them exactly.
                 if value % 1 == 0 and abs(value) < 2**53:
                     self.add("sum of integers", int(value))
             case bytes():
@@ -154,7 +154,7 @@ class Results:
 
 
 def fastest(rounds: int, run: Callable[..., T], *args: Any) -> tuple[int, T]:
-    """The least time of so many runs, in nanoseconds, and what one of them gave."""
+    """Calls `run` `rounds` times. Returns the shortest time in nanoseconds, and that call's result."""
     best = None
     for _ in range(rounds):
         start = time.perf_counter_ns()
@@ -167,7 +167,7 @@ def fastest(rounds: int, run: Callable[..., T], *args: Any) -> tuple[int, T]:
 
 
 def read_commands(text: str) -> list[list[bytes]]:
-    """The recorded commands. Between double quotes, a line's escapes are those that Redis itself knows, but for `\\s`."""
+    """Parses the recorded commands. Except for `\\s`, their escapes are those of Redis's quoted inline arguments."""
     quoted = [line.replace('"', '\\"').replace("\\s", "\\x20").replace(" ", '" "') for line in text.splitlines()]
     return [split_inline(f'"{line}"') for line in quoted]
 

@@ -1,4 +1,7 @@
-"""A simulated world: carries out a script, asks how it ended, and prints that as a line of JSON. Arguments: FILE QUESTION..."""
+"""Part of the demo: runs a simulator script, queries the final state, and prints the answers as one line of JSON.
+
+Usage: world.py FILE QUESTION...
+"""
 
 import json
 import sys

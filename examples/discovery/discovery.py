@@ -1,7 +1,7 @@
-"""A client of Redis that finds the primary through sentinels: asyncio and a timer around `quorate.sentinel.discovery`.
+"""A Redis client that finds the primary through sentinels: an asyncio driver for `quorate.sentinel.discovery`.
 
-`discovery.py NAME HOST:PORT [HOST:PORT ...]` adds one to a counter at the primary called NAME, ten times a second, and prints
-where it did so. The addresses are those of sentinels. Kill the primary, and see it go on.
+`discovery.py NAME HOST:PORT [HOST:PORT ...]` increments a counter on the primary called NAME ten times a second, and
+prints the primary's address. The arguments are the sentinels' addresses. Kill the primary to watch a failover.
 """
 
 import asyncio
@@ -19,7 +19,7 @@ def now() -> int:
 
 
 class Connection:
-    """One connection. Once it is handed out, `call` is for whoever asked for it."""
+    """One connection. The discovery uses it until it is resolved. Then the application can use `call`."""
 
     def __init__(self, finder: "Finder", link: int) -> None:
         self.finder, self.link = finder, link
@@ -34,7 +34,7 @@ class Connection:
         return self.link in self.finder.connections
 
     async def call(self, *command: str | bytes | int) -> object:
-        """Sends a command and waits for its reply. `ConnectionError` says that nobody knows what came of it."""
+        """Sends a command and waits for its reply. After a `ConnectionError`, the command may or may not have run."""
         if self.writer is None or not self.is_open:
             raise ConnectionError("the connection is closed")
         future = asyncio.get_running_loop().create_future()
@@ -47,7 +47,7 @@ class Connection:
         return reply
 
     def received(self, data: bytes) -> None:
-        if self.address is None:  # It is not ours yet.
+        if self.address is None:  # Not resolved yet, so the discovery still owns the connection.
             self.finder.discovery.received(self.link, data, now())
             return
         self.decoder.feed(data)
@@ -62,7 +62,7 @@ class Connection:
 
 
 class Finder:
-    """Opens connections to the primary and its replicas, wherever they are."""
+    """Opens connections to the current primary and its replicas."""
 
     def __init__(self, config: discovery.Config) -> None:
         self.discovery = discovery.Discovery(config)
@@ -73,7 +73,7 @@ class Finder:
         self.timer: asyncio.TimerHandle | None = None
 
     async def connect(self, preference: str = "primary") -> Connection:
-        """A connection to such a server, that has said itself that it is one. Raises `discovery.DiscoveryFailed`."""
+        """Returns a connection to a server that has confirmed its role. Raises `discovery.DiscoveryFailed`."""
         request = self.discovery.request(preference, now())
         future: asyncio.Future[Connection] = asyncio.get_running_loop().create_future()
         self.requests[request] = future
@@ -88,7 +88,7 @@ class Finder:
     def work(self) -> None:
         while outputs := self.discovery.drain():
             for output in outputs:
-                self.do(output)
+                self.handle_output(output)
         if self.timer is not None:
             self.timer.cancel()
         if (at := self.discovery.next_tick_ms) is not None:
@@ -98,14 +98,14 @@ class Finder:
         self.discovery.tick(now())
         self.work()
 
-    def do(self, output: discovery.Output) -> None:
+    def handle_output(self, output: discovery.Output) -> None:
         match output:
             case discovery.Connect(link, address):
                 connection = self.connections[link] = Connection(self, link)
-                connection.task = asyncio.create_task(self.keep(connection, address))
+                connection.task = asyncio.create_task(self.run_connection(connection, address))
             case discovery.Send(link):
                 writer = self.connections[link].writer if link in self.connections else None
-                if writer is not None:  # It stands, or it broke meanwhile.
+                if writer is not None:  # The connection may have broken since.
                     writer.write(output.data)
             case discovery.Close(link):
                 if link in self.connections:
@@ -125,12 +125,12 @@ class Finder:
             case discovery.PrimaryChanged(_, new):
                 self.changes.append(new)
 
-    async def keep(self, connection: Connection, address: discovery.Address) -> None:
-        """Opens a connection and reads from it to its end."""
+    async def run_connection(self, connection: Connection, address: discovery.Address) -> None:
+        """Opens a connection and reads from it until it closes."""
         try:
             with suppress(OSError, ProtocolError, discovery.SentinelError):
                 reader, connection.writer = await asyncio.open_connection(*address)
-                # Whoever needs it says AUTH, HELLO and SELECT here.
+                # Send AUTH, HELLO and SELECT here if they are needed.
                 self.discovery.connected(connection.link, now())
                 self.work()
                 while data := await reader.read(65536):
@@ -143,7 +143,7 @@ class Finder:
                 if not future.done():
                     future.set_exception(ConnectionResetError("the connection is gone"))
         if self.connections.pop(connection.link, None) is not None:
-            with suppress(discovery.UnknownLink):  # It was given up meanwhile.
+            with suppress(discovery.UnknownLink):  # The discovery may have closed it already.
                 self.discovery.disconnected(connection.link, now())
             self.work()
 

@@ -16,11 +16,11 @@ from pathlib import Path
 
 from quorate import raft
 
-TICK, PATIENCE, FRAME = 0.03, 3.0, struct.Struct(">cI")
+TICK, TIMEOUT, FRAME = 0.03, 3.0, struct.Struct(">cI")
 
 
 class Disk:
-    """Records of entries and hard states, one behind another in a file. Reading stops where a crash cut one off."""
+    """An append-only file of entries and hard states. A record that a crash left incomplete is discarded."""
 
     def __init__(self, path: Path, voters: range) -> None:
         self.file = path.open("a+b")
@@ -37,7 +37,8 @@ class Disk:
                 hard_state = raft.HardState.decode(record)
             else:
                 entry = raft.Entry.decode(record)
-                entries[entry.index - 2 :] = [entry]  # The group begins with a snapshot at 1. What followed this one is void.
+                # Index 1 is the bootstrap snapshot. An entry replaces any from its index on.
+                entries[entry.index - 2 :] = [entry]
             at += FRAME.size + length
         self.file.truncate(at)
         self.stored = raft.Stored(hard_state, first.conf_state, first.snapshot, entries, applied=1)
@@ -57,29 +58,29 @@ class Member:
             raft.Config(id=id, seed=id, pre_vote=True, check_quorum=True, disable_proposal_forwarding=True), self.disk.stored
         )
         self.ports = dict(enumerate(ports, 1))
-        self.wires = {peer: asyncio.Queue[bytes](1000) for peer in self.ports if peer != id}
+        self.outboxes = {peer: asyncio.Queue[bytes](1000) for peer in self.ports if peer != id}
         self.map: dict[str, str] = {}
-        self.waiting: dict[object, asyncio.Future[int | None]] = {}  # Puts by index and term, gets by name.
-        # No two reads may have one name, nor one from before a restart.
-        self.names = (os.urandom(8) + number.to_bytes(8) for number in itertools.count())
+        self.waiting: dict[object, asyncio.Future[int | None]] = {}  # Puts by index and term, gets by context.
+        # Read contexts must be unique, even across restarts.
+        self.contexts = (os.urandom(8) + number.to_bytes(8) for number in itertools.count())
 
     async def run(self) -> None:
         server = await asyncio.start_server(self.serve, "127.0.0.1", self.ports[self.node.id])
         async with server, asyncio.TaskGroup() as tasks:
-            for peer in self.wires:
+            for peer in self.outboxes:
                 tasks.create_task(self.send(peer))
             while True:
                 await asyncio.sleep(TICK)
-                self.node.tick()  # 1. Tell the node what happened: time passed, ...
+                self.node.tick()  # 1. Feed inputs to the node: a tick, ...
                 self.work()
 
     def work(self) -> None:
-        while outputs := self.node.drain():  # 2. Do what it says, in order.
+        while outputs := self.node.drain():  # 2. Process its outputs in order.
             for output in outputs:
                 match output:
                     case raft.Send(message):
                         with suppress(asyncio.QueueFull):  # Messages may be lost.
-                            self.wires[message.to].put_nowait(message.encode())
+                            self.outboxes[message.to].put_nowait(message.encode())
                     case raft.Persist(ticket, hard_state, _, entries, must_sync):
                         self.disk.write(entries, hard_state, must_sync)
                         self.node.persisted(ticket)
@@ -88,14 +89,14 @@ class Member:
                             if entry.data:
                                 key, _, value = entry.data.decode().partition(" ")
                                 self.map[key] = value
-                            self.end((entry.index, entry.term), entry.index)
+                            self.finish((entry.index, entry.term), entry.index)
                         self.node.applied(entries[-1].index)
                     case raft.ReadReady(index, context):
-                        self.end(context, index)
+                        self.finish(context, index)
                     case raft.ReadLost(context):
-                        self.end(context, None)
+                        self.finish(context, None)
 
-    def end(self, key: object, index: int | None) -> None:
+    def finish(self, key: object, index: int | None) -> None:
         if key in self.waiting and not self.waiting[key].done():
             self.waiting[key].set_result(index)
 
@@ -103,7 +104,7 @@ class Member:
         self.waiting[key] = asyncio.get_running_loop().create_future()
         self.work()
         try:
-            return await asyncio.wait_for(self.waiting[key], PATIENCE)
+            return await asyncio.wait_for(self.waiting[key], TIMEOUT)
         except TimeoutError:
             return None
         finally:
@@ -115,7 +116,7 @@ class Member:
                 _, writer = await asyncio.open_connection("127.0.0.1", self.ports[peer])
                 with closing(writer):
                     writer.write(b"member\n")
-                    while data := await self.wires[peer].get():
+                    while data := await self.outboxes[peer].get():
                         writer.write(struct.pack(">I", len(data)) + data)
                         await writer.drain()
             self.node.report_unreachable(peer)
@@ -129,19 +130,19 @@ class Member:
                 (length,) = struct.unpack(">I", await reader.readexactly(4))
                 message = raft.Message.decode(await reader.readexactly(length))
                 with suppress(raft.ProposalDropped, raft.ReadDropped, raft.UnknownPeer):
-                    self.node.step(message)  # ... a message came, ...
+                    self.node.step(message)  # ... a message, ...
                 self.work()
 
     async def answer(self, words: list[str]) -> str:
-        try:  # ... or a client wants something.
+        try:  # ... or a client's request.
             match words:
                 case ["put", key, value]:
                     put = self.node.propose(f"{key} {value}")
                     assert isinstance(put, raft.Proposed)
                     return "ok" if await self.wait((put.index, put.term)) else "unknown"
                 case ["get", key]:
-                    self.node.read_index(name := next(self.names))
-                    index = await self.wait(name)
+                    self.node.read_index(context := next(self.contexts))
+                    index = await self.wait(context)
                     while index and self.node.status().log.applied < index:
                         await asyncio.sleep(TICK)
                     return self.map.get(key, "") if index else "unknown"

@@ -1,4 +1,4 @@
-"""Carries out the plans of `quorate.cluster.planning` on a real cluster.
+"""Executes the plans of `quorate.cluster.planning` on a real cluster.
 
     run_plan.py SLOT FROM_HOST:PORT TO_HOST:PORT    moves one slot
     run_plan.py fix HOST:PORT [--force]             repairs the cluster; --force gives up the keys of dead primaries
@@ -25,7 +25,7 @@ KEYS_PER_MIGRATE = 10
 
 
 class Driver:
-    """Runs steps in order. Raises `ReplyError` if a node refuses one, and `OSError` if a node does not answer in time."""
+    """Runs steps in order. Raises `ReplyError` if a node rejects one, and `OSError` if a node times out."""
 
     def __init__(self, password: str | None = None, username: str = "default") -> None:
         self.login = [username, password] if password else []
@@ -66,7 +66,7 @@ class Driver:
                 raise
 
     def follows_new_owner(self, node: Address, argv: Sequence[bytes]) -> bool:
-        """Returns whether a node refused `SETSLOT NODE` because it gave its last slot away, and not because of a failover."""
+        """Returns whether a node rejected `SETSLOT NODE` because it gave away its last slot, not due to a failover."""
         shards = (shard for shard in self.view(node).shards if any(replica.myself for replica in shard.replicas))
         return any(shard.primary and list(argv[3:]) == [b"NODE", shard.primary.id.encode()] for shard in shards)
 
@@ -138,7 +138,7 @@ class Driver:
                 except ReplyError:
                     self.connections.pop(node)[0].close()
                     raise
-        # After a failure the connection may still owe replies, so it is put back only on success.
+        # After a failure, replies may still be pending on the connection, so it is reused only on success.
         connection, decoder = self.connections.pop(node)
         replies: list[Any] = []
         try:
@@ -207,7 +207,7 @@ def rebalance(driver: Driver, entry: Address, weights: dict[str, float], thresho
 
 
 def count_keys(driver: Driver, node: Address, database: int, peer: str, foreign: Sequence[int]) -> Counter[int]:
-    """Returns a node's keys by slot. It neither owns nor has open the `foreign` slots. `peer` is another primary's id."""
+    """Counts a node's keys by slot. `foreign` slots are neither its own nor open. `peer` is another primary's ID."""
     queries: list[Command] = [["CLUSTER", "COUNTKEYSINSLOT", slot] for slot in range(SLOTS)]
     driver.call(node, ["SELECT", database])
     if not driver.call(node, ["DBSIZE"]):
@@ -224,7 +224,7 @@ def count_keys(driver: Driver, node: Address, database: int, peer: str, foreign:
 
 
 def survey(driver: Driver, maps: dict[Address, SlotMap], databases: int) -> list[planning.NodeSlots]:
-    """Returns what each primary says of itself."""
+    """Returns each primary's own view of its slots and keys."""
     nodes = []
     for node, view in maps.items():
         owned = [slot for one in view.ranges() if one.shard.primary and one.shard.primary.myself for slot in one.slots]

@@ -1,4 +1,4 @@
-"""A Redis Sentinel on asyncio: sockets, a file, names, scripts and a clock around `quorate.sentinel`.
+"""A Redis Sentinel on asyncio: a driver for `quorate.sentinel` with sockets, a file, DNS, scripts and a clock.
 
 `sentinel.py FILE` takes a configuration file as `redis-sentinel` does, such as
 
@@ -6,7 +6,7 @@
     sentinel monitor mymaster 127.0.0.1 6379 2
     sentinel down-after-milliseconds mymaster 5000
 
-and keeps in it what must not be forgotten. Others may be real sentinels. What it publishes is printed, a line each.
+and stores its state in that file. It can run alongside real sentinels. Each event that it publishes is printed.
 It listens on plain TCP, at one address. Directives that have no effect are reported.
 """
 
@@ -52,16 +52,16 @@ def listening_address(lines: Sequence[str]) -> tuple[str, int]:
 
 
 class Link:
-    """A connection that the sentinel asked for. What is sent before it stands is kept."""
+    """An outbound connection that the sentinel requested. Data is buffered until it is established."""
 
     def __init__(self) -> None:
-        self.early = bytearray()
+        self.pending = bytearray()
         self.writer: asyncio.StreamWriter | None = None
         self.task: asyncio.Task[None] | None = None
 
     def send(self, data: bytes) -> None:
         if self.writer is None:
-            self.early += data
+            self.pending += data
         else:
             self.writer.write(data)
 
@@ -75,7 +75,7 @@ class Driver:
         self.path = path
         self.lines = path.read_text("utf-8").splitlines()
         self.host, self.port = listening_address(self.lines)
-        # The id and the seed are drawn anew; if the file has an id, that one holds.
+        # The ID and the seed are random. An ID in the file takes precedence.
         config = sentinel.Config(id=secrets.token_hex(20), seed=secrets.randbits(64), ip=self.host, port=self.port)
         self.sentinel = sentinel.Sentinel(config, self.lines, now())
         self.links: dict[int, Link] = {}
@@ -89,19 +89,19 @@ class Driver:
             self.work()
             while True:
                 await asyncio.sleep(self.sentinel.tick_period / 1000)
-                self.sentinel.tick(now())  # 1. Tell the sentinel what happened: time passed, ...
+                self.sentinel.tick(now())  # 1. Feed inputs to the sentinel: a tick, ...
                 self.work()
 
     def work(self) -> None:
-        while outputs := self.sentinel.drain():  # 2. Do what it says, in order, until it says nothing.
+        while outputs := self.sentinel.drain():  # 2. Process its outputs in order, until there are none.
             for output in outputs:
-                self.do(output)
+                self.handle_output(output)
 
-    def do(self, output: sentinel.Output) -> None:
+    def handle_output(self, output: sentinel.Output) -> None:
         match output:
             case sentinel.Connect(number, address):
                 link = self.links[number] = Link()
-                link.task = self.start(self.keep(number, link, address))
+                link.task = self.start(self.run_connection(number, link, address))
             case sentinel.Send(number):
                 if number in self.links:  # It may have broken meanwhile.
                     self.links[number].send(output.data)
@@ -141,7 +141,7 @@ class Driver:
         return task
 
     def write(self, lines: Sequence[str]) -> None:
-        """Puts the lines in place of the file's, so that a crash leaves the old ones or the new ones."""
+        """Merges the lines into the file and replaces it atomically."""
         fresh = self.path.with_suffix(".new")
         with fresh.open("w", encoding="utf-8") as file:
             with suppress(FileNotFoundError):
@@ -154,26 +154,26 @@ class Driver:
         os.fsync(folder)
         os.close(folder)
 
-    async def keep(self, number: int, link: Link, address: sentinel.Address) -> None:
-        """Opens a connection and reads from it to its end."""
+    async def run_connection(self, number: int, link: Link, address: sentinel.Address) -> None:
+        """Opens a connection and reads from it until it closes."""
         try:
             with suppress(OSError, ProtocolError, sentinel.SentinelError):
                 reader, link.writer = await asyncio.open_connection(*address)
-                link.writer.write(link.early)
-                self.sentinel.connected(number)  # ... a connection stands, ...
+                link.writer.write(link.pending)
+                self.sentinel.connected(number)  # ... an established connection, ...
                 while data := await reader.read(65536):
-                    self.sentinel.received(number, data, now())  # ... bytes came, ...
+                    self.sentinel.received(number, data, now())  # ... received bytes, ...
                     self.work()
         finally:
             if link.writer is not None:
                 link.writer.close()
         if self.links.pop(number, None) is not None:
-            with suppress(sentinel.UnknownLink):  # It was given up meanwhile.
-                self.sentinel.disconnected(number)  # ... or it is gone.
+            with suppress(sentinel.UnknownLink):  # The sentinel may have closed it already.
+                self.sentinel.disconnected(number)  # ... or a disconnect.
             self.work()
 
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        """Answers a client, or another sentinel."""
+        """Serves a client or another sentinel."""
         client, requests = next(self.numbers), RequestDecoder()
         self.clients[client] = writer
         self.sentinel.accepted(client, str(sentinel.Address(*writer.get_extra_info("peername")[:2])), now())

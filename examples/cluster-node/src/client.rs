@@ -1,4 +1,4 @@
-//! What clients are answered: those who run the cluster, those who look for a key, and replicas.
+//! Serves the client port: administration commands, redirects for keys, and replicas.
 
 use std::collections::BTreeSet;
 use std::error::Error;
@@ -9,9 +9,9 @@ use quorate::replication::ReplicaId;
 use quorate::resp::{Encoder, Protocol, RequestDecoder, Value};
 
 use crate::driver::{Driver, now};
-use crate::network::Wire;
+use crate::network::ConnectionId;
 
-/// Whoever is connected to the port for clients.
+/// A connection to the client port.
 pub(crate) struct Client {
     ip: String,
     decoder: RequestDecoder,
@@ -29,7 +29,7 @@ impl Client {
 }
 
 impl Driver {
-    /// Answers the commands that came.
+    /// Feeds bytes received from a client, and replies to each complete command.
     pub(crate) fn serve(&mut self, id: ReplicaId, bytes: &[u8]) -> Result<(), Box<dyn Error>> {
         let Some(client) = self.clients.get_mut(&id) else {
             return Ok(());
@@ -37,14 +37,14 @@ impl Driver {
         client.decoder.feed(bytes);
         // A replica that loads a snapshot sends empty lines to show that it is alive.
         if client.is_replica && bytes.trim_ascii().is_empty() && self.replication.request(id, &[], now()).is_err() {
-            self.forget_client(id);
+            self.close_client(id);
         }
         while let Some(client) = self.clients.get_mut(&id) {
             let argv: Vec<Vec<u8>> = match client.decoder.poll() {
                 Ok(Some(request)) => request.args().map(<[u8]>::to_vec).collect(),
                 Ok(None) => break,
                 Err(_) => {
-                    self.forget_client(id);
+                    self.close_client(id);
                     break;
                 }
             };
@@ -56,26 +56,26 @@ impl Driver {
             }
             if client.is_replica {
                 if self.replication.request(id, &argv, now()).is_err() {
-                    self.forget_client(id);
+                    self.close_client(id);
                 }
                 continue;
             }
             let answer = self.answer(&name, &argv);
-            // An answer may tell of what has to be on the disk first.
-            self.obey()?;
+            // The reply may reveal state that must be persisted first.
+            self.process_outputs()?;
             let mut encoder = Encoder::new(Protocol::Resp2);
             encoder.value(&answer)?;
-            if !self.send(Wire::Client(id), encoder.take()) {
-                self.forget_client(id);
+            if !self.send(ConnectionId::Client(id), encoder.take()) {
+                self.close_client(id);
             }
         }
         Ok(())
     }
 
-    pub(crate) fn forget_client(&mut self, id: ReplicaId) {
-        self.wires.remove(&Wire::Client(id));
+    pub(crate) fn close_client(&mut self, id: ReplicaId) {
+        self.connections.remove(&ConnectionId::Client(id));
         if self.clients.remove(&id).is_some_and(|client| client.is_replica) {
-            // The replication may have closed it itself.
+            // The replication server may have closed it already.
             let _ = self.replication.replica_closed(id, now());
         }
     }
@@ -87,11 +87,11 @@ impl Driver {
             b"DBSIZE" => Value::Integer(0),
             b"CLUSTER" if argv.len() == 4 && argv[1].eq_ignore_ascii_case(b"GETKEYSINSLOT") => Value::Array([].into()),
             b"CLUSTER" => self.node.command(argv, now()),
-            _ => Value::SimpleError(self.refusal(argv).into()),
+            _ => Value::SimpleError(self.redirect_or_error(argv).into()),
         }
     }
 
-    /// As much as tools ask for, whatever section they name.
+    /// Returns the `INFO` fields that cluster tools need, whichever section was requested.
     fn info(&self) -> String {
         let port = self.node.config().port;
         let replication = self.replication.info();
@@ -101,8 +101,8 @@ impl Driver {
         )
     }
 
-    /// Whoever looks for a key is told where it is, as by any node of the cluster.
-    fn refusal(&self, argv: &[&[u8]]) -> String {
+    /// Returns the error for a data command: a redirect such as `MOVED`, as any cluster node would send.
+    fn redirect_or_error(&self, argv: &[&[u8]]) -> String {
         let keys = match keys_of(argv) {
             Ok(keys) => keys.iter().map(|key| argv[key.index as usize]).collect::<Vec<_>>(),
             Err(error) => return format!("ERR {error}"),

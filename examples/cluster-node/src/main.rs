@@ -1,5 +1,5 @@
-//! A node of a Redis Cluster as a process, which takes its seat among real ones. It has all that a member has but keys: it reports
-//! and votes, owns slots, has replicas, follows a master and takes its place.
+//! A Redis Cluster node that can join a cluster of real nodes. It stores no keys, but otherwise is a full member: it
+//! reports failures, votes, owns slots, serves replicas, replicates a master and fails over.
 //!
 //! ```console
 //! $ cat node.conf
@@ -9,14 +9,14 @@
 //! $ redis-cli -p 7001 CLUSTER MEET 127.0.0.1 7000
 //! ```
 //!
-//! `driver.rs` is the one to read first: it is the contract of `quorate::cluster::node`, step by step. `replica.rs` is that of
-//! `quorate::replication`, `client.rs` what clients are answered, `network.rs` the wire, and `file.rs` the node's own file: whatever
-//! moment the process is killed at, it starts again from there, and never votes twice.
+//! Read `driver.rs` first: it implements the driver contract of `quorate::cluster::node` step by step. `replica.rs`
+//! does the same for `quorate::replication`. `client.rs` replies to clients, `network.rs` handles TCP, and `file.rs`
+//! persists the node's state, so that the process can be killed at any moment and never votes twice in an epoch.
 //!
-//! The settings are those of `redis.conf`; which, is in `settings.rs`. Why the node does what it does goes to the standard error
-//! output, line by line.
+//! The settings are a subset of `redis.conf`; see `settings.rs`. The node's trace goes to stderr.
 //!
-//! A replica that takes its master's place has none of its keys: with `cluster-replica-no-failover yes` it does not.
+//! If this node replaces a failed master, it has none of the master's keys. `cluster-replica-no-failover yes` prevents
+//! that failover.
 
 mod client;
 mod driver;
@@ -32,11 +32,11 @@ use std::process::ExitCode;
 use std::sync::mpsc::sync_channel;
 
 use crate::driver::Driver;
-use crate::network::Door;
+use crate::network::ListenerKind;
 use crate::settings::Settings;
 
-/// Events that wait for the driver. Who has more to say waits.
-const EVENTS: usize = 4096;
+/// The capacity of the driver's event queue. Senders block when it is full.
+const EVENT_QUEUE: usize = 4096;
 
 fn main() -> ExitCode {
     match run() {
@@ -56,9 +56,9 @@ fn run() -> Result<(), Box<dyn Error>> {
     let settings = Settings::read(Path::new(path))?;
     let clients = TcpListener::bind((settings.bind.as_str(), settings.cluster.port))?;
     let bus = TcpListener::bind((settings.bind.as_str(), settings.cluster.bus_port))?;
-    let (sender, events) = sync_channel(EVENTS);
+    let (sender, events) = sync_channel(EVENT_QUEUE);
     let driver = Driver::new(settings, sender.clone())?;
-    network::listen(clients, Door::Clients, sender.clone());
-    network::listen(bus, Door::Bus, sender);
+    network::listen(clients, ListenerKind::Clients, sender.clone());
+    network::listen(bus, ListenerKind::Bus, sender);
     driver.run(&events)
 }

@@ -1,7 +1,6 @@
-//! TCP. Whatever comes in over any connection becomes an [`Event`].
+//! TCP connections. All input becomes an [`Event`].
 //!
-//! Each connection has two threads, one that reads and one that writes what is queued. Nothing waits for a peer that stands still
-//! but these two.
+//! Each connection has a reader thread and a writer thread, so a stalled peer blocks only those two.
 
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream, ToSocketAddrs};
@@ -12,93 +11,93 @@ use std::time::Duration;
 use quorate::cluster::node::LinkId;
 use quorate::replication::ReplicaId;
 
-/// Messages that wait for one connection. One that does not take them is given up.
-const QUEUE: usize = 4096;
-/// How long a connection may take to stand.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// The capacity of a connection's send queue, in messages. A connection whose queue is full is closed.
+const SEND_QUEUE: usize = 4096;
+/// The timeout for establishing a connection.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Where somebody comes in.
+/// The port on which a connection was accepted.
 #[derive(Clone, Copy)]
-pub(crate) enum Door {
+pub(crate) enum ListenerKind {
     Clients,
     Bus,
 }
 
-/// A connection, by what it is for.
+/// Identifies a connection and its purpose.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Wire {
-    /// To another node's bus, or from there.
+pub(crate) enum ConnectionId {
+    /// A cluster bus link, inbound or outbound.
     Bus(LinkId),
     /// From a client, which may turn out to be a replica.
     Client(ReplicaId),
-    /// To the master that is replicated.
+    /// To this node's master, with the number of the connection attempt.
     Master(u64),
 }
 
-/// What came in.
+/// An input from the network.
 pub(crate) enum Event {
-    Accepted(Door, TcpStream),
-    Connected(Wire),
-    Received(Wire, Vec<u8>),
-    Closed(Wire),
+    Accepted(ListenerKind, TcpStream),
+    Connected(ConnectionId),
+    Received(ConnectionId, Vec<u8>),
+    Closed(ConnectionId),
 }
 
-/// Where to write to a connection. It is closed when this goes.
+/// The sending side of a connection. Dropping it closes the connection.
 pub(crate) struct Connection(SyncSender<Vec<u8>>);
 
 impl Connection {
-    /// Queues the bytes, also for a connection that does not stand yet, and does not wait. Says whether they were taken.
+    /// Queues the bytes without blocking, even before the connection is established. Returns whether they were queued.
     pub(crate) fn send(&self, bytes: Vec<u8>) -> bool {
         self.0.try_send(bytes).is_ok()
     }
 }
 
-/// Lets everybody in.
-pub(crate) fn listen(listener: TcpListener, door: Door, events: SyncSender<Event>) {
+/// Accepts connections on a background thread.
+pub(crate) fn listen(listener: TcpListener, kind: ListenerKind, events: SyncSender<Event>) {
     thread::spawn(move || {
         for socket in listener.incoming().flatten() {
-            if events.send(Event::Accepted(door, socket)).is_err() {
+            if events.send(Event::Accepted(kind, socket)).is_err() {
                 return;
             }
         }
     });
 }
 
-/// Reads from who was let in, and writes to them.
-pub(crate) fn attend(wire: Wire, socket: TcpStream, events: SyncSender<Event>) -> Connection {
-    let (queue, messages) = sync_channel(QUEUE);
+/// Starts the reader and writer threads of an accepted connection.
+pub(crate) fn start_accepted(id: ConnectionId, socket: TcpStream, events: SyncSender<Event>) -> Connection {
+    let (queue, messages) = sync_channel(SEND_QUEUE);
     thread::spawn(move || {
-        let _ = converse(wire, socket, messages, &events);
-        let _ = events.send(Event::Closed(wire));
+        let _ = run_connection(id, socket, messages, &events);
+        let _ = events.send(Event::Closed(id));
     });
     Connection(queue)
 }
 
-/// Connects, says so, and goes on as [`attend`].
-pub(crate) fn connect(wire: Wire, host: String, port: u16, events: SyncSender<Event>) -> Connection {
-    let (queue, messages) = sync_channel(QUEUE);
+/// Connects in the background, emits [`Event::Connected`], and then continues like [`start_accepted`].
+pub(crate) fn connect(id: ConnectionId, host: String, port: u16, events: SyncSender<Event>) -> Connection {
+    let (queue, messages) = sync_channel(SEND_QUEUE);
     thread::spawn(move || {
         let _ = open(&host, port).and_then(|socket| {
-            let _ = events.send(Event::Connected(wire));
-            converse(wire, socket, messages, &events)
+            let _ = events.send(Event::Connected(id));
+            run_connection(id, socket, messages, &events)
         });
-        let _ = events.send(Event::Closed(wire));
+        let _ = events.send(Event::Closed(id));
     });
     Connection(queue)
 }
 
 fn open(host: &str, port: u16) -> io::Result<TcpStream> {
     let address = (host, port).to_socket_addrs()?.next().ok_or(io::ErrorKind::NotFound)?;
-    let socket = TcpStream::connect_timeout(&address, PATIENCE)?;
-    // On one machine, a port on which nobody listens may be given to the very socket that looks for it.
+    let socket = TcpStream::connect_timeout(&address, CONNECT_TIMEOUT)?;
+    // When connecting to an unused local port, the kernel may pick it as the source port: a TCP self-connection.
     if socket.local_addr()? == socket.peer_addr()? {
         return Err(io::ErrorKind::ConnectionRefused.into());
     }
     Ok(socket)
 }
 
-fn converse(
-    wire: Wire,
+fn run_connection(
+    id: ConnectionId,
     mut socket: TcpStream,
     messages: Receiver<Vec<u8>>,
     events: &SyncSender<Event>,
@@ -109,13 +108,13 @@ fn converse(
     let mut bytes = vec![0; 16 << 10];
     loop {
         let count = socket.read(&mut bytes)?;
-        if count == 0 || events.send(Event::Received(wire, bytes[..count].to_vec())).is_err() {
+        if count == 0 || events.send(Event::Received(id, bytes[..count].to_vec())).is_err() {
             return Ok(());
         }
     }
 }
 
-/// Writes what is queued, until nobody can queue any more; then the connection ends, for the reader too.
+/// Writes queued messages until the [`Connection`] is dropped. Then shuts the socket down, which also stops the reader.
 fn write(mut socket: TcpStream, messages: &Receiver<Vec<u8>>) {
     while let Ok(mut bytes) = messages.recv() {
         bytes.extend(messages.try_iter().flatten());

@@ -1,4 +1,4 @@
-//! The settings, by the names that `redis.conf` has for them.
+//! The settings, with the same names as in `redis.conf`.
 
 use std::error::Error;
 use std::fs;
@@ -10,18 +10,18 @@ use quorate::cluster::node;
 use quorate::replication;
 
 pub(crate) struct Settings {
-    /// The one address at which it listens.
+    /// The address to listen on.
     pub(crate) bind: String,
-    /// Where it keeps what must survive.
+    /// The path of `nodes.conf`.
     pub(crate) nodes: PathBuf,
     pub(crate) cluster: node::Config,
     pub(crate) replication: replication::Config,
 }
 
 impl Settings {
-    /// Reads the file. Settings of a server that this node has no use for are passed over.
+    /// Reads a configuration file. Unsupported settings are ignored.
     pub(crate) fn read(path: &Path) -> Result<Self, Box<dyn Error>> {
-        // A name for good, if the node has no file yet; and no two starts should draw the same numbers.
+        // The random ID becomes permanent if there is no `nodes.conf` yet. The seeds must differ on each start.
         let id = format!("{:016x}{:016x}{:08x}", random(), random(), random() >> 32);
         let id = NodeId::parse(&id).ok_or("expected 40 digits")?;
         let mut settings = Self {
@@ -81,7 +81,7 @@ fn yes(value: &str) -> Result<bool, Box<dyn Error>> {
     }
 }
 
-/// A number that nobody can foresee: what the standard library keys its maps with.
+/// Returns an unpredictable number, from the standard library's random hash keys.
 fn random() -> u64 {
     RandomState::new().build_hasher().finish()
 }

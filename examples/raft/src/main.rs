@@ -1,4 +1,4 @@
-//! A member of a Raft group as a process: a map that is replicated over TCP and survives the loss of fewer than half its members.
+//! One member of a Raft group that replicates a map over TCP. The group tolerates the failure of a minority.
 //!
 //! ```console
 //! $ raft-node --id 1 --peers 1=127.0.0.1:7001,2=127.0.0.1:7002,3=127.0.0.1:7003 --data /tmp/node-1
@@ -6,25 +6,31 @@
 //! OK
 //! ```
 //!
-//! From the inside out: `map.rs` is what is replicated, `storage.rs` the disk, `network.rs` the wire, and `server.rs` drives the
-//! node between them. That file is the one to read first: it is the contract of `quorate::raft`, step by step. All else is what
-//! any Raft needs around it.
+//! Read `server.rs` first: it implements the driver contract of `quorate::raft` step by step. The other files are the
+//! parts that any Raft application needs: the state machine (`map.rs`), the log (`storage.rs`) and the transport
+//! (`network.rs`).
 //!
-//! Clients send lines and get a line for each:
+//! Clients send one request per line:
 //!
-//! | request | answer |
+//! | Request | Reply |
 //! |---|---|
 //! | `PUT key value` | `OK` |
-//! | `CAS key expected value`, `-` for none | `OK`, or `NO found` |
-//! | `GET key`, of any member | `VALUE value`, or `NONE`: linearizable, as if there were one map |
-//! | `STATUS` | what this member knows |
-//! | `DUMP` | `DUMP n` and this member's own n pairs, which may be old |
+//! | `CAS key expected value`, with `-` for a missing key | `OK`, or `NO current-value` |
+//! | `GET key`, to any member | `VALUE value` or `NONE`; the read is linearizable |
+//! | `STATUS` | this member's Raft status |
+//! | `DUMP` | `DUMP n` and this member's n pairs, which may be stale |
 //!
-//! or else, whatever was asked for, `LEADER id address`: nothing was done, ask there; `RETRY`: nothing was done, nobody leads;
-//! `UNKNOWN`: it may be done or not; `ERR why`.
+//! A request can also fail:
 //!
-//! The members are fixed by `--peers`, the same for all. The process has no way to stop but to be killed: whatever moment that is,
-//! it starts again from its folder.
+//! | Reply | Meaning |
+//! |---|---|
+//! | `LEADER id address` | not executed; send it to that member |
+//! | `RETRY` | not executed, for example because there is no leader |
+//! | `UNKNOWN` | it may or may not be executed |
+//! | `ERR reason` | the request is invalid |
+//!
+//! The membership is fixed by `--peers`, which must be the same for all members. There is no graceful shutdown: the
+//! process can be killed at any moment, and recovers from its data folder.
 
 mod map;
 mod network;
@@ -46,8 +52,8 @@ use crate::storage::Storage;
 
 const USAGE: &str =
     "usage: raft-node --id N --peers 1=HOST:PORT,2=HOST:PORT,... --data FOLDER [--snapshot-every ENTRIES]";
-/// Events that wait for the server. Who has more to say waits.
-const EVENTS: usize = 4096;
+/// The capacity of the server's event queue. Senders block when it is full.
+const EVENT_QUEUE: usize = 4096;
 
 fn main() -> ExitCode {
     match run() {
@@ -67,7 +73,7 @@ fn run() -> Result<(), Box<dyn Error>> {
 
     let storage = Storage::open(&options.data, &voters)?;
     let listener = TcpListener::bind(own)?;
-    let (sender, events) = sync_channel(EVENTS);
+    let (sender, events) = sync_channel(EVENT_QUEUE);
     let others = members.iter().filter(|(id, _)| **id != options.id);
     let peers = Peers::new(others.map(|(id, address)| (*id, *address)), &sender);
     let mut server = Server::new(options.id, members, storage, peers, options.snapshot_every)?;

@@ -1,15 +1,15 @@
-//! The state machine: a map of words to words, and the commands that change it.
+//! The state machine: a map of strings, and the commands that change it.
 //!
-//! A command is kept in the log as the line that a client typed. Equal commands in equal order make equal maps, so nothing here
-//! may depend on anything else: no clock, no randomness, no order of a hash table.
+//! A log entry holds the command line that the client sent. The same commands in the same order must produce the same
+//! map, so this code must be deterministic: no clock, no randomness, no hash table order.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-/// Stands for no value: what a missing key has.
-const NOTHING: &str = "-";
+/// Represents a missing key in `CAS` and its reply.
+const MISSING: &str = "-";
 
-/// What the log is replicated for.
+/// The replicated state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Map(BTreeMap<String, String>);
 
@@ -22,8 +22,8 @@ impl Map {
         self.0.len()
     }
 
-    /// Carries out a command of the log, and says what to answer to whoever asked for it. What is no command changes nothing:
-    /// the empty entry with which a leader begins its term is one of those.
+    /// Applies a committed command, and returns the reply for its client. Other data changes nothing, such as the empty
+    /// entry that a leader appends at the start of its term.
     pub(crate) fn apply(&mut self, command: &[u8]) -> String {
         match std::str::from_utf8(command).ok().and_then(Command::parse) {
             Some(Command::Put { key, value }) => {
@@ -31,7 +31,7 @@ impl Map {
                 "OK".to_owned()
             }
             Some(Command::Cas { key, expected, value }) => {
-                let found = self.get(key).unwrap_or(NOTHING);
+                let found = self.get(key).unwrap_or(MISSING);
                 if found != expected {
                     return format!("NO {found}");
                 }
@@ -42,7 +42,7 @@ impl Map {
         }
     }
 
-    /// The whole map as lines `key value`, in the order of keys: the data of a snapshot.
+    /// Serializes the map for a snapshot, as `key value` lines in key order.
     pub(crate) fn to_text(&self) -> String {
         self.0.iter().fold(String::new(), |mut text, (key, value)| {
             let _ = writeln!(text, "{key} {value}");
@@ -50,7 +50,7 @@ impl Map {
         })
     }
 
-    /// The map that [`to_text`](Self::to_text) wrote.
+    /// Parses the output of [`to_text`](Self::to_text).
     pub(crate) fn from_text(text: &[u8]) -> Option<Self> {
         let lines = std::str::from_utf8(text).ok()?.lines();
         let pairs = lines.map(|line| {
@@ -61,13 +61,13 @@ impl Map {
     }
 }
 
-/// What changes the map.
+/// A write command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Command<'a> {
     /// `PUT key value`.
     Put { key: &'a str, value: &'a str },
-    /// `CAS key expected value`: a PUT if the key has that value, `-` for none. Unlike PUT it does no harm when a client that
-    /// was told nothing asks again, and the first request turns up late.
+    /// `CAS key expected value`: a PUT if the key has the expected value, or is missing for `-`. Unlike PUT, it is
+    /// harmless if a client retries after a timeout and the first request arrives late.
     Cas {
         key: &'a str,
         expected: &'a str,
@@ -84,7 +84,7 @@ impl<'a> Command<'a> {
             _ => return None,
         };
         let (Self::Put { value, .. } | Self::Cas { value, .. }) = command;
-        (value != NOTHING).then_some(command)
+        (value != MISSING).then_some(command)
     }
 }
 
@@ -93,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commands_change_the_map_and_say_what_came_of_them() {
+    fn commands_change_the_map_and_return_replies() {
         let mut map = Map::default();
         let answers = [
             ("PUT a 1", "OK"),

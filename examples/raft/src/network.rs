@@ -1,8 +1,8 @@
-//! TCP: messages to and from the other members, and lines from clients. All that comes in becomes an [`Event`].
+//! TCP transport for Raft messages and client requests. All input becomes an [`Event`].
 //!
-//! A member that connects begins with the line `PEER`; then come messages, each as its length in 4 bytes and its `raftpb` bytes.
-//! What it sends goes one way: answers come over the connection that the other opened. Raft expects of a network only that it
-//! delivers now and then, so what cannot be sent at once is dropped.
+//! A member starts its connection with the line `PEER`. Then it sends messages, each as a 4-byte length and the
+//! `raftpb` encoding. These connections are one-way: responses use the connection that the other member opened. Raft
+//! tolerates message loss, so messages that cannot be sent immediately are dropped.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -14,28 +14,28 @@ use std::time::Duration;
 use quorate::raft::{Message, MessageKind, NodeId, wire};
 
 const HELLO: &[u8] = b"PEER\n";
-/// The longest request of a client, in bytes.
+/// The maximum length of a client request, in bytes.
 const MAX_LINE: u64 = 64 << 10;
-/// The longest message, in bytes: it has to hold a snapshot.
+/// The maximum length of a message, in bytes. A snapshot must fit.
 const MAX_MESSAGE: u32 = 256 << 20;
-/// Messages that wait for one member; those beyond are dropped.
-const QUEUE: usize = 4096;
-/// How long a member that does not answer holds up what waits for it.
-const PATIENCE: Duration = Duration::from_millis(500);
+/// The capacity of each peer's send queue, in messages. Further messages are dropped.
+const SEND_QUEUE: usize = 4096;
+/// The timeout for connecting and writing to a peer.
+const TIMEOUT: Duration = Duration::from_millis(500);
 
-/// What came in.
+/// An input from the network.
 pub(crate) enum Event {
-    /// Another member says something.
+    /// A message from another member.
     Message(Message),
-    /// A client asks for something, and waits for a line.
+    /// A client's request, and the channel for its reply.
     Request(String, Sender<String>),
     /// A message to that member was dropped.
     Unreachable(NodeId),
-    /// A snapshot to that member was sent, or was not.
+    /// Sending a snapshot to that member succeeded or failed.
     SnapshotSent(NodeId, bool),
 }
 
-/// The ways to the other members.
+/// The send queues of the other members.
 pub(crate) struct Peers {
     queues: BTreeMap<NodeId, SyncSender<Message>>,
 }
@@ -43,7 +43,7 @@ pub(crate) struct Peers {
 impl Peers {
     pub(crate) fn new(peers: impl IntoIterator<Item = (NodeId, SocketAddr)>, events: &SyncSender<Event>) -> Self {
         let queues = peers.into_iter().map(|(id, address)| {
-            let (queue, messages) = sync_channel(QUEUE);
+            let (queue, messages) = sync_channel(SEND_QUEUE);
             let events = events.clone();
             thread::spawn(move || deliver(id, address, &messages, &events));
             (id, queue)
@@ -53,21 +53,21 @@ impl Peers {
         }
     }
 
-    /// Hands the message over to the thread that sends it, and does not wait. Says whether it was taken.
+    /// Queues a message for its sender thread without blocking. Returns whether it was queued.
     pub(crate) fn send(&self, message: Message) -> bool {
         let queue = self.queues.get(&message.to);
         queue.is_some_and(|queue| queue.try_send(message).is_ok())
     }
 }
 
-/// Sends what waits for one member, as much at once as there is. A connection that fails is made anew for the next messages; the
-/// heartbeats see to it that there are some.
+/// Sends one peer's queued messages in batches. After a failure, the next batch reconnects. Heartbeats ensure that
+/// there is a next batch.
 fn deliver(id: NodeId, address: SocketAddr, messages: &Receiver<Message>, events: &SyncSender<Event>) {
     let mut connection = None;
     while let Ok(first) = messages.recv() {
         let mut frames = Vec::new();
         let mut has_snapshot = false;
-        for message in std::iter::once(first).chain(messages.try_iter().take(QUEUE)) {
+        for message in std::iter::once(first).chain(messages.try_iter().take(SEND_QUEUE)) {
             has_snapshot |= message.kind == MessageKind::Snap;
             let bytes = wire::encode_message(&message, wire::Dialect::Etcd);
             let Ok(length @ ..=MAX_MESSAGE) = u32::try_from(bytes.len()) else {
@@ -91,9 +91,9 @@ fn send(connection: &mut Option<TcpStream>, address: SocketAddr, frames: &[u8]) 
     let socket = match connection {
         Some(socket) => socket,
         None => {
-            let mut socket = TcpStream::connect_timeout(&address, PATIENCE)?;
+            let mut socket = TcpStream::connect_timeout(&address, TIMEOUT)?;
             socket.set_nodelay(true)?;
-            socket.set_write_timeout(Some(PATIENCE))?;
+            socket.set_write_timeout(Some(TIMEOUT))?;
             socket.write_all(HELLO)?;
             connection.insert(socket)
         }
@@ -101,17 +101,17 @@ fn send(connection: &mut Option<TcpStream>, address: SocketAddr, frames: &[u8]) 
     socket.write_all(frames)
 }
 
-/// Takes connections, for ever.
+/// Accepts connections on a background thread.
 pub(crate) fn listen(listener: TcpListener, events: SyncSender<Event>) {
     thread::spawn(move || {
         for socket in listener.incoming() {
             match socket {
                 Ok(socket) => {
                     let events = events.clone();
-                    // A connection that breaks is the other side's to make anew.
+                    // If the connection breaks, the other side reconnects.
                     thread::spawn(move || serve(socket, &events));
                 }
-                // Too many connections, most likely: those that are there may end.
+                // Most likely there are too many open connections. Wait for some to close.
                 Err(_) => thread::sleep(Duration::from_millis(10)),
             }
         }
@@ -136,12 +136,14 @@ fn serve(socket: TcpStream, events: &SyncSender<Event>) -> io::Result<()> {
     Ok(())
 }
 
-/// The next line with its end; nothing at the end of the connection.
+/// Returns the next line including its newline, or an empty string at EOF.
 fn read_line(reader: &mut impl BufRead) -> io::Result<String> {
     let mut line = String::new();
     reader.take(MAX_LINE).read_line(&mut line)?;
-    let whole = line.is_empty() || line.ends_with('\n');
-    whole.then_some(line).ok_or_else(|| io::ErrorKind::InvalidData.into())
+    let complete = line.is_empty() || line.ends_with('\n');
+    complete
+        .then_some(line)
+        .ok_or_else(|| io::ErrorKind::InvalidData.into())
 }
 
 fn serve_peer(reader: &mut impl Read, events: &SyncSender<Event>) -> io::Result<()> {
@@ -150,10 +152,10 @@ fn serve_peer(reader: &mut impl Read, events: &SyncSender<Event>) -> io::Result<
         reader.read_exact(&mut length)?;
         let length = u32::from_be_bytes(length);
         let mut bytes = Vec::new();
-        // It grows as bytes come, whatever was announced.
+        // Allocate as bytes arrive, rather than trusting the announced length.
         reader.take(length.min(MAX_MESSAGE).into()).read_to_end(&mut bytes)?;
-        let whole = bytes.len() as u64 == u64::from(length);
-        let message = whole
+        let complete = bytes.len() as u64 == u64::from(length);
+        let message = complete
             .then(|| wire::decode_message(&bytes, wire::Dialect::Etcd).ok())
             .flatten();
         let message = message.ok_or(io::ErrorKind::InvalidData)?;
@@ -171,7 +173,7 @@ mod tests {
 
     use super::*;
 
-    const PATIENCE: Duration = Duration::from_secs(20);
+    const TIMEOUT: Duration = Duration::from_secs(20);
 
     fn message(index: u64) -> Message {
         Message {
@@ -200,17 +202,17 @@ mod tests {
             assert!(peers.send(message(index)));
         }
         for index in 0..100 {
-            match arrived.recv_timeout(PATIENCE).expect("an event") {
+            match arrived.recv_timeout(TIMEOUT).expect("an event") {
                 Event::Message(found) => assert_eq!(found, message(index)),
                 _ => panic!("only messages were sent"),
             }
         }
         assert!(events.try_recv().is_err(), "nothing was dropped");
-        assert!(!peers.send(Message::to(MessageKind::App, 3)), "nobody is called 3");
+        assert!(!peers.send(Message::to(MessageKind::App, 3)), "there is no peer 3");
     }
 
     #[test]
-    fn who_cannot_be_reached_is_told_of_and_tried_again() {
+    fn an_unreachable_peer_is_reported_and_retried() {
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a socket");
         let address = listener.local_addr().expect("an address");
         drop(listener);
@@ -218,35 +220,32 @@ mod tests {
         let peers = Peers::new([(2, address)], &sender);
 
         assert!(peers.send(Message::to(MessageKind::Snap, 2)));
-        assert!(matches!(events.recv_timeout(PATIENCE), Ok(Event::Unreachable(2))));
+        assert!(matches!(events.recv_timeout(TIMEOUT), Ok(Event::Unreachable(2))));
         assert!(matches!(
-            events.recv_timeout(PATIENCE),
+            events.recv_timeout(TIMEOUT),
             Ok(Event::SnapshotSent(2, false))
         ));
 
         let (sender, arrived) = sync_channel(16);
         listen(TcpListener::bind(address).expect("the same address"), sender);
         assert!(peers.send(Message::to(MessageKind::Snap, 2)));
-        assert!(matches!(arrived.recv_timeout(PATIENCE), Ok(Event::Message(_))));
-        assert!(matches!(
-            events.recv_timeout(PATIENCE),
-            Ok(Event::SnapshotSent(2, true))
-        ));
+        assert!(matches!(arrived.recv_timeout(TIMEOUT), Ok(Event::Message(_))));
+        assert!(matches!(events.recv_timeout(TIMEOUT), Ok(Event::SnapshotSent(2, true))));
     }
 
     #[test]
     fn clients_are_answered_line_by_line() {
         let (address, events) = listening();
         let mut client = TcpStream::connect(address).expect("it listens");
-        client.set_read_timeout(Some(PATIENCE)).expect("a timeout");
+        client.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
         client.write_all(b"GET a\nGET b\n").expect("it reads");
         for expected in ["GET a\n", "GET b\n"] {
-            match events.recv_timeout(PATIENCE).expect("an event") {
+            match events.recv_timeout(TIMEOUT).expect("an event") {
                 Event::Request(line, reply) => {
                     assert_eq!(line, expected);
                     reply.send(format!("re: {}", line.trim_end())).expect("it waits");
                 }
-                _ => panic!("a client asks"),
+                _ => panic!("expected a client request"),
             }
         }
         let mut answers = [0; 20];
@@ -254,30 +253,30 @@ mod tests {
         assert_eq!(&answers, b"re: GET a\nre: GET b\n");
     }
 
-    /// What is no message, or too long, ends the connection that it came over, and nothing else.
+    /// Malformed or oversized input closes its own connection and affects no other.
     #[test]
-    fn nonsense_ends_its_connection() {
+    fn malformed_input_closes_its_connection() {
         let (address, events) = listening();
         let long = vec![b'x'; MAX_LINE as usize + 1];
-        let nonsense: [&[u8]; 5] = [
+        let malformed: [&[u8]; 5] = [
             b"PEER\n\0\0\0\x03\xff\xff\xff",
             b"PEER\n\xff\xff\xff\xff1234",
             b"PEER\n\0\0\0\x09torn",
             b"\xff\xfe\n",
             &long,
         ];
-        for bytes in nonsense {
+        for bytes in malformed {
             let mut socket = TcpStream::connect(address).expect("it listens");
-            socket.set_read_timeout(Some(PATIENCE)).expect("a timeout");
+            socket.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
             let _ = socket.write_all(bytes);
             let _ = socket.shutdown(std::net::Shutdown::Write);
             let since = Instant::now();
             let end = socket.read(&mut [0; 10]);
-            assert!(since.elapsed() < PATIENCE && !matches!(end, Ok(1..)), "{end:?}");
+            assert!(since.elapsed() < TIMEOUT && !matches!(end, Ok(1..)), "{end:?}");
         }
         assert!(events.try_recv().is_err());
         let mut client = TcpStream::connect(address).expect("it still listens");
         client.write_all(b"STATUS\n").expect("it reads");
-        assert!(matches!(events.recv_timeout(PATIENCE), Ok(Event::Request(..))));
+        assert!(matches!(events.recv_timeout(TIMEOUT), Ok(Event::Request(..))));
     }
 }

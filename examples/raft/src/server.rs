@@ -1,8 +1,9 @@
-//! The one thread that owns the node, the map and the disk.
+//! The single thread that owns the node, the map and the storage.
 //!
-//! It keeps the contract of `quorate::raft`, whose three steps are numbered here as there: the node is made of what is stored (1),
-//! told what happened (2), and asked what to do until it says nothing (3). Everything else waits on channels. What came in while
-//! the disk was busy is told in one go, and then needs one write: the more there is to do, the less each thing costs.
+//! It follows the driver contract of `quorate::raft`: create the node from the stored state (1), feed it inputs (2),
+//! and process its outputs until there are none (3). All other threads communicate with it through channels. Events
+//! that arrive during a disk write are fed as one batch and share the next write, so the cost per request falls as the
+//! load rises.
 
 use std::collections::{BTreeMap, HashMap};
 use std::error::Error;
@@ -18,12 +19,12 @@ use crate::map::{Command, Map};
 use crate::network::{Event, Peers};
 use crate::storage::Storage;
 
-/// A leader is missed after 10 to 19 of them.
+/// The interval between ticks. The election timeout is 10 to 19 ticks.
 const TICK: Duration = Duration::from_millis(30);
-/// The most events that are told before the node is asked what to do.
+/// The limit on additional events fed to the node before its outputs are processed.
 const BATCH: usize = 1024;
-/// How long a client waits at most.
-const PATIENCE: Duration = Duration::from_secs(3);
+/// The timeout of a client request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 
 type Outcome = Result<(), Box<dyn Error>>;
 
@@ -31,16 +32,16 @@ pub(crate) struct Server {
     node: Node,
     storage: Storage,
     map: Map,
-    /// The last entry that the map has seen.
+    /// The index of the last entry applied to the map.
     applied: u64,
     peers: Peers,
     members: BTreeMap<NodeId, SocketAddr>,
     snapshot_every: u64,
-    /// Snapshots that came from a leader, because this member was too far behind.
+    /// The number of snapshots received from a leader because this member was too far behind.
     snapshots_received: u64,
-    /// Clients whose command stands in the log, by its index.
+    /// Proposals that wait to be applied, by log index.
     writes: BTreeMap<u64, Write>,
-    /// Clients who wait for an index to read at, by the context of their question.
+    /// Pending reads, by their ReadIndex context.
     reads: HashMap<u64, Read>,
     next_context: u64,
 }
@@ -52,17 +53,17 @@ struct Write {
     deadline: Instant,
 }
 
-/// A read that was asked for here.
+/// A linearizable read that was requested here.
 struct Read {
     key: String,
-    /// From where on it may take place, once that is known.
+    /// The read index, once it is known. The read is served when this index has been applied.
     index: Option<u64>,
     client: Sender<String>,
     deadline: Instant,
 }
 
 impl Server {
-    /// 1. Makes the node, of what is stored.
+    /// 1. Creates the node from the stored state.
     pub(crate) fn new(
         id: NodeId,
         members: BTreeMap<NodeId, SocketAddr>,
@@ -70,14 +71,16 @@ impl Server {
         peers: Peers,
         snapshot_every: u64,
     ) -> Result<Self, Box<dyn Error>> {
-        // No two starts may be alike: followers must not time out together, and the answer to a read of an earlier life must not
-        // be taken for that of a new one.
+        // The seed must differ on each start: followers must not time out together, and a response to a read from
+        // before a restart must not match a new read.
         let seed = SystemTime::now().duration_since(UNIX_EPOCH)?.as_nanos() as u64;
         let config = Config {
-            // A member that was cut off asks before it disturbs the others, and a leader that is cut off notices (§9.6, §6.2).
+            // With pre-vote, a partitioned member does not disrupt the group. With the quorum check, a partitioned
+            // leader steps down (Raft thesis §9.6, §6.2).
             pre_vote: true,
             check_quorum: true,
-            // A client is sent to the leader instead of its proposal, for only there is it known what becomes of it.
+            // Redirect clients instead of forwarding proposals, because only the leader knows a proposal's index and
+            // term.
             disable_proposal_forwarding: true,
             ..Config::new(id, seed)
         };
@@ -95,7 +98,7 @@ impl Server {
             reads: HashMap::new(),
             next_context: seed,
         };
-        // The map starts at the snapshot. What is behind it comes as `Apply`, as soon as it is known to be committed.
+        // The map starts from the snapshot. Later entries arrive as `Apply` once they are known to be committed.
         server.restore(&stored.snapshot)?;
         Ok(server)
     }
@@ -106,7 +109,7 @@ impl Server {
             match events.recv_timeout(next_tick.saturating_duration_since(Instant::now())) {
                 Ok(first) => {
                     for event in std::iter::once(first).chain(events.try_iter().take(BATCH)) {
-                        self.tell(event)?;
+                        self.handle_event(event)?;
                     }
                 }
                 Err(RecvTimeoutError::Timeout) => {}
@@ -114,19 +117,19 @@ impl Server {
             }
             let now = Instant::now();
             if now >= next_tick {
-                // Ticks that were missed, because the disk or the machine stood still, are not made up for: others did not hear
-                // from us, but we have not listened either.
+                // Do not catch up on ticks missed while the disk or the machine stalled. No messages were read during
+                // that time either, so the extra ticks would cause false timeouts.
                 next_tick = now + TICK;
                 self.node.tick()?;
-                self.give_up_on_clients(now);
+                self.expire_requests(now);
             }
-            self.obey()?;
+            self.process_outputs()?;
             self.compact_if_due()?;
         }
     }
 
-    /// 2. Tells the node what happened.
-    fn tell(&mut self, event: Event) -> Outcome {
+    /// 2. Feeds an event to the node.
+    fn handle_event(&mut self, event: Event) -> Outcome {
         match event {
             Event::Message(message) if message.to == self.node.id() => unless_corrupt(self.node.step(message)),
             Event::Message(_) => Ok(()),
@@ -136,8 +139,8 @@ impl Server {
         }
     }
 
-    /// 3. Does what the node says, in order, until it says nothing.
-    fn obey(&mut self) -> Outcome {
+    /// 3. Processes the node's outputs in order, until there are none.
+    fn process_outputs(&mut self) -> Outcome {
         while let Some(output) = self.node.poll() {
             match output {
                 Output::Send(message) => {
@@ -159,7 +162,7 @@ impl Server {
                     self.storage
                         .persist(snapshot.as_ref(), &entries, hard_state, must_sync)?;
                     if let Some(snapshot) = snapshot {
-                        // The one at index 1 is the group's first, and came from no leader.
+                        // The snapshot at index 1 bootstraps the group. It does not come from a leader.
                         self.snapshots_received += u64::from(snapshot.metadata.index > 1);
                         self.restore(&snapshot)?;
                     }
@@ -173,20 +176,21 @@ impl Server {
                     self.answer_reads();
                 }
                 Output::ReadReady { index, context } => {
-                    if let Some(read) = read_of(&context).and_then(|context| self.reads.get_mut(&context)) {
+                    if let Some(read) = parse_context(&context).and_then(|context| self.reads.get_mut(&context)) {
                         read.index = Some(index);
                     }
                     self.answer_reads();
                 }
                 Output::ReadLost { context } => {
-                    if let Some(read) = read_of(&context).and_then(|context| self.reads.remove(&context)) {
+                    if let Some(read) = parse_context(&context).and_then(|context| self.reads.remove(&context)) {
                         answer(&read.client, "RETRY");
                     }
                 }
                 Output::RoleChanged { role, lead, term } => {
                     eprintln!("term {term}: {role:?}, led by {lead}");
                 }
-                // A member lacks entries that are gone here. A snapshot stands for them, and there is one wherever entries went.
+                // A member needs entries that were compacted. Returning none makes the node send the snapshot that
+                // covers them.
                 Output::Fetch { to, .. } => self.node.entries_fetched(to, Vec::new())?,
                 _ => {}
             }
@@ -196,17 +200,17 @@ impl Server {
 
     // ---- the state machine
 
-    /// A committed entry. If it was proposed here, its client waits for the answer.
+    /// Applies a committed entry, and replies to its client if it was proposed here.
     fn apply(&mut self, entry: &Entry) {
         let result = self.map.apply(&entry.data);
         self.applied = entry.index;
         if let Some(write) = self.writes.remove(&entry.index) {
-            // Another leader's entry stands where ours was to be: ours will never be committed.
+            // A different term means that another leader's entry replaced ours, which will never be committed.
             answer(&write.client, if write.term == entry.term { &result } else { "RETRY" });
         }
     }
 
-    /// A snapshot takes the place of the map. What it says of the commands that it covers is only what came of them all.
+    /// Replaces the map with a snapshot. The results of the pending writes that it covers are unknown.
     fn restore(&mut self, snapshot: &Snapshot) -> Outcome {
         self.map = Map::from_text(&snapshot.data).ok_or("a snapshot holds no map")?;
         self.applied = snapshot.metadata.index;
@@ -218,8 +222,8 @@ impl Server {
         Ok(())
     }
 
-    /// Replaces the entries by a snapshot when there are many. The latest half stays in memory, for members that are a little
-    /// behind; the disk needs none of them.
+    /// Takes a snapshot and compacts the log every `snapshot_every` entries. The latest half of them stays in memory,
+    /// for members that are slightly behind. The disk keeps none of them.
     fn compact_if_due(&mut self) -> Outcome {
         if self.applied < self.storage.stored().snapshot.metadata.index + self.snapshot_every {
             return Ok(());
@@ -234,9 +238,9 @@ impl Server {
         };
         self.node.snapshot_taken(snapshot.clone())?;
         self.storage.compact(snapshot)?;
-        let gone = self.applied - self.snapshot_every / 2;
-        if gone >= self.node.status().first_index {
-            self.node.compact(gone)?;
+        let compact_index = self.applied - self.snapshot_every / 2;
+        if compact_index >= self.node.status().first_index {
+            self.node.compact(compact_index)?;
         }
         Ok(())
     }
@@ -258,17 +262,17 @@ impl Server {
         Ok(())
     }
 
-    /// Proposes a command. Its client is answered when it is applied.
+    /// Proposes a command. The client gets its reply when the command is applied.
     fn write(&mut self, command: &str, client: Sender<String>) -> Outcome {
         match self.node.propose(command.as_bytes()) {
-            Ok(Proposed::At(place)) => {
+            Ok(Proposed::At(position)) => {
                 let write = Write {
-                    term: place.term,
+                    term: position.term,
                     client,
-                    deadline: Instant::now() + PATIENCE,
+                    deadline: Instant::now() + REQUEST_TIMEOUT,
                 };
-                if let Some(earlier) = self.writes.insert(place.index, write) {
-                    // It was proposed in an earlier term of ours, and is not known to be lost.
+                if let Some(earlier) = self.writes.insert(position.index, write) {
+                    // This node proposed it in an earlier term, and it is not known to be lost.
                     answer(&earlier.client, "UNKNOWN");
                 }
                 Ok(())
@@ -278,13 +282,13 @@ impl Server {
                 Ok(())
             }
             Err(error) => {
-                answer(&client, &self.who_leads());
+                answer(&client, &self.redirect());
                 unless_corrupt(Err(error))
             }
         }
     }
 
-    /// Asks for an index from which the read is linearizable; a follower asks the leader. Once the map is that far, it takes place.
+    /// Requests a read index, which a follower gets from the leader. The read is served once that index is applied.
     fn read(&mut self, key: &str, client: Sender<String>) -> Outcome {
         let context = self.next_context;
         self.next_context = context.wrapping_add(1);
@@ -296,13 +300,13 @@ impl Server {
             key: key.to_owned(),
             index: None,
             client,
-            deadline: Instant::now() + PATIENCE,
+            deadline: Instant::now() + REQUEST_TIMEOUT,
         };
         self.reads.insert(context, read);
         Ok(())
     }
 
-    /// Reads whose index the map has reached take place.
+    /// Serves the reads whose index has been applied.
     fn answer_reads(&mut self) {
         let (map, applied) = (&self.map, self.applied);
         self.reads.retain(|_, read| {
@@ -315,8 +319,8 @@ impl Server {
         });
     }
 
-    /// Nobody says that a read was lost on its way to a leader, or that a write will not be committed soon.
-    fn give_up_on_clients(&mut self, now: Instant) {
+    /// Times out pending requests. The node does not report a read lost on its way to the leader, or a stalled write.
+    fn expire_requests(&mut self, now: Instant) {
         self.writes.retain(|_, write| {
             let wait = now < write.deadline;
             if !wait {
@@ -333,7 +337,7 @@ impl Server {
         });
     }
 
-    fn who_leads(&self) -> String {
+    fn redirect(&self) -> String {
         let lead = self.node.soft_state().lead;
         match self.members.get(&lead) {
             Some(address) if lead != self.node.id() => format!("LEADER {lead} {address}"),
@@ -363,8 +367,8 @@ impl Server {
     }
 }
 
-/// What the network says may be late, doubled or wrong: it is refused, and changes nothing. Only a contradiction of what is
-/// committed ends the process.
+/// Ignores errors from late, duplicate or invalid input, which the node rejects without changing state. Only input that
+/// contradicts committed entries stops the process.
 fn unless_corrupt(result: Result<(), RaftError>) -> Outcome {
     match result {
         Err(error @ RaftError::Corrupt { .. }) => Err(error.into()),
@@ -372,11 +376,11 @@ fn unless_corrupt(result: Result<(), RaftError>) -> Outcome {
     }
 }
 
-fn read_of(context: &[u8]) -> Option<u64> {
+fn parse_context(context: &[u8]) -> Option<u64> {
     context.try_into().ok().map(u64::from_be_bytes)
 }
 
-/// A client that is gone need not know.
+/// Sends a reply, unless the client has disconnected.
 fn answer(client: &Sender<String>, line: &str) {
     let _ = client.send(line.to_owned());
 }

@@ -1,16 +1,16 @@
-//! What a member must not forget, in one file: hard states, entries and snapshots, appended as they come.
+//! A member's durable state in one append-only file: hard states, entries and snapshots.
 //!
-//! Each record is a frame of its own:
+//! Each record is one frame:
 //!
 //! ```text
 //! checksum: 2 bytes | length: 4 bytes | kind: 1 byte | the record as `raft::wire` encodes it
 //! ```
 //!
-//! A process may die in the middle of a write. Whatever of a frame is in the file then was not yet reported as durable, so nobody
-//! relies on it, and it is cut off at the next start. The file is written anew, shorter, when a snapshot replaces entries.
+//! A crash during a write can leave a torn frame. It was never reported as durable, so it is safely truncated at the
+//! next start. The file is rewritten when a snapshot replaces entries.
 //!
-//! The disk is trusted to keep what it said it has: a frame that rots looks like one that was torn, and 16 bits of checksum are for
-//! torn frames only.
+//! The disk is trusted to keep synced data. A corrupted frame looks like a torn one, and the 16-bit checksum is meant
+//! only to detect torn frames.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
@@ -22,20 +22,20 @@ use quorate::raft::{Entry, HardState, NodeId, Snapshot, Stored, wire};
 const CHECKSUM: usize = 2;
 const HEADER: usize = CHECKSUM + 4 + 1;
 
-/// The file, and what reading it would give.
+/// The log file, and its contents in memory.
 pub(crate) struct Storage {
     folder: PathBuf,
     file: File,
     stored: Stored,
-    /// Held as long as the process lives, however it ends.
+    /// Held until the process exits, even by a crash.
     _lock: File,
 }
 
 impl Storage {
-    /// Opens the folder of a member; a new one is that of a new group of these voters.
+    /// Opens a member's data folder. An empty folder bootstraps a new group of `voters`.
     pub(crate) fn open(folder: &Path, voters: &[NodeId]) -> io::Result<Self> {
         fs::create_dir_all(folder)?;
-        // Two processes on one log would vote twice.
+        // Two processes sharing one log could vote twice in a term.
         let lock = File::create(folder.join("lock"))?;
         lock.try_lock()?;
         let path = folder.join("log");
@@ -55,16 +55,17 @@ impl Storage {
         })
     }
 
-    /// What the node starts with.
+    /// Returns the stored state, for creating the node.
     pub(crate) fn stored(&self) -> &Stored {
         &self.stored
     }
 
-    /// Appends in the order of the contract: a snapshot replaces all before it, entries replace those from the first one's index
-    /// on, and a hard state may point at either. When this returns, it is on the disk, unless it need not be.
+    /// Appends records in the order that the driver contract requires: a snapshot replaces everything before it,
+    /// entries replace those from the first one's index on, and a hard state may refer to either. With `must_sync`,
+    /// they are durable when this returns.
     ///
     /// # Errors
-    /// After one nobody knows what is on the disk. The process must end and read it again.
+    /// After an error, the file's contents are unknown. The process must exit and read the file again.
     pub(crate) fn persist(
         &mut self,
         snapshot: Option<&Snapshot>,
@@ -78,7 +79,7 @@ impl Storage {
         let mut frames = Vec::new();
         for record in snapshot.into_iter().chain(entries).chain(hard_state) {
             record.write(&mut frames)?;
-            record.take_effect(&mut self.stored);
+            record.apply_to(&mut self.stored);
         }
         self.file.write_all(&frames)?;
         if must_sync {
@@ -87,9 +88,9 @@ impl Storage {
         Ok(())
     }
 
-    /// Puts a snapshot of the state machine in the place of the entries that led to it.
+    /// Replaces the entries that a snapshot covers with that snapshot.
     ///
-    /// The new file is whole before it takes the old one's name, so that there is one good file at any moment.
+    /// The new file is complete before it is renamed over the old one, so a valid file exists at all times.
     pub(crate) fn compact(&mut self, snapshot: Snapshot) -> io::Result<()> {
         let from = self
             .stored
@@ -109,32 +110,32 @@ impl Storage {
     }
 }
 
-/// A new name in a folder is durable once the folder is.
+/// Syncs a directory, which makes a created or renamed file in it durable.
 fn sync_folder(folder: &Path) -> io::Result<()> {
     File::open(folder)?.sync_all()
 }
 
-/// What the file says, and how many of its bytes are whole frames.
+/// Replays the file. Returns the resulting state, and the length of its complete frames in bytes.
 fn replay(bytes: &[u8], mut stored: Stored) -> io::Result<(Stored, usize)> {
     let mut good = 0;
     while let Some((kind, payload)) = next_frame(&bytes[good..]) {
         let record = Record::read(kind, payload)
             .ok_or_else(|| invalid(&format!("at byte {good}: a whole frame holds no record")))?;
-        record.take_effect(&mut stored);
+        record.apply_to(&mut stored);
         good += HEADER + payload.len();
     }
     Ok((stored, good))
 }
 
-/// The kind and the payload of the frame at the start of `bytes`, if it is whole.
+/// Returns the kind and payload of the frame at the start of `bytes`, if it is complete.
 fn next_frame(bytes: &[u8]) -> Option<(u8, &[u8])> {
     let header = bytes.get(..HEADER)?;
     let length = u32::from_be_bytes(header[CHECKSUM..CHECKSUM + 4].try_into().ok()?);
     let end = HEADER.checked_add(usize::try_from(length).ok()?)?;
     let sum = checksum(bytes.get(CHECKSUM..end)?);
-    // A file that a crash left with zeros at its end has a checksum there that is right, and a kind that is not.
-    let whole = sum.to_be_bytes() == header[..CHECKSUM] && header[HEADER - 1] != 0;
-    whole.then(|| (header[HEADER - 1], &bytes[HEADER..end]))
+    // A crash can leave zeros at the end of the file. Their checksum is valid, but kind 0 is not.
+    let complete = sum.to_be_bytes() == header[..CHECKSUM] && header[HEADER - 1] != 0;
+    complete.then(|| (header[HEADER - 1], &bytes[HEADER..end]))
 }
 
 enum Record {
@@ -170,12 +171,12 @@ impl Record {
         }
     }
 
-    fn take_effect(self, stored: &mut Stored) {
+    fn apply_to(self, stored: &mut Stored) {
         match self {
             Self::HardState(state) => stored.hard_state = state,
             Self::Entry(entry) => {
-                let place = entry.index.saturating_sub(stored.snapshot.metadata.index + 1);
-                stored.entries.truncate(usize::try_from(place).unwrap_or(usize::MAX));
+                let offset = entry.index.saturating_sub(stored.snapshot.metadata.index + 1);
+                stored.entries.truncate(usize::try_from(offset).unwrap_or(usize::MAX));
                 stored.entries.push(entry);
             }
             Self::Snapshot(snapshot) => {
@@ -203,7 +204,7 @@ mod tests {
 
     const VOTERS: [NodeId; 3] = [1, 2, 3];
 
-    /// A folder of the test's own, gone at its end.
+    /// A temporary folder, removed when dropped.
     struct Folder(PathBuf);
 
     impl Folder {
@@ -219,8 +220,8 @@ mod tests {
             Storage::open(&self.0, &VOTERS).expect("it opens")
         }
 
-        /// What another process finds, when that one has ended.
-        fn finds_again(&self, storage: Storage) -> Storage {
+        /// Reopens the storage as a restarted process would, and checks that its state is unchanged.
+        fn reopen(&self, storage: Storage) -> Storage {
             let expected = storage.stored().clone();
             drop(storage);
             let storage = self.open();
@@ -269,7 +270,7 @@ mod tests {
         }
     }
 
-    /// Writes as a member makes them: votes, entries, some that replace others, a snapshot from a leader, entries behind it.
+    /// Typical writes: votes, entries, conflicting entries, a snapshot from a leader, and entries after it.
     fn writes() -> Vec<(Option<Snapshot>, Vec<Entry>, Option<HardState>)> {
         vec![
             (None, vec![], Some(hard_state(2, 1, 1))),
@@ -291,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restart_finds_what_was_persisted() {
+    fn a_restart_finds_the_persisted_state() {
         let folder = Folder::new();
         assert_eq!(*folder.open().stored(), Stored::group(&VOTERS));
         for (snapshot, entries, hard_state) in writes() {
@@ -299,7 +300,7 @@ mod tests {
             storage
                 .persist(snapshot.as_ref(), &entries, hard_state, true)
                 .expect("it writes");
-            folder.finds_again(storage);
+            folder.reopen(storage);
         }
         let expected = Stored {
             hard_state: hard_state(5, 2, 11),
@@ -309,8 +310,8 @@ mod tests {
         assert_eq!(*folder.open().stored(), expected);
     }
 
-    /// Whatever a write left of itself, what was durable before it is found, with whole records of it at most; and the log goes on
-    /// from there.
+    /// After a torn write, a restart finds all earlier data and only complete records of that write, and can append
+    /// again.
     #[test]
     fn a_torn_tail_is_cut_at_every_byte() {
         let folder = Folder::new();
@@ -325,24 +326,24 @@ mod tests {
         assert_eq!(ends.last(), Some(&log.len()));
 
         for cut in 0..=log.len() {
-            let whole = *ends.iter().rfind(|end| **end <= cut).expect("0 is one");
-            let (expected, _) = replay(&log[..whole], Stored::group(&VOTERS)).expect("whole frames");
+            let complete = *ends.iter().rfind(|end| **end <= cut).expect("0 is one");
+            let (expected, _) = replay(&log[..complete], Stored::group(&VOTERS)).expect("whole frames");
             folder.put(&log[..cut]);
             let mut storage = folder.open();
             assert_eq!(*storage.stored(), expected, "cut at {cut}");
-            assert_eq!(folder.log().len(), whole);
+            assert_eq!(folder.log().len(), complete);
 
             let next = hard_state(9, 3, expected.hard_state.commit);
             storage.persist(None, &[], Some(next), false).expect("it writes");
-            assert_eq!(folder.finds_again(storage).stored().hard_state, next);
+            assert_eq!(folder.reopen(storage).stored().hard_state, next);
 
-            // Garbage in place of the rest. It may happen to be what was to be written.
+            // Garbage instead of the rest. Its first bytes may happen to match the real data.
             for garbage in [[0; 20], [0xff; 20]] {
                 let torn = [&log[..cut], &garbage].concat();
                 let good = torn.iter().zip(&log).take_while(|(torn, log)| torn == log).count();
-                let whole = *ends.iter().rfind(|end| **end <= good).expect("0 is one");
+                let complete = *ends.iter().rfind(|end| **end <= good).expect("0 is one");
                 let (_, found) = replay(&torn, Stored::group(&VOTERS)).expect("whole frames");
-                assert_eq!(found, whole, "cut at {cut}, then {garbage:?}");
+                assert_eq!(found, complete, "cut at {cut}, then {garbage:?}");
             }
         }
     }
@@ -351,7 +352,7 @@ mod tests {
         usize::from(snapshot.is_some()) + entries.len() + usize::from(hard_state.is_some())
     }
 
-    /// No bit of a frame can change unseen.
+    /// Every single-bit error in a frame is detected.
     #[test]
     fn a_changed_bit_is_found() {
         let mut log = Vec::new();
@@ -377,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn compaction_keeps_what_follows_the_snapshot() {
+    fn compaction_keeps_the_entries_after_the_snapshot() {
         let folder = Folder::new();
         let mut storage = folder.open();
         let entries: Vec<Entry> = (2..=100).map(|index| entry(1, index)).collect();
@@ -393,19 +394,19 @@ mod tests {
             ..Stored::snapshot(snapshot(1, 90))
         };
         assert_eq!(*storage.stored(), expected);
-        let mut storage = folder.finds_again(storage);
+        let mut storage = folder.reopen(storage);
         assert!(folder.log().len() < before / 5);
 
-        // The file that is written from now on is the one that will be read.
+        // Later writes go to the new file.
         storage
             .persist(None, &[entry(2, 101)], Some(hard_state(2, 0, 95)), true)
             .expect("it writes");
-        let storage = folder.finds_again(storage);
+        let storage = folder.reopen(storage);
 
-        // A file that was not finished is of no interest.
+        // An unfinished compaction file is ignored.
         fs::write(folder.0.join("log.new"), b"torn").expect("a file");
-        let mut storage = folder.finds_again(storage);
+        let mut storage = folder.reopen(storage);
         storage.compact(snapshot(1, 95)).expect("it compacts");
-        folder.finds_again(storage);
+        folder.reopen(storage);
     }
 }

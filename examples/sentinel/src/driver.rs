@@ -1,7 +1,8 @@
-//! The one thread that owns the sentinel and its file.
+//! The single thread that owns the sentinel and its configuration file.
 //!
-//! It keeps the contract of `quorate::sentinel`, whose three steps are numbered here as there: the sentinel is made of what was
-//! persisted (1), told what happened (2), and asked what to do until it says nothing (3). Everything else waits on channels.
+//! It follows the driver contract of `quorate::sentinel`: create the sentinel from the persisted state (1), feed it
+//! inputs (2), and process its outputs until there are none (3). All other threads communicate with it through
+//! channels.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -34,7 +35,7 @@ pub(crate) struct Driver {
 }
 
 impl Driver {
-    /// 1. Makes the sentinel, of what was persisted.
+    /// 1. Creates the sentinel from the persisted state.
     pub(crate) fn new(
         file: ConfigFile,
         log: Box<dyn Write>,
@@ -53,12 +54,12 @@ impl Driver {
         })
     }
 
-    /// Runs until someone says `SHUTDOWN`.
+    /// Runs until a client sends `SHUTDOWN`.
     pub(crate) fn run(&mut self, events: &Receiver<Event>) -> Result<ExitCode, Box<dyn Error>> {
         let mut next_tick = Instant::now();
         loop {
             match events.recv_timeout(next_tick.saturating_duration_since(Instant::now())) {
-                Ok(event) => self.tell(event)?,
+                Ok(event) => self.handle_event(event)?,
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return Ok(ExitCode::SUCCESS),
             }
@@ -71,21 +72,21 @@ impl Driver {
                 let period = u64::try_from(self.sentinel.tick_period())?;
                 next_tick = Instant::now() + Duration::from_millis(period);
             }
-            if let Some(code) = self.obey()? {
+            if let Some(code) = self.process_outputs()? {
                 return Ok(code);
             }
         }
     }
 
-    /// 2. Tells the sentinel what happened.
-    fn tell(&mut self, event: Event) -> Result<(), SentinelError> {
+    /// 2. Feeds an event to the sentinel.
+    fn handle_event(&mut self, event: Event) -> Result<(), SentinelError> {
         let now = now();
         match event {
             Event::Accepted(client, address, connection) => {
                 self.clients.insert(client, connection);
                 self.sentinel.accepted(client, &address.to_string(), now);
             }
-            // What came before it was hung up on.
+            // The command was queued before the client was closed.
             Event::Command(client, _) if !self.clients.contains_key(&client) => {}
             Event::Command(client, argv) => {
                 let argv: Vec<&[u8]> = argv.iter().map(Vec::as_slice).collect();
@@ -98,20 +99,20 @@ impl Driver {
                 self.clients.remove(&client);
                 self.sentinel.client_closed(client);
             }
-            Event::Connected(link) => unless_late(self.sentinel.connected(link))?,
+            Event::Connected(link) => ignore_closed_link(self.sentinel.connected(link))?,
             Event::Reply(link, reply) => match self.sentinel.reply(link, &reply, now) {
-                // There is no knowing what later replies would belong to.
-                Err(SentinelError::UnexpectedReply(_)) => self.hang_up(link)?,
-                outcome => unless_late(outcome)?,
+                // Later replies could no longer be matched to their commands.
+                Err(SentinelError::UnexpectedReply(_)) => self.close_link(link)?,
+                outcome => ignore_closed_link(outcome)?,
             },
-            Event::Disconnected(link) => self.hang_up(link)?,
+            Event::Disconnected(link) => self.close_link(link)?,
             Event::Resolved(host, ip) => self.sentinel.resolved(&host, ip.as_deref(), now),
         }
         Ok(())
     }
 
-    /// 3. Does what the sentinel says, in order, until it says nothing, or to end.
-    fn obey(&mut self) -> Result<Option<ExitCode>, Box<dyn Error>> {
+    /// 3. Processes the sentinel's outputs in order, until there are none. Returns an exit code if it wants to exit.
+    fn process_outputs(&mut self) -> Result<Option<ExitCode>, Box<dyn Error>> {
         while let Some((output, reply)) = self.sentinel.poll_encoded() {
             match output {
                 Output::Connect { link, address, .. } => {
@@ -125,10 +126,11 @@ impl Driver {
                     let (argv, mut bytes) = (argv.iter().map(|arg| &**arg).collect::<Vec<_>>(), Vec::new());
                     encode_command(&argv, &mut bytes);
                     if !self.links.get(&link).is_some_and(|connection| connection.send(bytes)) {
-                        self.hang_up(link)?;
+                        self.close_link(link)?;
                     }
                 }
-                // Whatever comes next may tell others of what these lines say: a vote, above all.
+                // Write before processing further outputs, which may reveal this state to other sentinels, such as a
+                // vote.
                 Output::Persist { ticket, lines } => match self.file.persist(&lines) {
                     Ok(()) => self.sentinel.persisted(ticket)?,
                     Err(error) => {
@@ -168,10 +170,10 @@ impl Driver {
         Ok(None)
     }
 
-    /// The connection is gone, or of no use.
-    fn hang_up(&mut self, link: LinkId) -> Result<(), SentinelError> {
+    /// Closes a broken or unusable link, and reports that to the sentinel.
+    fn close_link(&mut self, link: LinkId) -> Result<(), SentinelError> {
         self.links.remove(&link);
-        unless_late(self.sentinel.disconnected(link))
+        ignore_closed_link(self.sentinel.disconnected(link))
     }
 
     fn collect_scripts(&mut self) -> Result<(), Box<dyn Error>> {
@@ -191,8 +193,8 @@ impl Driver {
     }
 }
 
-/// News of a connection that the sentinel has closed meanwhile is no news.
-fn unless_late(outcome: Result<(), SentinelError>) -> Result<(), SentinelError> {
+/// Ignores the error for a late event on a link that the sentinel has already closed.
+fn ignore_closed_link(outcome: Result<(), SentinelError>) -> Result<(), SentinelError> {
     match outcome {
         Err(SentinelError::UnknownLink(_)) => Ok(()),
         outcome => outcome,
@@ -211,7 +213,7 @@ fn cpu_time() -> Option<(u64, u64)> {
     Some((next()?, next()?))
 }
 
-/// The wall clock, as real sentinels have it. When it jumps, the sentinel goes into TILT.
+/// Returns the Unix time in milliseconds. As in a real sentinel, a jump of the wall clock triggers TILT mode.
 fn now() -> Millis {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     since.as_millis() as Millis

@@ -1,4 +1,4 @@
-//! The configuration file: the settings, and all that must survive.
+//! The configuration file, which holds the settings and the persistent state.
 
 use std::error::Error;
 use std::fs::{self, File, OpenOptions};
@@ -19,7 +19,7 @@ pub(crate) struct ConfigFile {
     pub(crate) port: u16,
     /// The working directory, for scripts with relative paths.
     pub(crate) dir: PathBuf,
-    /// Empty for the standard error output.
+    /// Empty for stderr.
     pub(crate) logfile: String,
     /// The names of the directives that have no effect.
     pub(crate) ignored: Vec<String>,
@@ -57,9 +57,9 @@ impl ConfigFile {
         Ok(file)
     }
 
-    /// The settings that the sentinel does not read from the lines.
+    /// Returns the settings that the sentinel does not parse from the file itself.
     pub(crate) fn config(&self) -> Config {
-        // A run id for good, if no line names one yet; and no two starts should draw the same numbers.
+        // The random run ID becomes permanent if the file has none yet. The seed must differ on each start.
         let id = format!("{:016x}{:016x}{:08x}", random(), random(), random() >> 32);
         let mut config = Config::new(&id, random());
         config.ip = self.bind.to_string();
@@ -67,24 +67,23 @@ impl ConfigFile {
         config
     }
 
-    /// Writes these lines into the file. When it returns they are on the disk: there is the old file or the new one at any time, and
-    /// from then on the new one for good.
+    /// Merges these lines into the file and replaces it atomically. The new contents are durable when this returns.
     pub(crate) fn persist(&mut self, persisted: &[String]) -> io::Result<()> {
-        // Someone may have edited the file since, or removed it.
+        // The file may have been edited or removed since it was read.
         let old = read_lines(&self.path);
         self.lines = rewrite_config(old.as_ref().unwrap_or(&self.lines), persisted);
-        let aside = self.path.with_extension("new");
+        let temp_path = self.path.with_extension("new");
         let mut options = OpenOptions::new();
         let mut file = options
             .write(true)
             .create(true)
             .truncate(true)
             .mode(self.mode)
-            .open(&aside)?;
+            .open(&temp_path)?;
         file.write_all((self.lines.join("\n") + "\n").as_bytes())?;
         file.sync_all()?;
-        fs::rename(&aside, &self.path)?;
-        // That the file has its name now is kept in its folder.
+        fs::rename(&temp_path, &self.path)?;
+        // Sync the directory to make the rename durable.
         File::open(self.path.parent().unwrap_or(Path::new("/")))?.sync_all()
     }
 }
@@ -93,7 +92,7 @@ fn read_lines(path: &Path) -> io::Result<Vec<String>> {
     Ok(fs::read_to_string(path)?.lines().map(str::to_owned).collect())
 }
 
-/// A number that nobody can foresee: what the standard library keys its maps with.
+/// Returns an unpredictable number, from the standard library's random hash keys.
 fn random() -> u64 {
     RandomState::new().build_hasher().finish()
 }

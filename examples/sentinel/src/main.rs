@@ -1,4 +1,4 @@
-//! A sentinel as a process, which takes its seat among real ones: a drop-in for `redis-sentinel`, as far as it goes.
+//! A sentinel that can run alongside real ones: a replacement for `redis-sentinel`, with the limits listed below.
 //!
 //! ```console
 //! $ cat sentinel.conf
@@ -8,13 +8,14 @@
 //! $ sentinel-node sentinel.conf
 //! ```
 //!
-//! `driver.rs` is the one to read first: it is the contract of `quorate::sentinel`, step by step. `network.rs` is the wire, and
-//! `file.rs` the configuration file, in which everything is kept that must survive: whatever moment the process is killed at, it
-//! starts again from there, and never votes twice.
+//! Read `driver.rs` first: it implements the driver contract of `quorate::sentinel` step by step. `network.rs` handles
+//! TCP. `file.rs` persists the state in the configuration file, so that the process can be killed at any moment and
+//! never votes twice in an epoch.
 //!
-//! The file is that of a real sentinel. Beside what the core applies, it heeds `port`, `dir`, `logfile` and `bind`: one address, which is
-//! also where the others are told to reach it. TLS is refused, and other directives are logged as ignored. Events go to the log.
-//! Scripts are run if the second argument is `--scripts`, and otherwise fail as if they could not be started.
+//! The file has the format of a real sentinel's. In addition to the directives that the core applies, this program
+//! supports `port`, `dir`, `logfile` and `bind`. `bind` takes one address, which is also announced to other sentinels.
+//! TLS is rejected, and other directives are logged as ignored. Events go to the log. Scripts run only if the second
+//! argument is `--scripts`. Otherwise they fail as if they could not be started.
 
 mod driver;
 mod file;
@@ -30,8 +31,8 @@ use std::sync::mpsc::sync_channel;
 use crate::driver::Driver;
 use crate::file::ConfigFile;
 
-/// Events that wait for the driver. Who has more to say waits.
-const EVENTS: usize = 4096;
+/// The capacity of the driver's event queue. Senders block when it is full.
+const EVENT_QUEUE: usize = 4096;
 
 fn main() -> ExitCode {
     run().unwrap_or_else(|error| {
@@ -57,7 +58,7 @@ fn run() -> Result<ExitCode, Box<dyn Error>> {
         writeln!(log, "`{name}` is ignored")?;
     }
     let listener = TcpListener::bind((file.bind, file.port))?;
-    let (sender, events) = sync_channel(EVENTS);
+    let (sender, events) = sync_channel(EVENT_QUEUE);
     let mut driver = Driver::new(file, log, sender.clone(), scripts)?;
     network::listen(listener, sender);
     driver.run(&events)

@@ -1,7 +1,7 @@
-//! TCP: clients and other sentinels that come, and connections to instances. All that comes in becomes an [`Event`].
+//! TCP connections: inbound from clients and other sentinels, and outbound to instances. All input becomes an
+//! [`Event`].
 //!
-//! Each connection has two threads, one that reads and one that writes what is queued. Nothing waits for a peer that stands still
-//! but these two.
+//! Each connection has a reader thread and a writer thread, so a stalled peer blocks only those two.
 
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
@@ -12,12 +12,12 @@ use std::time::Duration;
 use quorate::resp::{Decoder, RequestDecoder, Value};
 use quorate::sentinel::{ClientId, LinkId};
 
-/// Messages that wait for one connection. One that does not take them is given up.
-const QUEUE: usize = 4096;
-/// How long a connection may take to stand.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// The capacity of a connection's send queue, in messages. A connection whose queue is full is closed.
+const SEND_QUEUE: usize = 4096;
+/// The timeout for establishing a connection.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// What came in.
+/// An input from the network.
 pub(crate) enum Event {
     Accepted(ClientId, SocketAddr, Connection),
     Command(ClientId, Vec<Vec<u8>>),
@@ -28,11 +28,11 @@ pub(crate) enum Event {
     Resolved(String, Option<String>),
 }
 
-/// Where to write to a connection. It is closed when this goes.
+/// The sending side of a connection. Dropping it closes the connection.
 pub(crate) struct Connection(SyncSender<Vec<u8>>);
 
 impl Connection {
-    /// Queues the bytes, also for a connection that does not stand yet, and does not wait. Says whether they were taken.
+    /// Queues the bytes without blocking, even before the connection is established. Returns whether they were queued.
     pub(crate) fn send(&self, bytes: Vec<u8>) -> bool {
         self.0.try_send(bytes).is_ok()
     }
@@ -40,16 +40,16 @@ impl Connection {
 
 /// Connects, and reads replies.
 pub(crate) fn connect(link: LinkId, host: &str, port: u16, events: SyncSender<Event>) -> Connection {
-    let (queue, messages) = sync_channel(QUEUE);
+    let (queue, messages) = sync_channel(SEND_QUEUE);
     let host = host.to_owned();
     thread::spawn(move || {
-        let _ = converse(link, &host, port, messages, &events);
+        let _ = run_connection(link, &host, port, messages, &events);
         let _ = events.send(Event::Disconnected(link));
     });
     Connection(queue)
 }
 
-fn converse(
+fn run_connection(
     link: LinkId,
     host: &str,
     port: u16,
@@ -57,16 +57,16 @@ fn converse(
     events: &SyncSender<Event>,
 ) -> io::Result<()> {
     let address = (host, port).to_socket_addrs()?.next().ok_or(io::ErrorKind::NotFound)?;
-    let socket = TcpStream::connect_timeout(&address, PATIENCE)?;
-    // On one machine, a port on which nobody listens may be given to the very socket that looks for it.
+    let socket = TcpStream::connect_timeout(&address, CONNECT_TIMEOUT)?;
+    // When connecting to an unused local port, the kernel may pick it as the source port: a TCP self-connection.
     if socket.local_addr()? == socket.peer_addr()? {
         return Err(io::ErrorKind::ConnectionRefused.into());
     }
     let mut reader = with_writer(socket, messages)?;
     let mut decoder = Decoder::default();
-    let mut news = Event::Connected(link);
-    while events.send(news).is_ok() {
-        news = loop {
+    let mut event = Event::Connected(link);
+    while events.send(event).is_ok() {
+        event = loop {
             match decoder.poll() {
                 Ok(Some(reply)) => break Event::Reply(link, reply.to_value()),
                 Ok(None) => {}
@@ -87,7 +87,7 @@ fn converse(
 pub(crate) fn listen(listener: TcpListener, events: SyncSender<Event>) {
     thread::spawn(move || {
         for (client, socket) in (1..).zip(listener.incoming()) {
-            let (queue, messages) = sync_channel(QUEUE);
+            let (queue, messages) = sync_channel(SEND_QUEUE);
             let Ok((address, reader)) =
                 socket.and_then(|socket| Ok((socket.peer_addr()?, with_writer(socket, messages)?)))
             else {
@@ -126,7 +126,8 @@ fn serve(client: ClientId, mut reader: TcpStream, events: &SyncSender<Event>) ->
     }
 }
 
-/// Writes what is queued, until nobody can queue any more; then the connection ends, for the reader too.
+/// Starts the writer thread, and returns the socket for reading. When the [`Connection`] is dropped, the thread shuts
+/// the socket down, which also stops the reader.
 fn with_writer(socket: TcpStream, messages: Receiver<Vec<u8>>) -> io::Result<TcpStream> {
     socket.set_nodelay(true)?;
     let mut writer = socket.try_clone()?;
@@ -142,7 +143,7 @@ fn with_writer(socket: TcpStream, messages: Receiver<Vec<u8>>) -> io::Result<Tcp
     Ok(socket)
 }
 
-/// Looks a name up.
+/// Resolves a host name on a background thread.
 pub(crate) fn resolve(host: String, events: SyncSender<Event>) {
     thread::spawn(move || {
         let found = (host.as_str(), 0).to_socket_addrs().ok();

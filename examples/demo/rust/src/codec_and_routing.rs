@@ -1,7 +1,7 @@
 //! Part of the demo: decodes Redis replies, encodes commands, and routes them to slots and nodes.
 //!
-//! The binary is named `client`. `client FOLDER` reads recorded replies. `client FOLDER PORT` sends the recorded commands
-//! to a server on loopback and reads its replies. Both print one line of JSON with the results and timings.
+//! The binary is named `client`. `client FOLDER` reads recorded replies. `client FOLDER PORT` sends the recorded
+//! commands to a server on loopback and reads its replies. Both print one line of JSON with the results and timings.
 
 use std::error::Error;
 use std::fs;
@@ -13,10 +13,10 @@ use quorate::cluster::{Address, ReadRouter, SlotMap, group_by_slot, key_slot, ke
 use quorate::resp::{Decoder, Limits, RequestDecoder, RequestLimits, Value};
 use quorate::resp::{encode_command, encode_pipeline, split_inline};
 
-/// As many bytes as a packet on an Ethernet carries.
+/// The TCP payload of one Ethernet frame, in bytes.
 const PACKET: usize = 1460;
 const ROUNDS: u32 = 300;
-/// A cluster as `CLUSTER NODES` tells of it.
+/// A `CLUSTER NODES` reply.
 const NODES: &str = "a 10.0.0.1:7001@17001 master - 0 0 1 connected 0-5460
 b 10.0.0.2:7002@17002 master - 0 0 2 connected 5461-10922
 c 10.0.0.3:7003@17003 master - 0 0 3 connected 10923-16383";
@@ -33,11 +33,11 @@ fn main() -> Result<()> {
         .collect();
     let mut results = Results::default();
 
-    // 1. Replies: feed bytes as they come, take every reply that is complete.
+    // 1. Replies: feed bytes as they arrive, and poll each complete reply.
     let mut decode_ns = 0;
     for protocol in [2, 3] {
         let (ns, replies) = match port {
-            Some(port) => fastest(1, || talk(port.parse()?, protocol, &commands))?,
+            Some(port) => fastest(1, || fetch_replies(port.parse()?, protocol, &commands))?,
             None => {
                 let bytes = fs::read(format!("{folder}/redis-7.0.resp{protocol}"))?;
                 fastest(ROUNDS, || decode(&bytes))?
@@ -47,7 +47,7 @@ fn main() -> Result<()> {
         replies.iter().for_each(|reply| results.value(reply, 0));
     }
 
-    // 2. Commands: a pipeline in one buffer, which the server's side reads as it was meant.
+    // 2. Commands: encode a pipeline into one buffer, and check that the server-side decoder reads it back.
     let (encode_ns, pipeline) = fastest(ROUNDS, || {
         let mut pipeline = Vec::new();
         encode_pipeline(commands.iter().map(Vec::as_slice), &mut pipeline);
@@ -62,13 +62,13 @@ fn main() -> Result<()> {
     results.add("bytes of pipeline", pipeline.len() as i64);
     results.add("checksum of pipeline", key_slot(&pipeline).into());
 
-    // 3. Keys: the slot of each, and which of them can be asked for together.
+    // 3. Keys: compute their hash slots, and group them by slot.
     let keys: Vec<&[u8]> = commands.iter().filter_map(|args| args.get(1).copied()).collect();
     let (slots_ns, slots) = fastest(ROUNDS, || Ok(key_slots(&keys)))?;
     slots.iter().for_each(|&slot| results.add("sum of slots", slot.into()));
     results.add("groups of keys", group_by_slot(&keys).iter().count() as i64);
 
-    // 4. Nodes: where each command goes in a cluster. One with keys of several slots is split, or refused.
+    // 4. Nodes: route each command in a cluster. A cross-slot command is split or rejected.
     let map = SlotMap::from_nodes(NODES.as_bytes(), &Address::new("10.0.0.1", 7001))?;
     for command in &commands {
         match plan(command, &map, &mut ReadRouter::default()) {
@@ -111,8 +111,8 @@ fn decode(bytes: &[u8]) -> Result<Vec<Value>> {
     Ok(replies)
 }
 
-/// Sends the commands to a server, and takes what it replies until it echoes the end.
-fn talk(port: u16, protocol: u8, commands: &[Vec<&[u8]>]) -> Result<Vec<Value>> {
+/// Sends the commands to a server, and reads replies up to a final `ECHO`.
+fn fetch_replies(port: u16, protocol: u8, commands: &[Vec<&[u8]>]) -> Result<Vec<Value>> {
     let mut pipeline = Vec::new();
     encode_command(&[b"HELLO", protocol.to_string().as_bytes()], &mut pipeline);
     encode_command(&[b"FLUSHALL"], &mut pipeline);
@@ -125,7 +125,7 @@ fn talk(port: u16, protocol: u8, commands: &[Vec<&[u8]>]) -> Result<Vec<Value>> 
     let mut replies = Vec::new();
     let end = Value::BulkString(b"the end"[..].into());
     while replies.last() != Some(&end) {
-        // The socket writes straight into the decoder's own memory.
+        // Read directly into the decoder's buffer.
         let read = socket.read(decoder.reserve(16 * 1024))?;
         decoder.commit(read)?;
         if read == 0 {
@@ -137,7 +137,7 @@ fn talk(port: u16, protocol: u8, commands: &[Vec<&[u8]>]) -> Result<Vec<Value>> 
     Ok(replies.split_off(2))
 }
 
-/// Named counts, in the order in which they were first met.
+/// Named counts, in insertion order.
 #[derive(Default)]
 struct Results(Vec<(&'static str, i64)>);
 
@@ -149,10 +149,10 @@ impl Results {
         }
     }
 
-    /// Counts a value in words that every language has: a set is a list, an integer and a double are numbers.
+    /// Counts a value by categories that every language has: sets count as lists, integers and doubles as numbers.
     fn value(&mut self, value: &Value, depth: i64) {
         if let Value::Attributed(attributed) = value {
-            return self.value(&attributed.value, depth); // What decorates a value is not counted.
+            return self.value(&attributed.value, depth); // Attributes are not counted.
         }
         if depth == 0 {
             self.add(
@@ -195,7 +195,7 @@ impl Results {
         self.add("sum of depths", depth);
     }
 
-    /// Sums whole numbers below 2^53: those that every language holds exactly, as an integer or as a double.
+    /// Counts a number. Only integers below 2^53 are summed, because every language represents them exactly.
     fn number(&mut self, number: f64) {
         self.add("numbers", 1);
         if number.fract() == 0.0 && number.abs() < 9_007_199_254_740_992.0 {
@@ -213,7 +213,7 @@ impl Results {
     }
 }
 
-/// The least time of so many runs, in nanoseconds, and what one of them gave.
+/// Calls `run` `rounds` times. Returns the shortest time in nanoseconds, and that call's result.
 fn fastest<T>(rounds: u32, run: impl Fn() -> Result<T>) -> Result<(u128, T)> {
     let timed = || {
         let start = Instant::now();
@@ -225,7 +225,7 @@ fn fastest<T>(rounds: u32, run: impl Fn() -> Result<T>) -> Result<(u128, T)> {
     })
 }
 
-/// The recorded commands. Between double quotes, a line's escapes are those that Redis itself knows, but for `\s`.
+/// Parses the recorded commands. Except for `\s`, their escapes are those of Redis's double-quoted inline arguments.
 fn commands(text: &str) -> Result<Vec<Vec<Vec<u8>>>> {
     let quoted = |line: &str| {
         line.replace('"', r#"\""#)

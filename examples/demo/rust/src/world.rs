@@ -1,6 +1,6 @@
-//! A simulated world: carries out a script, asks how it ended, and prints that as one line of JSON.
+//! Part of the demo: runs a simulator script, queries the final state, and prints the answers as one line of JSON.
 //!
-//! `world FILE QUESTION...` does that; `world FILE --diagram` only draws what happened, as a space-time diagram.
+//! Usage: `world FILE QUESTION...`. `world FILE --diagram` prints the run as a space-time diagram instead.
 
 use std::error::Error;
 use std::fs;
